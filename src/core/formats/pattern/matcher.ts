@@ -39,7 +39,7 @@ export function createMatcher<T extends WithPattern>(items: readonly T[]): Match
       return pattern !== undefined && pattern.mayEndLike(name) && pattern.automaton?.after(begin) !== 0;
     }),
   );
-  const candidates = (name: string): Rank[] => {
+  const candidates = (name: string): readonly Rank[] => {
     const found = [...(literals.get(name) ?? [])];
     collect(prefixes, name, 1, found);
     collect(suffixes, name, -1, found);
@@ -79,7 +79,9 @@ function remembered(compute: (name: string, begin: string) => readonly Rank[]): 
   return (name) => {
     const begin = name.slice(0, beginLength);
     const key = `${begin}\n${name.slice(-1)}`;
-    const found = known.get(key) ?? compute(name, begin);
+    const before = known.get(key);
+    if (before !== undefined) return before;
+    const found = compute(name, begin);
     if (known.size > maxRemembered) known.clear();
     known.set(key, found);
     return found;
@@ -111,7 +113,8 @@ function collect(root: TrieNode, name: string, direction: 1 | -1, found: Rank[])
 }
 
 /** Merges two sorted lists. */
-function merge(a: readonly Rank[], b: readonly Rank[]): Rank[] {
+function merge(a: readonly Rank[], b: readonly Rank[]): readonly Rank[] {
+  if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
   const merged: Rank[] = [];
   let i = 0;
   let j = 0;

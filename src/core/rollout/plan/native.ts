@@ -19,6 +19,7 @@ export function getsNativeSidecars({ moves, buckets }: Changes, fleet: Fleet): b
   };
   const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
   return [...Map.groupBy(changes, ({ to }) => to)].some(
-    ([to, some]) => isNative(to) === true && some.some(({ from }) => isNative(from) === false),
+    ([to, some]) =>
+      isNative(to) === true && [...new Set(some.map(({ from }) => from))].some((from) => isNative(from) === false),
   );
 }

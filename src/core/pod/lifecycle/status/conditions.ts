@@ -39,8 +39,9 @@ function readyOf(type: string, { containers, statusOf, phase }: ConditionInput):
   for (const entry of containers.mains) look(entry);
   if (phase === 'Succeeded' && unknown.length === 0) return falseCondition(type, 'PodCompleted');
   if (phase === 'Failed') return falseCondition(type, 'PodFailed');
+  if (unknown.length + unready.length === 0) return trueCondition(type);
   const messages = [...named('unknown', unknown), ...named('unready', unready)];
-  return messages.length === 0 ? trueCondition(type) : falseCondition(type, 'ContainersNotReady', messages.join(', '));
+  return falseCondition(type, 'ContainersNotReady', messages.join(', '));
 }
 
 function named(what: string, names: readonly string[]): readonly string[] {
@@ -131,5 +132,6 @@ export function withTransitionTime(
   const lastTransitionTime = same ? old.lastTransitionTime : Math.floor(nowMs / 1000) * 1000;
   const kept = same && old.reason === condition.reason && old.message === condition.message;
   if (kept && old.observedGeneration === generation) return old;
-  return { ...condition, lastTransitionTime, observedGeneration: generation };
+  const { type, status, reason, message } = condition;
+  return { type, status, reason, message, lastTransitionTime, observedGeneration: generation };
 }

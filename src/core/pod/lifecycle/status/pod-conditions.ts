@@ -41,7 +41,7 @@ export function podConditions(
     const old = findCondition(cached, condition.type) ?? findCondition(api.status, condition.type);
     return withTransitionTime(condition, old, { nowMs, generation });
   });
-  return [...others, ...computed];
+  return others.length === 0 ? computed : [...others, ...computed];
 }
 
 function kubeletConditions(status: PodStatus, input: PodConditionsInput, restartAll: boolean): readonly PodCondition[] {
