@@ -1,4 +1,6 @@
 // Public API of progress: how far an upgrade is.
+
+export { type MoverState, meshPath, type Stop, stoppedRevisions, type Wave } from './mover-state.ts';
 export { type ClusterState, type ProgressInput, progressOf } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';
 export { type Use, usesOf } from './uses.ts';

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { dayMs } from '../../std/duration.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import { defaultMover, type FleetMover, isTimeZone, weekdays } from '../fleet/index.ts';
+import { defaultMover, type FleetMover, isTimeZone, ways, weekdays } from '../fleet/index.ts';
 import { span, spanMs } from './span.ts';
 
 const time = z.string().regex(/^(?:[01]\d|2[0-3]):[0-5]\d$/, 'expected a time such as "09:00"');
@@ -46,18 +46,40 @@ const machines = z.strictObject({
 });
 
 export const moverSchema = z.strictObject({
+  pace: z
+    .union([z.enum(['off', 'deadline', 'now']), span], 'expected off, deadline, now, or a duration such as 7d')
+    .optional()
+    .describe(
+      'When running pods move: never, shortly before the date of the plan, at once, or within this time. Default: off.',
+    ),
+  ways: z
+    .array(z.enum(ways))
+    .min(1)
+    .optional()
+    .describe('How pods may move; the first possible way is used. Default: [in-place].'),
+  proxiesPerMinute: z
+    .int()
+    .min(2)
+    .optional()
+    .describe('Most proxies that start in a cluster per minute. A move in place starts two. Default: 120.'),
   windows: z.array(window).optional().describe('Times of the week at which updates may begin. Default: any.'),
   freezes: z.array(freeze).optional().describe('Periods in which no update begins.'),
   machines: machines.optional().describe('Limits for each group of virtual machines.'),
 });
 
 export function moverOf({
+  pace = 'off',
+  ways: allowed = defaultMover.ways,
+  proxiesPerMinute = defaultMover.proxiesPerMinute,
   windows = [],
   freezes = [],
   machines: { spread, ...limits } = {},
 }: z.infer<typeof moverSchema>): FleetMover {
   const spreadMs = spread === undefined ? undefined : spanMs(spread);
   return {
+    pace: pace === 'off' || pace === 'deadline' ? pace : pace === 'now' ? 0 : spanMs(pace),
+    ways: allowed,
+    proxiesPerMinute,
     windows: windows.map(({ days = weekdays, from, to, timeZone = 'UTC' }) => ({ days, from, to, timeZone })),
     freezes: freezes.map(({ from, to }) => ({ fromMs: startMs(from), toMs: endMs(to) })),
     machines: { ...defaultMover.machines, ...withoutUndefined({ ...limits, spreadMs }) },

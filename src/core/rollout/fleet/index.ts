@@ -12,7 +12,16 @@ export {
   type FleetShutdownGuard,
   type UnlabelledRule,
 } from './fleet.ts';
-export { defaultMover, type FleetMover, isTimeZone, mayBeginUpdates, weekdays } from './mover.ts';
+export {
+  defaultMover,
+  type FleetMover,
+  isTimeZone,
+  mayBeginUpdates,
+  proxiesPerMove,
+  type Way,
+  ways,
+  weekdays,
+} from './mover.ts';
 export {
   type CompletionBound,
   completionBound,

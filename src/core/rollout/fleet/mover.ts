@@ -1,4 +1,4 @@
-// The section `mover` of fairway.yml: when updates may begin, and how many virtual machines at a time.
+// The section `mover` of fairway.yml: how fast pods and virtual machines move, and when.
 import { dayMs } from '../../std/duration.ts';
 
 export const weekdays = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'] as const;
@@ -11,7 +11,16 @@ export interface UpdateWindow {
   readonly timeZone: string;
 }
 
+export const ways = ['in-place', 'replace'] as const;
+export type Way = (typeof ways)[number];
+
 export interface FleetMover {
+  /** For pods. A number is the time within which they move, in milliseconds; `now` is 0. */
+  readonly pace: 'off' | 'deadline' | number;
+  /** A pod moves in the first way that is possible for it. */
+  readonly ways: readonly Way[];
+  /** The most proxies that the mover of this cluster starts in a minute. */
+  readonly proxiesPerMinute: number;
   /** Empty: at any time. */
   readonly windows: readonly UpdateWindow[];
   /** `toMs` is not part of the freeze. */
@@ -26,10 +35,16 @@ export interface FleetMover {
 }
 
 export const defaultMover: FleetMover = {
+  pace: 'off',
+  ways: ['in-place'],
+  proxiesPerMinute: 120,
   windows: [],
   freezes: [],
   machines: { maxUnavailable: '10%', stopAfterFailures: 2, spreadMs: 14 * dayMs },
 };
+
+/** How many proxies start for one pod. In place, these are the bridge and the pod's own one. */
+export const proxiesPerMove: Readonly<Record<Way, number>> = { 'in-place': 2, replace: 1 };
 
 /** Whether the time is in a window, and in no freeze. */
 export function mayBeginUpdates({ windows, freezes }: FleetMover, nowMs: number): boolean {

@@ -2,10 +2,14 @@
 import { createMatcher } from '../../formats/pattern/index.ts';
 import type { Fleet } from './fleet.ts';
 
-/** How long after its last deploy a workload is relabelled. The revision's setting overrides that of the bucket, which overrides the fleet's. */
+/**
+ * How long after its last deploy a workload is relabelled. The revision's setting overrides that of the bucket, which overrides the fleet's. It
+ * is at most the mover's pace, because new pods would otherwise undo the mover's work.
+ */
 export function remutateAfterMs(fleet: Fleet, bucket: string, revision: string): number {
   const override = fleet.revisions?.get(revision)?.remutateAfterMs ?? fleet.buckets.get(bucket)?.remutateAfterMs;
-  return override ?? fleet.remutateAfterMs;
+  const { pace } = fleet.mover;
+  return Math.min(override ?? fleet.remutateAfterMs, typeof pace === 'number' ? pace : Number.POSITIVE_INFINITY);
 }
 
 /** What admission does with a pod without the label, by namespace. The longest pattern that matches wins. */

@@ -1,0 +1,41 @@
+// What the mover of a cluster remembers. It is `status.mover` of the Mesh resource, where the next leader and `fairway status` read it.
+
+/** A cluster has one Mesh. */
+export const meshPath = '/apis/upgrades.fairway.dev/v1alpha1/meshes/default';
+
+/** Times are in RFC 3339. */
+export interface MoverState {
+  /** The leader writes it at least once a minute. */
+  readonly seenAt: string;
+  readonly waves: readonly Wave[];
+  readonly stops: readonly Stop[];
+}
+
+/** Namespaces whose pods have had to move to a revision since the same time. */
+export interface Wave {
+  readonly to: string;
+  readonly since: string;
+  readonly namespaces: readonly string[];
+}
+
+/** A workload that the mover does not move. It tries a refused one again by itself, and a failed one after the Mesh was paused and resumed. */
+export interface Stop {
+  readonly namespace: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly to: string;
+  readonly because: 'move-failed' | 'move-refused';
+  readonly message: string;
+  readonly remedy: string;
+}
+
+const mostFailures = 3;
+
+/** The revisions to which no further pod of the cluster moves. */
+export function stoppedRevisions(stops: readonly Stop[]): readonly string[] {
+  const failed = Map.groupBy(
+    stops.filter(({ because }) => because === 'move-failed'),
+    ({ to }) => to,
+  );
+  return [...failed].flatMap(([to, some]) => (some.length >= mostFailures ? to : []));
+}

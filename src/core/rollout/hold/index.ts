@@ -1,0 +1,2 @@
+// Public API of hold.
+export { activeHolds, type Hold, holdName, holdsPath } from './hold.ts';
