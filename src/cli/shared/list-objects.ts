@@ -81,7 +81,7 @@ interface Page {
 
 /** A proxy in front of the API server may answer with its own page, for example for a login. */
 function pageOf(path: string, { status, body }: ClusterResponse): Page {
-  if (status !== 200) throw failed(path, status, body);
+  if (status !== 200) throw failedRead(path, status, body);
   // Some servers write null for an empty list.
   const { items, metadata } = asObject(body);
   if (!(items === null || Array.isArray(items)) || !asList(items).every(isNamed))
@@ -93,7 +93,7 @@ function isNamed(item: unknown): boolean {
   return textAt(asObject(asObject(item)['metadata']), 'name') !== undefined;
 }
 
-function failed(path: string, status: number, body: unknown): TransientError {
+export function failedRead(path: string, status: number, body: unknown): TransientError {
   const message = textAt(asObject(body), 'message');
   const hint =
     status === 401

@@ -33,14 +33,22 @@ import { list, listIfServed, metadataOnly, type Named } from '../shared/list-obj
 import { ownerOf, runningPods, topControllers } from '../shared/pods.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 
+/** Copies that a watch keeps current. Of both kinds, only name, namespace and the controller's kind and name are read, and more of pods. */
+export interface CachedObjects {
+  /** Those that have not ended. Also read: the labels istio.io/rev and of a Gateway's name, and what `proxyRevision` and `topControllers` read. */
+  readonly pods: Iterable<Named>;
+  readonly replicaSets: readonly Named[];
+}
+
 export async function readInventory(
   cluster: ApiServer,
   { kinds, ownerLabel }: Pick<Fleet, 'kinds' | 'ownerLabel'>,
+  cached?: CachedObjects,
 ): Promise<ClusterInventory> {
   const [configurations, namespaces, replicaSets] = await Promise.all([
     configurationsOf(cluster),
     namespacesOf(cluster),
-    replicaSetsOf(cluster),
+    cached?.replicaSets ?? replicaSetsOf(cluster),
   ]);
   const known = await readKnown(cluster, { configurations, namespaces, replicaSets, kinds, ownerLabel });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
@@ -49,7 +57,7 @@ export async function readInventory(
     revisions: revisionsOf(configurations),
     oldestNode: await oldestNodeOf(cluster),
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
-    workloads: withRunning(known, await readRunning(cluster, replicaSets)),
+    workloads: withRunning(known, await readRunning(cluster, replicaSets, cached?.pods)),
     machines: machinesOf((await listIfServed<JsonObject>(cluster, workloadEntries)) ?? []),
   };
 }
@@ -143,10 +151,14 @@ interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' 
 }
 
 /** Running pods with a proxy, by their workload. */
-async function readRunning(cluster: ApiServer, replicaSets: readonly Named[]): Promise<Map<string, Running>> {
+async function readRunning(
+  cluster: ApiServer,
+  replicaSets: readonly Named[],
+  pods: Iterable<Named> | undefined,
+): Promise<Map<string, Running>> {
   const controllerOf = topControllers(replicaSets);
   const found = new Map<string, Running>();
-  await list(cluster, runningPods, metadataOnly, (object) => {
+  const count = (object: unknown): void => {
     const { metadata } = object as Named;
     const proxy = proxyRevision(metadata);
     if (proxy === undefined) return;
@@ -164,7 +176,9 @@ async function readRunning(cluster: ApiServer, replicaSets: readonly Named[]): P
       workload.renewing[injected] = (workload.renewing[injected] ?? 0) + 1;
     }
     found.set(key, workload);
-  });
+  };
+  if (pods === undefined) await list(cluster, runningPods, metadataOnly, count);
+  else for (const pod of pods) count(pod);
   return found;
 }
 

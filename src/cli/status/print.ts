@@ -48,7 +48,7 @@ function headline({ state, revisions, doneBy, stragglers }: Progress): string {
   return `Late: ${all} have moved. ${pluralize(stragglers.length, 'workload')} ${need}.`;
 }
 
-function shareText({ pods, moved }: Share): string {
+function shareText({ pods, moved }: Pick<Share, 'pods' | 'moved'>): string {
   const percent = pods === 0 ? 100 : Math.floor((moved * 100) / pods);
   return `${moved} of ${pluralize(pods, 'pod')} (${percent} %)`;
 }

@@ -9,6 +9,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles, type RolloutFiles } from '../shared/rollout-files.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
+import { readHoldsAndMover } from './read-mover.ts';
 
 export interface StatesFlags extends ClustersFlags {
   readonly config: string;
@@ -37,15 +38,21 @@ export async function readClusterStates(
     async (cluster, name): Promise<ClusterState> => {
       if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
       const rules = await rulesOf(name, { shared, flags }, io);
-      return { ...rules, name, inventory: await readInventory(cluster, rules.fleet), ...(await readMore(cluster)) };
+      const inventory = await readInventory(cluster, rules.fleet);
+      const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
+      return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
     },
     (name, { message }) => {
       unreachable.push(name);
-      writeLine(io.stderr, `warning: ${name}: ${message}`);
+      warn(name, message, io);
     },
   );
   writeProblems(shared.warnings, io);
   return { shared, clusters: [...states.values()], unreachable };
+}
+
+function warn(context: string, message: string, io: Io): void {
+  writeLine(io.stderr, `warning: ${context === '' ? '' : `${context}: `}${message}`);
 }
 
 interface Choice {

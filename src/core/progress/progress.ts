@@ -1,8 +1,9 @@
 // Compares the running proxies of clusters with rollouts.yml.
 import { completionBound, type Fleet } from '../rollout/fleet/index.ts';
+import type { Hold } from '../rollout/hold/index.ts';
 import type { ClusterInventory, InventoryWorkload } from '../rollout/inventory/index.ts';
 import { longestDrainMs, stuckAmong, tagTest } from '../rollout/plan/index.ts';
-import { unreachedHint } from '../rollout/reach/index.ts';
+import { type Unreached, unreachedHint } from '../rollout/reach/index.ts';
 import { compareRevisions, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import {
   type Labels,
@@ -15,7 +16,8 @@ import {
   revisionKey,
   withoutOverriding,
 } from '../workload/index.ts';
-import type { Progress, Remaining, Share, Straggler } from './schema.ts';
+import type { MoverState } from './mover-state.ts';
+import type { Progress, Remaining, Share } from './schema.ts';
 
 export interface ClusterState {
   /** The name of its context; '' for the current one. */
@@ -30,6 +32,10 @@ export interface ClusterState {
   readonly selections?: readonly NamespaceSelection[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
+  /** The active holds, by namespace. Absent: unknown. */
+  readonly holds?: ReadonlyMap<string, Hold>;
+  /** Absent if no mover has written its state. */
+  readonly mover?: MoverState & { readonly isPaused: boolean };
 }
 
 export interface ProgressInput {
@@ -61,16 +67,19 @@ export function progressOf({ clusters, unreachable, editedMs, nowMs }: ProgressI
     ...(doneByMs === undefined ? {} : { doneBy: new Date(doneByMs).toISOString().replace(/\.\d+Z$/, 'Z') }),
     revisions: sharesBy(all, ({ remaining }) => remaining.to, compareRevisions),
     clusters: Object.fromEntries(found.map(({ cluster, workloads }) => [cluster.name, shareOf(workloads)])),
+    buckets: sharesBy(all, ({ bucket }) => bucket, compareRevisions),
+    owners: sharesBy(all, ({ remaining }) => remaining.owner ?? '', compareRevisions),
+    movers: {},
     unreachable,
     stragglers,
     remaining: behind.flatMap(({ remaining, because }) => (because === undefined ? remaining : [])),
   };
 }
 
-interface Found extends Share {
+interface Found extends Pick<Share, 'pods' | 'moved'> {
   readonly bucket: string;
   readonly remaining: Remaining;
-  readonly because: Straggler['because'] | undefined;
+  readonly because: Unreached | 'namespace-label' | undefined;
 }
 
 /** The workloads with running proxies whose namespace has a revision. */
@@ -91,7 +100,11 @@ function workloadsOf({ name, inventory, rollouts, lock, fleet }: ClusterState): 
   });
 }
 
-function countsOf(workload: InventoryWorkload, to: string, cluster: string): Share & Pick<Found, 'remaining'> {
+function countsOf(
+  workload: InventoryWorkload,
+  to: string,
+  cluster: string,
+): Pick<Found, 'pods' | 'moved' | 'remaining'> {
   const running = Object.entries(workload.running ?? {});
   const others = running.filter(([revision]) => revision !== to);
   const { namespace, kind, name, owner } = workload;
@@ -106,10 +119,14 @@ function sum(running: readonly (readonly [string, number])[]): number {
   return running.reduce((total, [, pods]) => total + pods, 0);
 }
 
-function shareOf(workloads: readonly Share[]): Share {
+function shareOf(workloads: readonly Found[]): Share {
   return {
     pods: workloads.reduce((total, { pods }) => total + pods, 0),
     moved: workloads.reduce((total, { moved }) => total + moved, 0),
+    workloads: workloads.length,
+    movedWorkloads: workloads.filter(({ pods, moved }) => moved === pods).length,
+    machines: 0,
+    movedMachines: 0,
   };
 }
 
@@ -124,7 +141,7 @@ function sharesBy(
 
 /** The label changes only to a revision that is installed: without an injector, new pods have no sidecar. */
 function remedyOf(
-  because: Straggler['because'],
+  because: Unreached | 'namespace-label',
   { namespace, to }: Remaining,
   { name, inventory, selections = [], namespaceLabels }: ClusterState,
 ): string {

@@ -8,6 +8,10 @@ const count = z.int().min(0);
 const share = z.strictObject({
   pods: count.describe('Running pods with a proxy.'),
   moved: count.describe('Those whose proxy has the revision of rollouts.yml.'),
+  workloads: count.describe('Workloads with such pods.'),
+  movedWorkloads: count.describe('Those of which all pods have moved.'),
+  machines: count.describe('Virtual machines.'),
+  movedMachines: count.describe('Those that have the revision of rollouts.yml.'),
 });
 
 const remainingShape = {
@@ -18,15 +22,24 @@ const remainingShape = {
   owner: name.optional().describe('The team or person that is responsible for it.'),
   from: z.array(name).readonly().describe('The revisions of the pods that have not moved.'),
   to: name.describe('The revision that rollouts.yml gives to the namespace.'),
-  pods: count.describe('Pods that have not moved.'),
+  pods: count.describe('Pods or virtual machines that have not moved.'),
 };
 const remaining = z.strictObject(remainingShape);
 
 const straggler = z.strictObject({
   ...remainingShape,
   because: z
-    .enum([...unreached, 'namespace-label'])
-    .describe('As in `fairway plan`. namespace-label: the label of the namespace wins.'),
+    .enum([
+      ...unreached,
+      'namespace-label',
+      'failing-rollout',
+      'held',
+      'move-failed',
+      'move-refused',
+      'revision-stopped',
+    ])
+    .describe('The first reason that applies.'),
+  message: name.optional().describe('The reason and the end of a hold, or what the mover reported.'),
   remedy: name.describe('What to do about it.'),
 });
 
@@ -36,19 +49,31 @@ const progressSchema = z
     state: z
       .enum(['finished', 'on-time', 'late', 'unknown'])
       .describe(
-        'late: the date has passed, or workloads do not move by themselves. unknown: nothing is late, but a cluster did not answer.',
+        'late: the promised date has passed or is before the expected one, or workloads do not move by themselves. unknown: nothing is late, but a cluster did not answer.',
       ),
     doneBy: name
       .optional()
-      .describe('When all other workloads have moved, in RFC 3339. Absent if the time of the last edit is not known.'),
+      .describe(
+        'The promised date for all workloads but the stragglers, in RFC 3339. Absent if the time of the last edit is not known.',
+      ),
+    expectedBy: name
+      .optional()
+      .describe(
+        'When they are expected to have moved, in RFC 3339. Absent if none is left, or if nothing limits the time.',
+      ),
     revisions: z.record(name, share).describe('By the revision that pods should have.'),
     clusters: z.record(z.string(), share).describe('By context; the current one is "".'),
+    buckets: z.record(z.string(), share).describe('By bucket of rollouts.yml.'),
+    owners: z.record(z.string(), share).describe('By owner; "" has the workloads without one.'),
+    movers: z
+      .record(z.string(), z.enum(['running', 'paused', 'not-running']))
+      .describe('By context. Empty if mover.pace of fairway.yml is off.'),
     unreachable: z.array(name).readonly().describe('Contexts whose clusters did not answer.'),
     stragglers: z.array(straggler).readonly().describe('Workloads that do not move by themselves.'),
     remaining: z
       .array(remaining)
       .readonly()
-      .describe('Workloads that move with their next deploy, or when their nodes are replaced.'),
+      .describe('Workloads that move with their next deploy, when their nodes are replaced, or by the mover.'),
   })
   .meta({ title: 'Progress of an upgrade', description: 'The output of `fairway status -o json`.' });
 

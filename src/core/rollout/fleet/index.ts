@@ -15,8 +15,6 @@ export {
 export {
   defaultMover,
   type FleetMover,
-  isTimeZone,
-  mayBeginUpdates,
   proxiesPerMove,
   type Way,
   ways,
@@ -30,3 +28,4 @@ export {
   unlabelledAction,
 } from './settings.ts';
 export { proxyVersions } from './versions.ts';
+export { afterOpenMs, isTimeZone, mayBeginUpdates } from './windows.ts';

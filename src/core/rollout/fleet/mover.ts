@@ -45,34 +45,3 @@ export const defaultMover: FleetMover = {
 
 /** How many proxies start for one pod. In place, these are the bridge and the pod's own one. */
 export const proxiesPerMove: Readonly<Record<Way, number>> = { 'in-place': 2, replace: 1 };
-
-/** Whether the time is in a window, and in no freeze. */
-export function mayBeginUpdates({ windows, freezes }: FleetMover, nowMs: number): boolean {
-  if (freezes.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs < toMs)) return false;
-  return windows.length === 0 || windows.some((window) => isInWindow(window, nowMs));
-}
-
-function isInWindow({ days, from, to, timeZone }: UpdateWindow, nowMs: number): boolean {
-  const [day, time = ''] = clockIn(timeZone).format(nowMs).split(/,? /);
-  const today = weekdays.findIndex((each) => each === day);
-  const opens = (daysAgo: number): boolean => days.some((each) => each === weekdays.at(today - daysAgo));
-  if (from < to) return opens(0) && from <= time && time < to;
-  return (opens(0) && from <= time) || (opens(1) && time < to);
-}
-
-/** Whether IANA's database has the name. */
-export function isTimeZone(name: string): boolean {
-  try {
-    clockIn(name);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-const fixedLocale = 'en-US';
-
-function clockIn(timeZone: string): { readonly format: (ms: number) => string } {
-  const fields = { weekday: 'short', hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const;
-  return new Intl.DateTimeFormat(fixedLocale, { ...fields, timeZone });
-}

@@ -1,0 +1,34 @@
+// Reads the holds of a cluster and the state of its mover. A cluster may have neither, and an account may lack the right to read them.
+import { type ClusterState, type MoverState, meshPath } from '../../core/progress/index.ts';
+import { activeHolds, holdsPath } from '../../core/rollout/hold/index.ts';
+import { asList, asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { failedRead } from '../shared/list-objects.ts';
+import { sendRequest } from '../shared/send-request.ts';
+
+export async function readHoldsAndMover(
+  cluster: ApiServer,
+  nowMs: number,
+  warn: (message: string) => void,
+): Promise<Pick<ClusterState, 'holds' | 'mover'>> {
+  const read = async (path: string, unknown: string): Promise<JsonObject | undefined> => {
+    const { status, body } = await sendRequest(cluster, { method: 'GET', path });
+    if (status === 200) return asObject(body);
+    if (status === 404) return {};
+    if (status !== 403) throw failedRead(path, status, body);
+    warn(`${unknown} unknown: the account needs the right to read ${path}`);
+    return undefined;
+  };
+  const holds = await read(holdsPath, 'the holds are');
+  return {
+    ...(holds === undefined ? {} : { holds: activeHolds(asList(holds['items']), nowMs) }),
+    ...moverOf((await read(meshPath, 'the state of the mover is')) ?? {}),
+  };
+}
+
+/** The API server has validated the Mesh. */
+function moverOf(mesh: JsonObject): Pick<ClusterState, 'mover'> {
+  const { seenAt, waves = [], stops = [] } = objectAt(objectAt(mesh, 'status'), 'mover') as Partial<MoverState>;
+  const isPaused = objectAt(mesh, 'spec')['paused'] === true;
+  return seenAt === undefined ? {} : { mover: { seenAt, waves, stops, isPaused } };
+}
