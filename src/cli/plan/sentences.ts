@@ -3,6 +3,7 @@ import type { BucketChange, LatePair, Move, Plan, ShareRow, StuckWorkload } from
 import { compareRevisions, percentText } from '../../core/rollout/spec/index.ts';
 import { dayMs, formatDuration } from '../../core/std/duration.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { formatRfc3339 } from '../../core/std/rfc3339.ts';
 
 export function headline({ totals, moves, somethingMoves, buckets }: Plan): string {
   if (totals.namespaces === 0) {
@@ -117,26 +118,36 @@ function ratio(part: number, whole: number): string {
 }
 
 /** The latest date at which all pods and VMs have moved, and how it is calculated. */
-export function boundSentences({ bound, doneByMs }: Plan): string[] {
-  const days = Math.round((bound.totalMs / dayMs) * 10) / 10;
+export function boundSentences({ bound, doneByMs, totals }: Plan): string[] {
+  const { totalMs, machinesMs } = bound;
+  const span = totalMs < dayMs ? formatDuration(totalMs) : `${Math.round((totalMs / dayMs) * 10) / 10} days`;
+  const [ofPods, ...notes] = bound.drainMs > 0 ? podSentences(bound, totals) : [];
+  const ofMachines = machinesMs === undefined ? undefined : `${daysText(machinesMs)} until all VMs are updated`;
+  const times = [ofPods, ofMachines].filter((each) => each !== undefined);
+  return [
+    `${formatRfc3339(doneByMs)} at the latest, ${span}: ${times.join('; at the same time ')}`,
+    ...notes,
+    ...(machinesMs === undefined ? [] : ['VMs need fairway mover']),
+  ];
+}
+
+/** The time that pods need, then what it depends on. */
+function podSentences(bound: Plan['bound'], { workloads }: Plan['totals']): readonly string[] {
+  if (bound.moverMs !== undefined)
+    return [
+      `${daysText(bound.moverMs)} until the mover has moved all pods`,
+      ...(workloads === 0 ? ['The number of pods is unknown, so mover.proxiesPerMinute can delay this'] : []),
+      'This needs Krispr and fairway mover in the cluster',
+    ];
   const parts = [
     `${daysText(bound.ageMs)} until all new pods get the new label`,
     `${daysText(bound.nodeLifetimeMs)} until all nodes are replaced`,
     `${formatDuration(bound.drainMs)} until the last old pods have stopped`,
   ];
-  const assumed = 'fairway.yml sets no maxNodeLifetime, so Karpenter’s default of 30d is used';
-  const date = new Date(doneByMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  const { machinesMs } = bound;
-  const hasPods = bound.drainMs > 0;
-  const times = [
-    ...(hasPods ? [parts.join(' + ')] : []),
-    ...(machinesMs === undefined ? [] : [`${daysText(machinesMs)} until all VMs are updated`]),
-  ];
   return [
-    `${date} at the latest, ${days} days: ${times.join('; at the same time ')}`,
-    ...(bound.assumedLifetime ? [assumed] : []),
-    ...(hasPods ? ['This needs Krispr in the cluster, and fairway mutate in the CI of each team'] : []),
-    ...(machinesMs === undefined ? [] : ['VMs need fairway mover; its windows and freezes can delay them']),
+    parts.join(' + '),
+    ...(bound.assumedLifetime ? ['fairway.yml sets no maxNodeLifetime, so Karpenter’s default of 30d is used'] : []),
+    'This needs Krispr in the cluster, and fairway mutate in the CI of each team',
   ];
 }
 

@@ -21,16 +21,16 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
   return found.map(({ metadata }) => ({ name: metadata.name, labels: metadata.labels ?? {} }));
 }
 
-/** All of them, but only their names and controllers. Deployments keep ten old ones each, which here share what is equal. */
+/** All of them, but only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
 export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
   return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {
-    const { name, namespace = '', ownerReferences = [] } = (set as Named).metadata;
+    const { name, namespace = '', creationTimestamp = '', ownerReferences = [] } = (set as Named).metadata;
     const owner = ownerReferences.find(({ controller }) => controller === true);
     const key = `${namespace}/${owner?.kind}/${owner?.name}`;
     const shared = known.get(key) ?? { namespace, ownerReferences: owner === undefined ? [] : [owner] };
     known.set(key, shared);
-    return { metadata: { name, ...shared } };
+    return { metadata: { name, creationTimestamp, ...shared } };
   });
 }
 

@@ -15,28 +15,22 @@ import {
   machinesOf,
 } from '../../core/rollout/inventory/index.ts';
 import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
-import {
-  dataplaneModeKey,
-  gatewayNameKey,
-  injectedRevision,
-  type Labels,
-  overridingKeys,
-  proxyRevision,
-  revisionKey,
-  revisionName,
-  selectableLabels,
-} from '../../core/workload/index.ts';
+import { parseTimestamp } from '../../core/std/rfc3339.ts';
+import { dataplaneModeKey, type Labels, overridingKeys, selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, namespacesOf, replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { list, listIfServed, metadataOnly, type Named } from '../shared/list-objects.ts';
-import { ownerOf, runningPods, topControllers } from '../shared/pods.ts';
+import { ownerOf } from '../shared/pods.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
+import { readActivity } from './read-activity.ts';
+import { readRunning, withRunning } from './read-running.ts';
 
-/** Copies that a watch keeps current. Of both kinds, only name, namespace and the controller's kind and name are read, and more of pods. */
+/** Copies that a watch keeps current. Of both kinds, name, namespace and the controller's kind and name are read. */
 export interface CachedObjects {
   /** Those that have not ended. Also read: the labels istio.io/rev and of a Gateway's name, and what `proxyRevision` and `topControllers` read. */
   readonly pods: Iterable<Named>;
+  /** Also read: creationTimestamp. */
   readonly replicaSets: readonly Named[];
 }
 
@@ -55,9 +49,10 @@ export async function readInventory(
   collectGarbage();
   return {
     revisions: revisionsOf(configurations),
-    oldestNode: await oldestNodeOf(cluster),
+    ...(await readNodes(cluster)),
+    activity: known.activity,
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
-    workloads: withRunning(known, await readRunning(cluster, replicaSets, cached?.pods)),
+    workloads: withRunning(known.workloads, await readRunning(cluster, replicaSets, cached?.pods)),
     machines: machinesOf((await listIfServed<JsonObject>(cluster, workloadEntries)) ?? []),
   };
 }
@@ -73,39 +68,23 @@ interface KnownOptions extends Pick<Fleet, 'kinds'> {
 async function readKnown(
   cluster: ApiServer,
   { configurations, namespaces, replicaSets, kinds, ownerLabel }: KnownOptions,
-): Promise<readonly InventoryWorkload[]> {
+): Promise<Required<Pick<ClusterInventory, 'workloads' | 'activity'>>> {
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const facts = await factsOf(cluster, workloads);
   const injectors = injectorsOf(configurations);
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  return workloads.map((workload, index) => {
+  const summaries = workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
     return summaryOf(workload, { facts: of, injected, ownerLabel });
   });
+  return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };
 }
 
-/** The workloads with their running proxies, then pods without an owner and those of operators. */
-function withRunning(
-  known: readonly InventoryWorkload[],
-  running: ReadonlyMap<string, Running>,
-): readonly InventoryWorkload[] {
-  const keys = new Set(known.map(keyOf));
-  const others = [...running].filter(([key]) => !keys.has(key));
-  const counted = known.map((workload) => {
-    const found = running.get(keyOf(workload));
-    return found === undefined ? workload : { ...workload, ...countsOf(found) };
-  });
-  return [...counted, ...others.map(([, found]) => hidden(found))];
-}
-
-function countsOf({ counts, renewing }: Running): Pick<InventoryWorkload, 'running' | 'renewing'> {
-  return { running: counts, ...(renewing === undefined ? {} : { renewing }) };
-}
-
-async function oldestNodeOf(cluster: ApiServer): Promise<string | undefined> {
+async function readNodes(cluster: ApiServer): Promise<Pick<ClusterInventory, 'oldestNode' | 'nodesCreatedMs'>> {
   const created = (node: unknown): string => (node as Named).metadata.creationTimestamp ?? '';
-  return (await list<string>(cluster, '/api/v1/nodes', metadataOnly, created)).toSorted()[0];
+  const times = (await list<string>(cluster, '/api/v1/nodes', metadataOnly, created)).toSorted();
+  return { oldestNode: times[0], nodesCreatedMs: times.flatMap((time) => parseTimestamp(time) ?? []) };
 }
 
 interface Found {
@@ -134,58 +113,11 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   };
 }
 
-function keyOf({ namespace, kind, name }: Pick<InventoryWorkload, 'namespace' | 'kind' | 'name'>): string {
-  return `${namespace}/${kind}/${name}`;
-}
-
 /** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. */
 function identityOf(workload: Workload): { readonly kind: string; readonly name: string } {
   const owner = ownerOf(workload);
   const { kind, metadata } = workload;
   return owner?.kind === 'Gateway' ? { kind: 'Gateway', name: owner.name ?? '' } : { kind, name: metadata.name };
-}
-
-interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
-  readonly counts: Record<string, number>;
-  renewing?: Record<string, number>;
-}
-
-/** Running pods with a proxy, by their workload. */
-async function readRunning(
-  cluster: ApiServer,
-  replicaSets: readonly Named[],
-  pods: Iterable<Named> | undefined,
-): Promise<Map<string, Running>> {
-  const controllerOf = topControllers(replicaSets);
-  const found = new Map<string, Running>();
-  const count = (object: unknown): void => {
-    const { metadata } = object as Named;
-    const proxy = proxyRevision(metadata);
-    if (proxy === undefined) return;
-    const { namespace = '', labels = {} } = metadata;
-    const gateway = labels[gatewayNameKey];
-    const { kind, name = '' } = gateway === undefined ? controllerOf({ metadata }) : { kind: 'Gateway', name: gateway };
-    const key = keyOf({ namespace, kind, name });
-    const revision = labels[revisionKey];
-    const workload = found.get(key) ?? { namespace, kind, name, counts: {}, ...withoutUndefined({ revision }) };
-    const counted = revisionName(proxy);
-    workload.counts[counted] = (workload.counts[counted] ?? 0) + 1;
-    const injected = revisionName(injectedRevision(metadata) ?? proxy);
-    if (injected !== counted) {
-      workload.renewing ??= {};
-      workload.renewing[injected] = (workload.renewing[injected] ?? 0) + 1;
-    }
-    found.set(key, workload);
-  };
-  if (pods === undefined) await list(cluster, runningPods, metadataOnly, count);
-  else for (const pod of pods) count(pod);
-  return found;
-}
-
-function hidden(found: Running): InventoryWorkload {
-  const { counts, renewing: _, ...identity } = found;
-  const pods = Object.values(counts).reduce((sum, count) => sum + count, 0);
-  return { ...identity, pods, outsideMesh: false, ...countsOf(found) };
 }
 
 /** Labels that decide about injection, and the one that names the owner. */

@@ -20,10 +20,16 @@ export function build(io: Io): Command {
     )
     .addOption(configOption())
     .addOption(clusterOption())
-    .option('--edited <time>', 'when rollouts.yml was edited last, in RFC 3339 (default: its last commit)')
+    .option(
+      '--edited <time>',
+      'when rollouts.yml was edited last, in RFC 3339 (default: its last commit, or when the mover saw it)',
+    )
     .option('--watch', 'show it again every ten seconds, until everything has moved')
     .addOption(
-      new Option('-o, --output <format>', 'output format; wide also lists workloads that move by themselves')
+      new Option(
+        '-o, --output <format>',
+        'output format; wide also lists buckets, owners, and workloads that move by themselves',
+      )
         .choices(['table', 'wide', 'json', 'yaml'])
         .default('table'),
     )

@@ -1,64 +1,86 @@
 // The progress of an upgrade as text for a terminal.
-import type { Progress, Remaining, Share } from '../../core/progress/index.ts';
-import { pluralize } from '../../core/std/pluralize.ts';
+import { missesDate, type Progress, type Remaining, type Straggler } from '../../core/progress/index.ts';
 import { section, table } from '../shared/print.ts';
+import { dateText, headline, shareText, withCommas } from './headline.ts';
 
 interface Layout {
   readonly isWide: boolean;
   readonly columns: number | undefined;
+  readonly nowMs: number;
 }
 
-export function statusText(progress: Progress, { isWide, columns }: Layout): string {
-  const { stragglers, remaining, clusters } = progress;
-  const revisions = Object.entries(progress.revisions).map(([name, share]) => `${name}: ${shareText(share)}`);
-  const names = Object.keys(clusters);
-  const shares = Object.entries(clusters).map(([name, share]) => [name, shareText(share)]);
+export function statusText(progress: Progress, layout: Layout): string {
+  const { isWide, columns, nowMs } = layout;
+  const { stragglers, clusters, buckets, owners } = progress;
+  const revisions = Object.entries(progress.revisions).map(([name, share]) => `${name}: ${shareText([share])}`);
   const parts = [
-    `${headline(progress)}\n`,
+    `${headline(progress, nowMs)}\n`,
     section('By revision of rollouts.yml', revisions, columns),
-    names.length > 1 ? table([['CLUSTER', 'MOVED'], ...shares], columns) : '',
+    Object.keys(clusters).length > 1 ? shareTable('CLUSTER', clusters, layout) : '',
+    ...(isWide ? [shareTable('BUCKET', buckets, layout), shareTable('OWNER', owners, layout)] : []),
     section('Not reached', progress.unreachable, columns),
-    rows(
-      'Do not move by themselves',
-      stragglers.map((each) => [...cells(each), each.remedy]),
-      columns,
-    ),
-    isWide
-      ? rows(
-          'Move by themselves',
-          remaining.map((each) => [...cells(each), 'nothing']),
-          columns,
-        )
-      : '',
+    section('The mover moves no pods', idleMovers(progress), columns),
+    workloadTable('Do not move by themselves', ['WHY', 'WHAT TO DO'], stragglers.map(stragglerCells), layout),
+    remainingText(progress, layout),
   ];
   return parts.filter((part) => part !== '').join('\n');
 }
 
-function headline({ state, revisions, doneBy, stragglers }: Progress): string {
-  const shares = Object.values(revisions);
-  const pods = shares.reduce((sum, share) => sum + share.pods, 0);
-  const moved = shares.reduce((sum, share) => sum + share.moved, 0);
-  const all = shareText({ pods, moved });
-  if (state === 'finished') return `Finished: ${all} have the revision of rollouts.yml.`;
-  if (state === 'unknown') return `Unknown: ${all} have moved in the clusters that answered.`;
-  const date = doneBy === undefined ? '' : `, the others by ${doneBy.slice(0, 10)}`;
-  if (state === 'on-time') return `On time: ${all} have moved${date}.`;
-  if (stragglers.length === 0) return `Late: ${all} have moved; the date was ${doneBy?.slice(0, 10)}.`;
-  const need = stragglers.length === 1 ? 'does not move by itself' : 'do not move by themselves';
-  return `Late: ${all} have moved. ${pluralize(stragglers.length, 'workload')} ${need}.`;
+function shareTable(head: string, shares: Progress['clusters'], { columns }: Layout): string {
+  const rows = Object.entries(shares).map(([name, share]) => [
+    name === '' ? '-' : name,
+    shareText([share]),
+    withCommas(`${share.movedWorkloads} of ${share.workloads}`),
+  ]);
+  return table([[head, 'MOVED', 'WORKLOADS'], ...rows], columns);
 }
 
-function shareText({ pods, moved }: Pick<Share, 'pods' | 'moved'>): string {
-  const percent = pods === 0 ? 100 : Math.floor((moved * 100) / pods);
-  return `${moved} of ${pluralize(pods, 'pod')} (${percent} %)`;
+const idleTexts = {
+  paused: 'it is paused: set spec.paused of the Mesh to false',
+  'not-running': 'it has not reported in the last 5 minutes: start it, or set mover.pace in fairway.yml to off',
+} as const;
+
+function idleMovers({ movers }: Progress): readonly string[] {
+  return Object.entries(movers).flatMap(([name, condition]) =>
+    condition === 'running' ? [] : `${prefixOf(name)}${idleTexts[condition]}`,
+  );
 }
 
-function cells({ cluster, namespace, kind, name, owner, from, to, pods }: Remaining): readonly string[] {
-  const place = cluster === undefined ? '' : `${cluster}: `;
-  return [`${place}${namespace}/${kind}/${name}`, owner ?? '-', String(pods), `${from.join(', ')} → ${to}`];
+function stragglerCells(straggler: Straggler): readonly string[] {
+  const { because, message, remedy } = straggler;
+  return [...cells(straggler), because, message === undefined ? remedy : `${message}: ${remedy}`];
 }
 
-function rows(title: string, body: readonly (readonly string[])[], columns: number | undefined): string {
-  if (body.length === 0) return '';
-  return `${title}\n${table([['WORKLOAD', 'OWNER', 'PODS', 'REVISION', 'WHAT TO DO'], ...body], columns)}`;
+const mostRows = 20;
+const causes = { mover: 'by the mover', deploy: 'with its next deploy', nodes: 'when its nodes are replaced' } as const;
+
+function remainingText({ remaining, doneBy }: Progress, layout: Layout): string {
+  const row = ({ expectedBy, movesWith, ...each }: Remaining): readonly string[] => [
+    ...cells(each),
+    expectedBy === undefined || movesWith === undefined
+      ? 'unknown: no deploy or new node is due'
+      : `${dateText(expectedBy, layout.nowMs)}, ${causes[movesWith]}`,
+  ];
+  if (layout.isWide) return workloadTable('Move by themselves', ['EXPECTED'], remaining.map(row), layout);
+  const late = remaining.filter((each) => missesDate(each, doneBy));
+  const title = 'Miss the promised date, unless you deploy them or run `fairway move`';
+  const more = late.length > mostRows ? `and ${late.length - mostRows} more: see -o wide\n` : '';
+  return workloadTable(title, ['EXPECTED'], late.slice(0, mostRows).map(row), layout) + more;
+}
+
+function cells({ cluster = '', namespace, kind, name, owner, from, to, pods }: Remaining): readonly string[] {
+  const revisions = from.length === 0 ? to : `${from.join(', ')} → ${to}`;
+  return [`${prefixOf(cluster)}${namespace}/${kind}/${name}`, owner ?? '-', String(pods), revisions];
+}
+
+const prefixOf = (cluster: string): string => (cluster === '' ? '' : `${cluster}: `);
+
+function workloadTable(
+  title: string,
+  heads: readonly string[],
+  rows: readonly (readonly string[])[],
+  { columns }: Layout,
+): string {
+  if (rows.length === 0) return '';
+  return `${title}\n${table([['WORKLOAD', 'OWNER', 'PODS', 'REVISION', ...heads], ...rows], columns)}`;
 }

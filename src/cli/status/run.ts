@@ -21,6 +21,7 @@ export interface StatusFlags extends StatesFlags {
   readonly output: 'table' | 'wide' | 'json' | 'yaml';
 }
 
+const editedHint = 'give --edited';
 const watchMs = 10_000;
 const exitCodes = { finished: 0, 'on-time': 0, late: 1, unknown: 69 } as const;
 
@@ -28,7 +29,10 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
   for (;;) {
     const progress = await readProgress(flags, io);
     if (flags.output === 'json' || flags.output === 'yaml') await printData(io, flags.output, progress);
-    else io.stdout.write(statusText(progress, { isWide: flags.output === 'wide', columns: io.columns }));
+    else
+      io.stdout.write(
+        statusText(progress, { isWide: flags.output === 'wide', columns: io.columns, nowMs: io.nowMs() }),
+      );
     io.exitCode = exitCodes[progress.state];
     if (flags.watch !== true || progress.state === 'finished') return;
     const isReaderGone = io.stdout.readerGone?.then(() => true) ?? new Promise<never>(() => {});
@@ -40,19 +44,23 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const { shared, clusters, unreachable } = await readClusterStates(flags, io, readSelections);
   const editedMs = flags.edited === undefined ? lastEditMs(shared, flags.config, io) : parseTime(flags.edited);
-  return progressOf({ clusters, unreachable, editedMs, nowMs: io.nowMs() });
+  const progress = progressOf({ clusters, unreachable, editedMs, nowMs: io.nowMs() });
+  if (progress.doneBy === undefined && progress.remaining.length > 0)
+    writeLine(
+      io.stderr,
+      `note: Git does not know when ${shared.paths.rollouts} was edited, so there is no promised date: ${editedHint}`,
+    );
+  return progress;
 }
 
 function lastEditMs({ paths }: RolloutFiles, config: string, io: Io): number | undefined {
-  const hint = 'give --edited';
   try {
     const path = resolve(io.cwd, config, paths.rollouts);
-    const ms = parseRfc3339(lastCommit(path, dirname(path), hint));
+    const ms = parseRfc3339(lastCommit(path, dirname(path), editedHint));
     if (ms !== undefined) return ms;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
   }
-  writeLine(io.stderr, `note: Git does not know when ${paths.rollouts} was edited, so there is no date: ${hint}`);
   return undefined;
 }
 

@@ -1,6 +1,7 @@
 // Public API of progress: how far an upgrade is.
 
+export type { ClusterState } from './cluster-state.ts';
 export { type MoverState, meshPath, type Stop, stoppedRevisions, type Wave } from './mover-state.ts';
-export { type ClusterState, type ProgressInput, progressOf } from './progress.ts';
+export { missesDate, type ProgressInput, progressOf } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';
 export { type Use, usesOf } from './uses.ts';

@@ -1,169 +1,100 @@
 // Compares the running proxies of clusters with rollouts.yml.
-import { completionBound, type Fleet } from '../rollout/fleet/index.ts';
-import type { Hold } from '../rollout/hold/index.ts';
-import type { ClusterInventory, InventoryWorkload } from '../rollout/inventory/index.ts';
-import { longestDrainMs, stuckAmong, tagTest } from '../rollout/plan/index.ts';
-import { type Unreached, unreachedHint } from '../rollout/reach/index.ts';
-import { compareRevisions, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
-import {
-  type Labels,
-  losingNamespace,
-  type NamespaceSelection,
-  overridingLabel,
-  overridingLabelHint,
-  relabelCommand,
-  reselectHint,
-  revisionKey,
-  withoutOverriding,
-} from '../workload/index.ts';
-import type { MoverState } from './mover-state.ts';
+import { compareRevisions } from '../rollout/spec/index.ts';
+import { withoutUndefined } from '../std/json.ts';
+import { compareCodePoints } from '../std/order.ts';
+import { formatRfc3339 } from '../std/rfc3339.ts';
+import { type ClusterState, moverCondition } from './cluster-state.ts';
+import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
-
-export interface ClusterState {
-  /** The name of its context; '' for the current one. */
-  readonly name: string;
-  readonly inventory: ClusterInventory;
-  /** The rules of this cluster. */
-  readonly rollouts: Rollouts;
-  readonly lock?: Lock | undefined;
-  readonly fleet: Fleet;
-  /** Services that API servers ask about each change of Istio's resources, by their webhook configuration. */
-  readonly validators?: ReadonlyMap<string, string>;
-  readonly selections?: readonly NamespaceSelection[];
-  /** All labels of each namespace, for `selections`. The inventory has only some. */
-  readonly namespaceLabels?: ReadonlyMap<string, Labels>;
-  /** The active holds, by namespace. Absent: unknown. */
-  readonly holds?: ReadonlyMap<string, Hold>;
-  /** Absent if no mover has written its state. */
-  readonly mover?: MoverState & { readonly isPaused: boolean };
-}
+import { reasonFinder } from './stragglers.ts';
+import { type Counted, countWorkloads, isBehind } from './workloads.ts';
 
 export interface ProgressInput {
   readonly clusters: readonly ClusterState[];
   /** Names of the clusters that did not answer. */
   readonly unreachable: readonly string[];
-  /** When rollouts.yml was edited last, in milliseconds of Unix time; undefined: unknown. */
+  /** When rollouts.yml was edited last, in milliseconds of Unix time. Undefined: when the latest wave of each mover began. */
   readonly editedMs: number | undefined;
   readonly nowMs: number;
 }
 
-export function progressOf({ clusters, unreachable, editedMs, nowMs }: ProgressInput): Progress {
-  const found = clusters.map((cluster) => ({ cluster, workloads: workloadsOf(cluster) }));
+export function progressOf(input: ProgressInput): Progress {
+  const { unreachable } = input;
+  const found = input.clusters.map((cluster) => examine(cluster, input));
   const all = found.flatMap(({ workloads }) => workloads);
-  const behind = all.filter(({ pods, moved }) => moved < pods);
-  const stragglers = found.flatMap(({ cluster, workloads }) =>
-    workloads.flatMap(({ pods, moved, remaining, because }) =>
-      because === undefined || moved === pods
-        ? []
-        : { ...remaining, because, remedy: remedyOf(because, remaining, cluster) },
-    ),
-  );
-  const doneByMs = editedMs === undefined ? undefined : editedMs + Math.max(0, ...found.map(longestMs));
-  const isLate = stragglers.length > 0 || (behind.length > 0 && doneByMs !== undefined && nowMs > doneByMs);
-  const known = behind.length === 0 ? 'finished' : 'on-time';
+  const [stragglers, remaining] = [found.flatMap((each) => each.stragglers), found.flatMap((each) => each.remaining)];
+  const doneBy = dateOf(latest(found.map(({ deadlineMs }) => deadlineMs)));
+  const expectedBy = dateOf(latest(found.map(({ expectedMs }) => expectedMs)));
+  const isLate = stragglers.length > 0 || remaining.some((each) => missesDate(each, doneBy));
+  const known = remaining.length === 0 ? 'finished' : 'on-time';
   return {
     version: 1,
     state: isLate ? 'late' : unreachable.length > 0 ? 'unknown' : known,
-    ...(doneByMs === undefined ? {} : { doneBy: new Date(doneByMs).toISOString().replace(/\.\d+Z$/, 'Z') }),
-    revisions: sharesBy(all, ({ remaining }) => remaining.to, compareRevisions),
-    clusters: Object.fromEntries(found.map(({ cluster, workloads }) => [cluster.name, shareOf(workloads)])),
-    buckets: sharesBy(all, ({ bucket }) => bucket, compareRevisions),
-    owners: sharesBy(all, ({ remaining }) => remaining.owner ?? '', compareRevisions),
-    movers: {},
+    ...withoutUndefined({ doneBy, expectedBy }),
+    revisions: sharesBy(all, (each) => each.remaining.to, compareRevisions),
+    clusters: Object.fromEntries(found.map(({ name, workloads }) => [name, shareOf(workloads)])),
+    buckets: sharesBy(all, ({ bucket }) => bucket, compareCodePoints),
+    owners: sharesBy(all, (each) => each.remaining.owner ?? '', compareCodePoints),
+    movers: Object.fromEntries(found.flatMap(({ name, mover }) => (mover === undefined ? [] : [[name, mover]]))),
     unreachable,
     stragglers,
-    remaining: behind.flatMap(({ remaining, because }) => (because === undefined ? remaining : [])),
+    remaining,
   };
 }
 
-interface Found extends Pick<Share, 'pods' | 'moved'> {
-  readonly bucket: string;
-  readonly remaining: Remaining;
-  readonly because: Unreached | 'namespace-label' | undefined;
+/** Whether a workload is expected after the promised date, or not at any known time. */
+export function missesDate({ expectedBy }: Remaining, doneBy: string | undefined): boolean {
+  return doneBy !== undefined && (expectedBy === undefined || Date.parse(expectedBy) > Date.parse(doneBy));
 }
 
-/** The workloads with running proxies whose namespace has a revision. */
-function workloadsOf({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Found[] {
-  const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
-  const labelled = inventory.namespaces.filter(
-    ({ labels }) => overridingLabel(Object.fromEntries(labels)) !== undefined,
-  );
-  const keeping = new Set(labelled.map((namespace) => namespace.name));
-  const isTag = tagTest([{ rollouts, fleet }]);
-  return inventory.workloads.flatMap((workload) => {
-    const assignment = resolve(workload.namespace);
-    if (assignment.kind !== 'assigned' || workload.running === undefined) return [];
-    const { bucket, revision } = assignment;
-    const [stuck] = stuckAmong([workload], { kinds: fleet.kinds, isTag });
-    const isKept = keeping.has(workload.namespace) && workload.injected !== revision;
-    return { bucket, ...countsOf(workload, revision, name), because: isKept ? 'namespace-label' : stuck?.because };
-  });
-}
-
-function countsOf(
-  workload: InventoryWorkload,
-  to: string,
-  cluster: string,
-): Pick<Found, 'pods' | 'moved' | 'remaining'> {
-  const running = Object.entries(workload.running ?? {});
-  const others = running.filter(([revision]) => revision !== to);
-  const { namespace, kind, name, owner } = workload;
-  const place = cluster === '' ? {} : { cluster };
-  const identity = { ...place, namespace, kind, name, ...(owner === undefined ? {} : { owner }) };
-  const from = others.map(([revision]) => revision);
-  const pods = sum(running);
-  return { pods, moved: pods - sum(others), remaining: { ...identity, from, to, pods: sum(others) } };
-}
-
-function sum(running: readonly (readonly [string, number])[]): number {
-  return running.reduce((total, [, pods]) => total + pods, 0);
-}
-
-function shareOf(workloads: readonly Found[]): Share {
+function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
+  const workloads = countWorkloads(cluster);
+  const reasons = workloads.map(reasonFinder(cluster, nowMs));
+  const moving = workloads.filter((each, index) => isBehind(each) && reasons[index] === undefined);
+  const behind = workloads.filter(isBehind);
+  const sinceMs = editedMs ?? latest(behind.map(waveFinder(cluster)));
+  const hasDate = sinceMs !== undefined && behind.length > 0;
+  const deadlineMs = hasDate ? promisedByMs(cluster, workloads, sinceMs) : undefined;
+  const expected = expectedMoves(cluster, moving, { sinceMs: sinceMs ?? nowMs, nowMs, deadlineMs });
   return {
-    pods: workloads.reduce((total, { pods }) => total + pods, 0),
-    moved: workloads.reduce((total, { moved }) => total + moved, 0),
-    workloads: workloads.length,
-    movedWorkloads: workloads.filter(({ pods, moved }) => moved === pods).length,
-    machines: 0,
-    movedMachines: 0,
+    name: cluster.name,
+    mover: moverCondition(cluster, nowMs),
+    workloads,
+    deadlineMs,
+    expectedMs: latest(expected.map(({ atMs }) => atMs)),
+    stragglers: workloads.flatMap(({ remaining }, index) =>
+      reasons[index] ? { ...remaining, ...reasons[index] } : [],
+    ),
+    remaining: expected.map(({ workload: { remaining }, cause, atMs }) =>
+      Number.isFinite(atMs) ? { ...remaining, movesWith: cause, expectedBy: formatRfc3339(atMs) } : remaining,
+    ),
   };
+}
+
+function latest(timesMs: readonly (number | undefined)[]): number | undefined {
+  const known = timesMs.filter((each) => each !== undefined);
+  return known.length === 0 ? undefined : known.reduce((last, each) => Math.max(last, each));
+}
+
+function dateOf(ms: number | undefined): string | undefined {
+  return ms !== undefined && Number.isFinite(ms) ? formatRfc3339(ms) : undefined;
 }
 
 function sharesBy(
-  workloads: readonly Found[],
-  keyOf: (workload: Found) => string,
+  workloads: readonly Counted[],
+  keyOf: (workload: Counted) => string,
   compare: (a: string, b: string) => number,
 ): Readonly<Record<string, Share>> {
   const groups = Array.from(Map.groupBy(workloads, keyOf), ([key, some]) => [key, shareOf(some)] as const);
   return Object.fromEntries(groups.sort(([a], [b]) => compare(a, b)));
 }
 
-/** The label changes only to a revision that is installed: without an injector, new pods have no sidecar. */
-function remedyOf(
-  because: Unreached | 'namespace-label',
-  { namespace, to }: Remaining,
-  { name, inventory, selections = [], namespaceLabels }: ClusterState,
-): string {
-  if (because !== 'namespace-label') return unreachedHint(because);
-  if (!inventory.revisions.has(to)) return overridingLabelHint;
-  const before = namespaceLabels?.get(namespace) ?? {};
-  const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
-  if (selecting.length > 0) return reselectHint(selecting);
-  return `${relabelCommand(namespace, to)}${name === '' ? '' : ` --context ${name}`}`;
-}
-
-/** The longest time from an edit until all pods of a cluster have moved. */
-function longestMs({
-  cluster,
-  workloads,
-}: {
-  readonly cluster: ClusterState;
-  readonly workloads: readonly Found[];
-}): number {
-  const { inventory, fleet } = cluster;
-  const behind = workloads.filter(({ pods, moved }) => moved < pods);
-  const moving = behind.flatMap(({ bucket, remaining }) => remaining.from.map((revision) => ({ bucket, revision })));
-  const names = new Set(behind.map(({ remaining }) => remaining.namespace));
-  return completionBound(fleet, moving, longestDrainMs(inventory, names)).totalMs;
+function shareOf(workloads: readonly Counted[]): Share {
+  const share = { pods: 0, moved: 0, workloads: workloads.length, movedWorkloads: 0, machines: 0, movedMachines: 0 };
+  for (const { isMachines, size, remaining } of workloads) {
+    share[isMachines ? 'machines' : 'pods'] += size;
+    share[isMachines ? 'movedMachines' : 'moved'] += size - remaining.pods;
+    if (remaining.pods === 0) share.movedWorkloads++;
+  }
+  return share;
 }

@@ -8,8 +8,8 @@ const count = z.int().min(0);
 const share = z.strictObject({
   pods: count.describe('Running pods with a proxy.'),
   moved: count.describe('Those whose proxy has the revision of rollouts.yml.'),
-  workloads: count.describe('Workloads with such pods.'),
-  movedWorkloads: count.describe('Those of which all pods have moved.'),
+  workloads: count.describe('Workloads with such pods, and groups of virtual machines.'),
+  movedWorkloads: count.describe('Those that have moved completely.'),
   machines: count.describe('Virtual machines.'),
   movedMachines: count.describe('Those that have the revision of rollouts.yml.'),
 });
@@ -24,7 +24,11 @@ const remainingShape = {
   to: name.describe('The revision that rollouts.yml gives to the namespace.'),
   pods: count.describe('Pods or virtual machines that have not moved.'),
 };
-const remaining = z.strictObject(remainingShape);
+const remaining = z.strictObject({
+  ...remainingShape,
+  expectedBy: name.optional().describe('When it is expected to have moved, in RFC 3339. Absent: unknown.'),
+  movesWith: z.enum(['mover', 'deploy', 'nodes']).optional().describe('What is expected to move it first.'),
+});
 
 const straggler = z.strictObject({
   ...remainingShape,
@@ -39,7 +43,7 @@ const straggler = z.strictObject({
       'revision-stopped',
     ])
     .describe('The first reason that applies.'),
-  message: name.optional().describe('The reason and the end of a hold, or what the mover reported.'),
+  message: name.optional().describe('The reason and the end of a hold, or what has failed.'),
   remedy: name.describe('What to do about it.'),
 });
 
@@ -54,7 +58,7 @@ const progressSchema = z
     doneBy: name
       .optional()
       .describe(
-        'The promised date for all workloads but the stragglers, in RFC 3339. Absent if the time of the last edit is not known.',
+        'The promised date for all workloads but the stragglers, in RFC 3339. Absent if none is left, or if the time of the last edit is not known.',
       ),
     expectedBy: name
       .optional()

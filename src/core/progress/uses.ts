@@ -5,7 +5,7 @@ import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, overridingLabel } from '../workload/index.ts';
-import type { ClusterState } from './progress.ts';
+import type { ClusterState } from './cluster-state.ts';
 
 export interface Use {
   /** Absent for rollouts.yml, and if only one cluster was read. */

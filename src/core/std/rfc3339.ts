@@ -15,3 +15,8 @@ export function parseRfc3339(text: string): number | undefined {
   const noon = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day), 12));
   return Number.isNaN(ms) || noon.getUTCDate() !== Number(day) ? undefined : ms;
 }
+
+/** In UTC and whole seconds, as Kubernetes writes times. */
+export function formatRfc3339(ms: number): string {
+  return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
+}

@@ -1,6 +1,7 @@
 // Public API of review: Krispr's decisions about new pods.
 
 export { isServed, type Rules } from './decide.ts';
+export { lastDeploy } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
 export type { Guard } from './guard.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';

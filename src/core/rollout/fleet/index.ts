@@ -1,4 +1,6 @@
 // Public API of fleet: the settings of fairway.yml and what they mean.
+
+export { machinesMovedByMs, type PromisedBound, podsMovedByMs, promisedBound, type Work } from './dates.ts';
 export {
   type BucketReference,
   defaultFleet,
@@ -16,12 +18,12 @@ export {
   defaultMover,
   type FleetMover,
   proxiesPerMove,
+  unavailableLimit,
   type Way,
   ways,
   weekdays,
 } from './mover.ts';
 export {
-  type CompletionBound,
   completionBound,
   type MovingPods,
   remutateAfterMs,

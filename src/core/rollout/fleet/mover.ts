@@ -45,3 +45,9 @@ export const defaultMover: FleetMover = {
 
 /** How many proxies start for one pod. In place, these are the bridge and the pod's own one. */
 export const proxiesPerMove: Readonly<Record<Way, number>> = { 'in-place': 2, replace: 1 };
+
+/** How many machines of a group may be unavailable. A percentage is rounded down as for a Deployment, but to at least one. */
+export function unavailableLimit({ maxUnavailable }: FleetMover['machines'], size: number): number {
+  if (typeof maxUnavailable === 'number') return maxUnavailable;
+  return Math.max(1, Math.floor((size * Number.parseInt(maxUnavailable, 10)) / 100));
+}

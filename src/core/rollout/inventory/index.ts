@@ -2,6 +2,7 @@
 export { formatSnapshot } from './format-snapshot.ts';
 export { fromManifests } from './from-manifests.ts';
 export {
+  type Activity,
   type ClusterInventory,
   type InstalledRevision,
   type Inventory,
@@ -9,7 +10,8 @@ export {
   joinInventories,
   labelledRevision,
   withOwners,
+  workloadKey,
 } from './inventory.ts';
-export { countMachines, type Machines, machinesOf } from './machines.ts';
+export { countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
 export { type Namespace, parseNamespaces } from './namespaces.ts';
 export { parseSnapshot, type Snapshot, snapshotJsonSchema } from './snapshot.ts';

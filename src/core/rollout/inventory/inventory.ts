@@ -51,6 +51,25 @@ export interface ClusterInventory extends Inventory {
   readonly revisions: ReadonlyMap<string, InstalledRevision>;
   /** When the oldest node was created: RFC 3339. */
   readonly oldestNode?: string | undefined;
+  /** Sorted. The file of a snapshot lacks this field and the next, because they change all the time. */
+  readonly nodesCreatedMs?: readonly number[];
+  /** By `workloadKey`. */
+  readonly activity?: ReadonlyMap<string, Activity>;
+}
+
+/** The deploys of a workload, as far as they are known. */
+export interface Activity {
+  readonly createdMs?: number | undefined;
+  /** The last deploy. */
+  readonly deployedMs?: number | undefined;
+  /** How often its pod template has changed. */
+  readonly redeploys?: number;
+  /** Set if its roll-out does not finish without help. */
+  readonly failure?: { readonly message: string; readonly remedy: string } | undefined;
+}
+
+export function workloadKey({ namespace, kind, name }: Pick<InventoryWorkload, 'namespace' | 'kind' | 'name'>): string {
+  return `${namespace}/${kind}/${name}`;
 }
 
 /** Shared, because most namespaces of a long list have no labels. */
@@ -62,7 +81,7 @@ export function joinInventories(parts: readonly Inventory[]): Inventory {
   const workloads = new Map<string, InventoryWorkload>();
   for (const part of parts) {
     for (const workload of part.workloads) {
-      workloads.set(`${workload.namespace}/${workload.kind}/${workload.name}`, workload);
+      workloads.set(workloadKey(workload), workload);
       if (!labels.has(workload.namespace)) labels.set(workload.namespace, noLabels);
     }
     for (const { name, labels: more } of part.namespaces) {

@@ -19,6 +19,11 @@ export function machinesOf(entries: readonly JsonObject[], usual?: string): read
   return [...groups.values()].flatMap((some) => some.slice(0, 1).map((first) => ({ ...first, count: some.length })));
 }
 
+/** The machines of each workload. */
+export function machineGroups(machines: readonly Machines[] = []): readonly (readonly Machines[])[] {
+  return [...Map.groupBy(machines, ({ namespace, workload }) => `${namespace}/${workload}`).values()];
+}
+
 export function countMachines(machines: readonly Machines[]): number {
   return machines.reduce((sum, { count }) => sum + count, 0);
 }

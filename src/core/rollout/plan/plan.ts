@@ -2,16 +2,17 @@
 // cannot move, and when the upgrade is finished.
 
 import type { Problem } from '../../std/errors.ts';
-import { type CompletionBound, completionBound, type Fleet, type MovingPods } from '../fleet/index.ts';
+import type { PromisedBound } from '../fleet/index.ts';
 import type { Inventory } from '../inventory/index.ts';
 import { isUnassigned } from '../reach/index.ts';
 import { type Assignment, createResolver, type Resolver, slots } from '../spec/index.ts';
+import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, lateWorkloads } from './late.ts';
 import { type Move, movesOf } from './moves.ts';
 import { getsNativeSidecars } from './native.ts';
 import { type Shadowed, type StuckWorkload, shadowedBy, sidecarNamespaces, stuckAmong, tagTest } from './obstacles.ts';
-import { longestDrainMs, meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
+import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import type { Side } from './side.ts';
 import { warningsOf } from './warnings.ts';
@@ -44,8 +45,7 @@ export interface Plan {
   readonly late: readonly LatePair[];
   readonly stuck: readonly StuckWorkload[];
   readonly shadowed: readonly Shadowed[];
-  /** `machinesMs` is set if virtual machines move. If no pods move with them, the times of pods are 0. */
-  readonly bound: CompletionBound & { readonly machinesMs?: number };
+  readonly bound: PromisedBound;
   /** The latest end of the upgrade, in milliseconds of Unix time. It has no meaning if no namespace gets another revision. */
   readonly doneByMs: number;
   /** Whether pods move from an Istio before 1.27 to a later one, which injects native sidecars by default. */
@@ -69,7 +69,7 @@ export function plan({ from, to, inventory, nowMs }: PlanInput): Plan {
   const arriving = moves.filter((move) => move.to !== undefined);
   const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
   const stuck = stuckAmong([...meshedIn(movable, arrivingNames), ...late], { kinds: to.fleet.kinds, isTag });
-  const bound = boundOf(to.fleet, movable, { arriving, buckets });
+  const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
   const needless = moves.filter((move) => move.needless).length;
   return {
@@ -122,38 +122,10 @@ function followersOf(inventory: Inventory, { resolve }: Resolver) {
   return { shadowed, resolved, following, movable: { ...inventory, workloads: meshedIn(inventory, ofPods) } };
 }
 
-/** Pods and virtual machines move at the same time. */
-function boundOf(
-  fleet: Fleet,
-  inventory: Inventory,
-  { arriving, buckets }: { readonly arriving: readonly Move[]; readonly buckets: readonly BucketChange[] },
-): Plan['bound'] {
-  const names = new Set(arriving.map(({ namespace }) => namespace));
-  const leaving = inventory.namespaces.length > 0 ? arriving.map(podsOfMove) : buckets.flatMap(podsOfBucket);
-  const bound = completionBound(fleet, leaving, longestDrainMs(inventory, names));
-  const withMachines = arriving.filter(({ machines }) => machines !== undefined);
-  if (withMachines.length === 0) return bound;
-  const machinesMs = fleet.mover.machines.spreadMs;
-  return withMachines.length === arriving.length && meshedIn(inventory, names).length === 0
-    ? { ageMs: 0, nodeLifetimeMs: 0, drainMs: 0, assumedLifetime: false, machinesMs, totalMs: machinesMs }
-    : { ...bound, machinesMs, totalMs: Math.max(bound.totalMs, machinesMs) };
-}
-
-/** The last date of ECMAScript. Kubernetes accepts grace periods that are longer. */
-const latestDateMs = 8.64e15;
-
 function unassignedIn({ workloads }: Inventory, { resolve }: Resolver): readonly string[] {
   return workloads
     .filter(({ namespace, outsideMesh }) => !outsideMesh && isUnassigned(resolve(namespace)))
     .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
-}
-
-function podsOfMove({ from, bucket }: Move): MovingPods {
-  return { bucket: bucket?.to ?? bucket?.from ?? '', revision: from };
-}
-
-function podsOfBucket({ bucket, moved }: BucketChange): readonly MovingPods[] {
-  return moved.map(({ from }) => ({ bucket, revision: from }));
 }
 
 /** Two sides with the same salt share the hashes of the names. */

@@ -1,5 +1,11 @@
 // Counts workloads, pods and owners of a set of namespaces. Workloads outside the mesh do not count.
-import { countMachines, type Inventory, type InventoryWorkload, type Machines } from '../inventory/index.ts';
+import {
+  countMachines,
+  type Inventory,
+  type InventoryWorkload,
+  type Machines,
+  machineGroups,
+} from '../inventory/index.ts';
 
 export interface Scale {
   readonly namespaces: number;
@@ -35,8 +41,7 @@ export function sizeOf(
   workloads: readonly InventoryWorkload[],
   machines: readonly Machines[] = [],
 ): Pick<Scale, 'workloads' | 'pods' | 'machines'> {
-  const groups = new Set(machines.map(({ namespace, workload }) => `${namespace}/${workload}`));
-  const size = { workloads: workloads.length + groups.size, pods: podsOf(workloads) };
+  const size = { workloads: workloads.length + machineGroups(machines).length, pods: podsOf(workloads) };
   return machines.length === 0 ? size : { ...size, machines: countMachines(machines) };
 }
 

@@ -1,4 +1,6 @@
 // Public API of reach: workloads that do not move to another revision automatically, and the kinds that Krispr watches.
+
+export { isMovable, movableSizes } from './movable.ts';
 export {
   gatewayOutage,
   type Subject,

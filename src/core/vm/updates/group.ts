@@ -1,5 +1,5 @@
 // Chooses the machines of one workload group whose updates begin now.
-import type { FleetMover } from '../../rollout/fleet/index.ts';
+import { type FleetMover, unavailableLimit } from '../../rollout/fleet/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
@@ -79,11 +79,7 @@ const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
 const isChanging = (machine: Machine): boolean => ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
 
-/** Rounded down as for a Deployment, but at least one. */
-function limitOf({ machines, limits: { maxUnavailable } }: Group): number {
-  if (typeof maxUnavailable === 'number') return maxUnavailable;
-  return Math.max(1, Math.floor((machines.length * Number.parseInt(maxUnavailable, 10)) / 100));
-}
+const limitOf = ({ limits, machines }: Group): number => unavailableLimit(limits, machines.length);
 
 /** As many candidates as the limit allows. Zones with fewer unavailable machines come first. */
 function withinLimit(

@@ -1,0 +1,60 @@
+// The first line of `fairway status`: how far the upgrade is, and when it ends.
+import type { Progress, Share, Straggler } from '../../core/progress/index.ts';
+import { dayMs } from '../../core/std/duration.ts';
+import { pluralize } from '../../core/std/pluralize.ts';
+
+/** It counts the revisions that pods still have to reach, because the others would hide how far the upgrade is. */
+export function headline(progress: Progress, nowMs: number): string {
+  const { state, revisions, stragglers, remaining } = progress;
+  const all = shareText(Object.values(revisions));
+  if (state === 'finished') return `Finished: ${all} have the revision of rollouts.yml.`;
+  if (state === 'unknown') return `Unknown: ${all} have moved in the clusters that answered.`;
+  const wanted = new Set([...stragglers, ...remaining].map(({ to }) => to));
+  const names = Object.keys(revisions).filter((name) => wanted.has(name));
+  const [counts, percent] = countsOf(names.flatMap((name) => revisions[name] ?? []));
+  return `${names.join(', ')}: ${counts}, ${percent} %; ${outlook(progress, nowMs)}`;
+}
+
+function outlook({ state, stragglers, remaining, doneBy, expectedBy }: Progress, nowMs: number): string {
+  const expected = expectedBy === undefined ? 'no date expected' : dateText(expectedBy, nowMs);
+  const dates = doneBy === undefined ? expected : `${expected}, promised ${dateText(doneBy, nowMs)}`;
+  if (stragglers.length > 0) return `${needOf(stragglers)}${remaining.length > 0 ? `; the rest: ${dates}` : ''}`;
+  if (doneBy === undefined) return expectedBy === undefined ? expected : `expected: ${expected}`;
+  return `${state === 'late' ? 'late' : 'on time'}: ${dates}`;
+}
+
+function needOf(stragglers: readonly Straggler[]): string {
+  const namespaces = new Set(stragglers.map(({ cluster, namespace }) => `${cluster} ${namespace}`));
+  if (stragglers.every(({ because }) => because === 'namespace-label'))
+    return `next: change the label of ${pluralize(namespaces.size, 'namespace')}`;
+  const need = stragglers.length === 1 ? 'does not move by itself' : 'do not move by themselves';
+  return `late: ${withCommas(pluralize(stragglers.length, 'workload'))} ${need}`;
+}
+
+/** The sum of the shares. */
+export function shareText(shares: readonly Share[]): string {
+  const [counts, percent] = countsOf(shares);
+  return `${counts} (${percent} %)`;
+}
+
+function countsOf(shares: readonly Share[]): readonly [counts: string, percent: number] {
+  const sum = (key: keyof Share): number => shares.reduce((total, share) => total + share[key], 0);
+  const [moved, all] = [sum('moved') + sum('movedMachines'), sum('pods') + sum('machines')];
+  const machines = sum('machines') === 0 ? '' : ` and ${sum('movedMachines')} of ${pluralize(sum('machines'), 'VM')}`;
+  const counts = `${sum('moved')} of ${pluralize(sum('pods'), 'pod')}${machines}`;
+  return [withCommas(counts), all === 0 ? 100 : Math.floor((moved * 100) / all)];
+}
+
+export function withCommas(text: string): string {
+  return text.replace(/\B(?=(?:\d{3})+\b)/g, ',');
+}
+
+const days = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', timeZone: 'UTC' });
+
+/** A near date has its time, and a far one its year. */
+export function dateText(time: string, nowMs: number): string {
+  const date = new Date(time);
+  const distanceMs = Math.abs(date.getTime() - nowMs);
+  if (distanceMs < 2 * dayMs) return `${days.format(date)} ${time.slice(11, 16)} UTC`;
+  return distanceMs < 180 * dayMs ? days.format(date) : `${days.format(date)} ${date.getUTCFullYear()}`;
+}

@@ -1,0 +1,36 @@
+// What is known of one cluster, and whether its mover works.
+import type { Fleet } from '../rollout/fleet/index.ts';
+import type { Hold } from '../rollout/hold/index.ts';
+import type { ClusterInventory } from '../rollout/inventory/index.ts';
+import type { Lock, Rollouts } from '../rollout/spec/index.ts';
+import { clockSkewMs } from '../std/duration.ts';
+import { parseRfc3339 } from '../std/rfc3339.ts';
+import type { Labels, NamespaceSelection } from '../workload/index.ts';
+import type { MoverState } from './mover-state.ts';
+import type { Progress } from './schema.ts';
+
+export interface ClusterState {
+  /** The name of its context; '' for the current one. */
+  readonly name: string;
+  readonly inventory: ClusterInventory;
+  /** The rules of this cluster. */
+  readonly rollouts: Rollouts;
+  readonly lock?: Lock | undefined;
+  readonly fleet: Fleet;
+  /** Services that API servers ask about each change of Istio's resources, by their webhook configuration. */
+  readonly validators?: ReadonlyMap<string, string>;
+  readonly selections?: readonly NamespaceSelection[];
+  /** All labels of each namespace, for `selections`. The inventory has only some. */
+  readonly namespaceLabels?: ReadonlyMap<string, Labels>;
+  /** The active holds, by namespace. Absent: unknown. */
+  readonly holds?: ReadonlyMap<string, Hold>;
+  /** Absent if no mover has written its state. */
+  readonly mover?: MoverState & { readonly isPaused: boolean };
+}
+
+/** Undefined if fairway.yml lets no mover move pods. */
+export function moverCondition({ fleet, mover }: ClusterState, nowMs: number): Progress['movers'][string] | undefined {
+  if (fleet.mover.pace === 'off') return undefined;
+  if (mover === undefined || nowMs - (parseRfc3339(mover.seenAt) ?? 0) > clockSkewMs) return 'not-running';
+  return mover.isPaused ? 'paused' : 'running';
+}

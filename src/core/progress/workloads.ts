@@ -1,0 +1,72 @@
+// The workloads of a cluster that have running proxies, each compared with the revision of its namespace.
+import {
+  type Activity,
+  type ClusterInventory,
+  type InventoryWorkload,
+  machineGroups,
+  withOwners,
+  workloadKey,
+} from '../rollout/inventory/index.ts';
+import { stuckAmong, tagTest } from '../rollout/plan/index.ts';
+import type { Unreached } from '../rollout/reach/index.ts';
+import { createResolver, slots } from '../rollout/spec/index.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { Remaining } from './schema.ts';
+
+export interface Counted {
+  readonly kind: string;
+  readonly bucket: string;
+  readonly isMachines: boolean;
+  /** Its pods or machines, moved or not. */
+  readonly size: number;
+  readonly remaining: Remaining;
+  /** The revision of its new pods, unless Krispr relabels them. */
+  readonly injected: string | undefined;
+  /** Why it does not move without the mover. */
+  readonly stuck: Unreached | undefined;
+  readonly activity: Activity;
+}
+
+/** Workloads whose namespace has no revision are left out. */
+export function countWorkloads({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Counted[] {
+  const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
+  const movement = { kinds: fleet.kinds, isTag: tagTest([{ rollouts, fleet }]) };
+  const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
+    withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
+      const { namespace, kind, running, injected } = workload;
+      const assignment = resolve(namespace);
+      if (assignment.kind !== 'assigned' || running === undefined) return [];
+      const { bucket, revision } = assignment;
+      const stuck = isMachines ? undefined : stuckAmong([workload], movement)[0]?.because;
+      const activity = inventory.activity?.get(workloadKey(workload)) ?? {};
+      const remaining = remainingOf(workload, revision, name);
+      return { kind, bucket, isMachines, size: sum(Object.entries(running)), remaining, injected, stuck, activity };
+    });
+  return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
+}
+
+export function isBehind({ remaining }: Counted): boolean {
+  return remaining.pods > 0;
+}
+
+/** Machines whose revision is unknown are left out, because they would never count as moved. */
+function machineWorkloads({ machines }: ClusterInventory): readonly InventoryWorkload[] {
+  return machineGroups(machines?.filter(({ revision }) => revision !== undefined)).map((group) => {
+    const { namespace = '', workload = '' } = group[0] ?? {};
+    const [kind = '', name = ''] = workload.split('/');
+    const running = Object.fromEntries(group.map(({ revision = '', count }) => [revision, count]));
+    return { namespace, kind, name, running, pods: 0, outsideMesh: false };
+  });
+}
+
+function remainingOf(workload: InventoryWorkload, to: string, cluster: string): Remaining {
+  const { namespace, kind, name, owner, running = {} } = workload;
+  const others = Object.entries(running).filter(([revision]) => revision !== to);
+  const place = cluster === '' ? {} : { cluster };
+  const identity = { ...place, namespace, kind, name, ...(owner === undefined || owner === '' ? {} : { owner }) };
+  return { ...identity, from: others.map(([revision]) => revision), to, pods: sum(others) };
+}
+
+function sum(running: readonly (readonly [string, number])[]): number {
+  return running.reduce((total, [, pods]) => total + pods, 0);
+}

@@ -1,0 +1,81 @@
+// How long the mover needs, and the promised end of an upgrade that follows from it. `plan` and `status` use the same arithmetic.
+import { dayMs } from '../../std/duration.ts';
+import { type FleetMover, proxiesPerMove, unavailableLimit } from './mover.ts';
+import type { CompletionBound } from './settings.ts';
+import { afterOpenMs } from './windows.ts';
+
+/** Pods or virtual machines that the mover has to move. */
+export interface Work {
+  /** Their number in each workload. */
+  readonly sizes: readonly number[];
+  /** Whether all of them go to an older revision. */
+  readonly isBack: boolean;
+}
+
+export interface Upgrade {
+  /** Of pods without the mover. Undefined: only machines move. */
+  readonly unaided: CompletionBound | undefined;
+  /** Undefined if the mover has no way for some of the pods. */
+  readonly pods: Work | undefined;
+  readonly machines: Work;
+}
+
+/** If only machines move, the times of pods are 0. */
+export interface PromisedBound extends CompletionBound {
+  /** Until the mover has moved all pods. Absent unless that is sooner than without it. */
+  readonly moverMs?: number;
+  /** Until all virtual machines are updated. Absent if none moves. */
+  readonly machinesMs?: number;
+}
+
+const minuteMs = 60_000;
+/** Assumed times: from a commit until the mover has read it, for the move of a pod, and for the update of a machine. */
+const [deliveryMs, podMoveMs, machineUpdateMs] = [10 * minuteMs, minuteMs / 2, 5 * minuteMs];
+const withoutPods: CompletionBound = { ageMs: 0, nodeLifetimeMs: 0, drainMs: 0, totalMs: 0, assumedLifetime: false };
+
+/** The longest time from an edit until everything has moved. Pods and virtual machines move at the same time. */
+export function promisedBound(mover: FleetMover, upgrade: Upgrade, editedMs: number): PromisedBound {
+  const { unaided = withoutPods, pods, machines } = upgrade;
+  const nowMs = editedMs + deliveryMs;
+  const moverMs = pods && podsMovedByMs(mover, pods, { sinceMs: nowMs, nowMs }) - editedMs;
+  const bound =
+    moverMs !== undefined && moverMs < unaided.totalMs ? { ...unaided, moverMs, totalMs: moverMs } : unaided;
+  if (machines.sizes.length === 0) return bound;
+  const machinesMs = machinesMovedByMs(mover, machines, { sinceMs: editedMs, nowMs }) - editedMs;
+  return { ...bound, machinesMs, totalMs: Math.max(bound.totalMs, machinesMs) };
+}
+
+interface Times {
+  /** When the work began. */
+  readonly sinceMs: number;
+  readonly nowMs: number;
+  /** The promised date, for the pace `deadline`. */
+  readonly deadlineMs?: number | undefined;
+}
+
+/** When the mover has moved the pods, even if all of them wait until the end of its pace. Infinite if it does not move them. */
+export function podsMovedByMs(mover: FleetMover, work: Work, { sinceMs, nowMs, deadlineMs }: Times): number {
+  const { pace } = mover;
+  const busyMs = podsBusyMs(mover, work);
+  if (pace === 0 && work.isBack) return nowMs + busyMs;
+  if (typeof pace === 'number') return afterOpenMs(mover, Math.max(nowMs, sinceMs + pace), busyMs);
+  if (pace === 'off' || deadlineMs === undefined) return Number.POSITIVE_INFINITY;
+  // The mover begins one open day before the deadline.
+  const endMs = busyMs > dayMs ? afterOpenMs(mover, deadlineMs, busyMs - dayMs) : deadlineMs;
+  return Math.max(endMs, afterOpenMs(mover, nowMs, busyMs));
+}
+
+/** The rate limits all pods together, and the pods of one workload move one after the other. */
+function podsBusyMs({ ways, proxiesPerMinute }: FleetMover, { sizes }: Work): number {
+  const proxies = sizes.reduce((sum, size) => sum + size, 0) * Math.max(...ways.map((way) => proxiesPerMove[way]));
+  const atRateMs = Math.ceil((proxies * 60) / proxiesPerMinute) * 1000;
+  return sizes.reduce((most, size) => Math.max(most, size * podMoveMs), atRateMs);
+}
+
+/** When the mover has updated the machines. A rollback ignores the spread, windows and freezes. */
+export function machinesMovedByMs(mover: FleetMover, { sizes, isBack }: Work, { sinceMs, nowMs }: Times): number {
+  const rounds = sizes.map((size) => Math.ceil(size / unavailableLimit(mover.machines, size)));
+  const busyMs = machineUpdateMs * rounds.reduce((most, each) => Math.max(most, each), 0);
+  if (isBack) return nowMs + busyMs;
+  return afterOpenMs(mover, Math.max(nowMs, sinceMs + mover.machines.spreadMs - busyMs), busyMs);
+}

@@ -1,0 +1,57 @@
+// How long the moves of an edit take at most.
+import { hasVersion } from '../../std/revision-name.ts';
+import { completionBound, type Fleet, type MovingPods, type PromisedBound, promisedBound } from '../fleet/index.ts';
+import { countMachines, type Inventory, machineGroups } from '../inventory/index.ts';
+import { movableSizes } from '../reach/index.ts';
+import { compareRevisions } from '../spec/index.ts';
+import type { BucketChange } from './buckets.ts';
+import type { Move } from './moves.ts';
+import type { StuckWorkload } from './obstacles.ts';
+import { longestDrainMs, meshedIn } from './scale.ts';
+
+/** The last date of ECMAScript. Kubernetes accepts grace periods that are longer. */
+export const latestDateMs = 8.64e15;
+
+interface Edit {
+  /** The moves that end on a revision. */
+  readonly arriving: readonly Move[];
+  readonly buckets: readonly BucketChange[];
+  readonly stuck: readonly StuckWorkload[];
+  readonly nowMs: number;
+}
+
+export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets, stuck, nowMs }: Edit): PromisedBound {
+  const names = new Set(arriving.map(({ namespace }) => namespace));
+  const leaving = inventory.namespaces.length > 0 ? arriving.map(podsOfMove) : buckets.flatMap(podsOfBucket);
+  const isBack = leaving.every(({ revision = '', to = '' }) => isOlderVersion(to, revision));
+  const reasons = new Map(stuck.map(({ workload, because }) => [workload, because]));
+  const workloads = meshedIn(inventory, names).map(({ namespace, kind, name, pods }) => ({
+    kind,
+    size: pods,
+    stuck: reasons.get(`${namespace}/${kind}/${name}`),
+  }));
+  const sizes = movableSizes(fleet.mover, workloads);
+  const groups = machineGroups(inventory.machines?.filter(({ namespace }) => names.has(namespace)));
+  const hasPods = groups.length === 0 || workloads.length > 0 || arriving.some((move) => move.machines === undefined);
+  const upgrade = {
+    unaided: hasPods ? completionBound(fleet, leaving, longestDrainMs(inventory, names)) : undefined,
+    pods: sizes && { sizes, isBack },
+    machines: { sizes: groups.map(countMachines), isBack },
+  };
+  return promisedBound(fleet.mover, upgrade, nowMs);
+}
+
+/** Names without a version, such as `stable`, have no order. */
+export function isOlderVersion(revision: string, than: string): boolean {
+  return hasVersion(revision) && hasVersion(than) && compareRevisions(revision, than) < 0;
+}
+
+type Leaving = MovingPods & { readonly to: string | undefined };
+
+function podsOfMove({ from, to, bucket }: Move): Leaving {
+  return { bucket: bucket?.to ?? bucket?.from ?? '', revision: from, to };
+}
+
+function podsOfBucket({ bucket, moved }: BucketChange): readonly Leaving[] {
+  return moved.map(({ from, to }) => ({ bucket, revision: from, to }));
+}
