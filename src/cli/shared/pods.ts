@@ -1,7 +1,15 @@
 // Reads the running pods of a cluster: who owns them, and the revisions of their proxies.
 import type { RunningProxies, Snapshot } from '../../core/admission/injectors/index.ts';
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
-import { injectedRevision, membershipOf, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
+import {
+  type Controller,
+  injectedRevision,
+  membershipOf,
+  proxyRevision,
+  revisionKey,
+  revisionName,
+  topControllers,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
 
@@ -37,23 +45,6 @@ export function podFacts({
   };
 }
 
-interface Controller {
-  readonly kind: string;
-  readonly name?: string;
-}
-
-/** The workload that a pod belongs to: for a ReplicaSet its own controller, and without one the pod itself. */
-export function topControllers(replicaSets: readonly Named[]): (pod: Named) => Controller {
-  const ownerOfSet = new Map(
-    replicaSets.map((set) => [`${set.metadata.namespace}/${set.metadata.name}`, ownerOf(set)]),
-  );
-  return ({ metadata }) => {
-    const owner = ownerOf({ metadata });
-    const top = owner?.kind === 'ReplicaSet' ? ownerOfSet.get(`${metadata.namespace}/${owner.name}`) : undefined;
-    return top ?? owner ?? { kind: 'Pod', name: metadata.name };
-  };
-}
-
 interface OwnedPod {
   readonly metadata: Named['metadata'];
   readonly owner: Controller;
@@ -80,8 +71,4 @@ function proxiesOf(owned: readonly OwnedPod[]): readonly RunningProxies[] {
       found.set(`${workload} ${injected} moved`, { workload, revision: injected, isMovedAway: true });
   }
   return [...found.values()];
-}
-
-export function ownerOf({ metadata }: Named): Controller | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }

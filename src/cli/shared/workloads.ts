@@ -13,6 +13,7 @@ import {
   type KindTable,
   kindTable,
   membershipOf,
+  ownerOf,
   podFactsOf,
   revisionKey,
   templatePath,
@@ -22,7 +23,6 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanWorkload, type Workload } from './lean-workload.ts';
 import { list, type Named } from './list-objects.ts';
-import { ownerOf } from './pods.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
 const usualKinds: readonly FleetKind[] = [

@@ -21,16 +21,18 @@ import {
   injectedRevision,
   type Labels,
   overridingKeys,
+  ownerOf,
   proxyRevision,
   revisionKey,
   revisionName,
   selectableLabels,
+  topControllers,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, namespacesOf, replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { list, listIfServed, metadataOnly, type Named } from '../shared/list-objects.ts';
-import { ownerOf, runningPods, topControllers } from '../shared/pods.ts';
+import { runningPods } from '../shared/pods.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 
 export async function readInventory(

@@ -53,3 +53,4 @@ export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-fac
 export { selectorsByRevision } from './pod-selectors.ts';
 export { injectedRevision, movedProxyKey, proxyRevision, revisionName } from './proxy-revision.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
+export { type Controller, ownerOf, replacedKey, topControllers } from './top-controllers.ts';
