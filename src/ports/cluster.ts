@@ -10,6 +10,8 @@ export interface Resource {
   readonly namespace?: string;
   /** Selects only the object with this name. */
   readonly name?: string;
+  /** A field selector, instead of `name`. */
+  readonly fields?: string;
 }
 
 export interface ClusterRequest {

@@ -227,12 +227,13 @@ const metadataList = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.
 const metadataEvents = 'application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io';
 
 function pathOf(
-  { group, version, plural, namespace, name }: Resource,
+  { group, version, plural, namespace, name, fields }: Resource,
   query: Readonly<Record<string, string>>,
 ): string {
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
   const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  const selector = name === undefined ? {} : { fieldSelector: `metadata.name=${name}` };
+  const fieldSelector = name === undefined ? fields : `metadata.name=${name}`;
+  const selector = fieldSelector === undefined ? {} : { fieldSelector };
   return `${root}${scope}/${plural}?${new URLSearchParams({ ...query, ...selector })}`;
 }
 

@@ -76,7 +76,7 @@ export async function movePod(context: MoveContext, move: PodMove, onStep: (step
       }
     }
   } finally {
-    context.starts.end(move.name);
+    context.starts.end(move.uid ?? move.name);
     await context.gate.finish(move.name);
   }
 }
@@ -105,6 +105,7 @@ class Handover {
     const { policy, proven, nowMs } = this.#context;
     const pod = await this.#pod.read();
     if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return { kind: 'gone' };
+    this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
     const { own, bridges } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = bridges.filter(({ name, problem }) => problem === undefined || name === this.#started);
@@ -164,7 +165,6 @@ class Handover {
 
   /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
   async #startBridge(pod: Pod): Promise<void> {
-    this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
     await this.#pod.patch({ metadata: movedMetadata(pod, this.#move.destination) });
     const bridge = bridgeFor(pod, this.#move.injected);
     await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');

@@ -5,6 +5,7 @@ import {
   type Controller,
   injectedRevision,
   membershipOf,
+  notEnded,
   proxyRevision,
   revisionKey,
   revisionName,
@@ -13,8 +14,7 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
 
-const running = encodeURIComponent('status.phase!=Succeeded,status.phase!=Failed');
-export const runningPods = `/api/v1/pods?fieldSelector=${running}`;
+export const runningPods = `/api/v1/pods?fieldSelector=${encodeURIComponent(notEnded)}`;
 
 export async function readPods(cluster: ApiServer): Promise<readonly Named[]> {
   return await list<Named>(cluster, runningPods, metadataOnly);

@@ -29,7 +29,7 @@ export interface Stop {
   readonly remedy: string;
 }
 
-const mostFailures = 3;
+export const mostFailures = 3;
 
 /** The revisions to which no further pod of the cluster moves. */
 export function stoppedRevisions(stops: readonly Stop[]): readonly string[] {

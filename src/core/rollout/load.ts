@@ -119,7 +119,9 @@ export function loadFleet(fleet: Parsed<Fleet> | undefined, cluster?: string): P
   const clusterSettings = value.clusters.get(cluster);
   if (clusterSettings === undefined)
     return { kind: 'invalid', problems: [...problems, unknownCluster(cluster, value.clusters)] };
-  return { kind: 'valid', value: { ...value, exclude: [...value.exclude, ...clusterSettings.exclude] }, problems };
+  const { exclude, proxiesPerMinute = value.mover.proxiesPerMinute } = clusterSettings;
+  const mover = { ...value.mover, proxiesPerMinute };
+  return { kind: 'valid', value: { ...value, mover, exclude: [...value.exclude, ...exclude] }, problems };
 }
 
 function unknownCluster(name: string, clusters: ReadonlyMap<string, unknown>): Problem {

@@ -11,3 +11,6 @@ export function isFinished(kind: string, status: unknown): boolean {
     .filter((each): each is JsonObject => isObject(each))
     .some(({ type, status: value }) => ends.includes(type) && value === 'True');
 }
+
+/** The field selector for pods that have not ended. */
+export const notEnded = 'status.phase!=Succeeded,status.phase!=Failed';

@@ -2,7 +2,7 @@
 
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
-export { isFinished } from './finished.ts';
+export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway } from './gateway-api.ts';
 export { minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
@@ -51,6 +51,13 @@ export { firstNativeIstioMinor, firstNativeSidecarMinor, stableNativeSidecarMino
 export { controllerKey, controllerReference } from './owner.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByRevision } from './pod-selectors.ts';
-export { injectedRevision, movedProxyKey, proxyRevision, revisionName } from './proxy-revision.ts';
+export {
+  injectedRevision,
+  managedGatewayKey,
+  movedProxyKey,
+  moverKey,
+  proxyRevision,
+  revisionName,
+} from './proxy-revision.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { type Controller, ownerOf, replacedKey, topControllers } from './top-controllers.ts';

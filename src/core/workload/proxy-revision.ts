@@ -5,8 +5,11 @@ import { defaultRevision, injectionStatusKey, injectKey, type Labels, revisionKe
 /** Annotation with the record of `fairway move`: the proxy that replaced the injected one. */
 export const movedProxyKey = 'fairway.dev/moved-proxy';
 
+/** Annotation of the mover. `moving`: its move has begun. `bridged`: the move has ended, but the pod's own proxy still has to restart. */
+export const moverKey = 'fairway.dev/mover';
+
 /** Label of the gateways that istiod creates. */
-const managedGatewayKey = 'gateway.istio.io/managed';
+export const managedGatewayKey = 'gateway.istio.io/managed';
 
 interface PodMetadata {
   readonly labels?: Labels | undefined;

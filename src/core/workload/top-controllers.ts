@@ -8,6 +8,7 @@ export const replacedKey = 'fairway.dev/replaced';
 export interface Controller {
   readonly kind: string;
   readonly name?: string;
+  readonly uid?: string | undefined;
 }
 
 interface Owned {

@@ -199,9 +199,9 @@ function bucketsOf(file: NonNullable<FleetFile['buckets']>): ReadonlyMap<string,
 
 function clustersOf(file: NonNullable<FleetFile['clusters']>): ReadonlyMap<string, FleetCluster> {
   return new Map(
-    Object.entries(file).map(([name, { rollouts, exclude = [] }]) => [
+    Object.entries(file).map(([name, { exclude = [], ...others }]) => [
       name,
-      { exclude: exclude.map(pattern), ...withoutUndefined({ rollouts }) },
+      { exclude: exclude.map(pattern), ...withoutUndefined(others) },
     ]),
   );
 }

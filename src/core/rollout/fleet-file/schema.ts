@@ -52,6 +52,7 @@ const kind = z.strictObject({
 });
 
 const cluster = z.strictObject({
+  proxiesPerMinute: moverSchema.shape.proxiesPerMinute.describe('Replaces mover.proxiesPerMinute.'),
   rollouts: name
     // An edit of fairway.yml, for example in a pull request, must not show other files of the machine in an error message, such as the token of
     // the checkout in .git/config.

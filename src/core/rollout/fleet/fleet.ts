@@ -36,6 +36,7 @@ export interface FleetKind {
 export interface FleetCluster {
   /** Path of its own rollouts.yml, relative to fairway.yml. */
   readonly rollouts?: string;
+  readonly proxiesPerMinute?: number;
   readonly exclude: readonly Pattern[];
 }
 

@@ -56,7 +56,7 @@ export {
   recordKey,
   recordOf,
 } from './record.ts';
-export { podRefusal, selectorRefusal } from './refusal.ts';
+export { busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
 export {
   publishedForKey,
   type RestartPermission,

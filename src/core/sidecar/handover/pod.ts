@@ -19,6 +19,7 @@ interface PodMetadata {
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly ownerReferences?: readonly OwnerReference[];
+  readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
 }
 
@@ -82,7 +83,7 @@ export interface ContainerStatus {
   readonly lastState?: { readonly terminated?: { readonly startedAt?: string } };
   readonly state?: {
     readonly waiting?: { readonly reason?: string; readonly message?: string };
-    readonly running?: object;
+    readonly running?: { readonly startedAt?: string };
     readonly terminated?: { readonly exitCode?: number; readonly message?: string };
   };
 }

@@ -99,15 +99,18 @@ function textIn<K extends string>(
   return value === undefined ? {} : ({ [as]: value } as Record<K, string>);
 }
 
-/** The present values of everything that a handover changes, to restore them after a failure. No bridge may start then. */
-export function presentMetadata({ metadata: { labels = {}, annotations = {} } }: Pod): Metadata {
+/** The values of everything that a handover changes, to restore them after a failure. No bridge may start then. */
+export function presentMetadata(pod: Pod): Metadata {
+  const { labels = {}, annotations = {} } = pod.metadata;
+  const { from, image } = recordOf(pod) ?? {};
+  // An interrupted call has recorded a proxy that the pod does not have yet.
+  const isAhead = from !== undefined && from.image !== image && from.image === proxyOf(pod)?.image;
+  const [label = null, address = null, record = null] = isAhead
+    ? [from.label, from.address]
+    : [labels[revisionKey], annotations[addressKey], annotations[recordKey]];
   return {
-    labels: { [revisionKey]: labels[revisionKey] ?? null },
-    annotations: {
-      [addressKey]: annotations[addressKey] ?? null,
-      [recordKey]: annotations[recordKey] ?? null,
-      [startKey]: null,
-    },
+    labels: { [revisionKey]: label },
+    annotations: { [addressKey]: address, [recordKey]: record, [startKey]: null },
   };
 }
 

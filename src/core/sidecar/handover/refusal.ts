@@ -1,8 +1,9 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
-import { revisionKey } from '../../workload/index.ts';
+import { parseTimestamp } from '../../std/rfc3339.ts';
+import { moverKey, revisionKey } from '../../workload/index.ts';
 import { configOf } from './destination.ts';
 import { memoryRefusal, type PodMetrics, type Refusal } from './memory.ts';
-import { hasEnded, hasRunningBridge, isPodReady, type Pod, proxyOf } from './pod.ts';
+import { bridgeStatusOf, bridgesOf, hasEnded, hasRunningBridge, isPodReady, type Pod, proxyOf } from './pod.ts';
 import { isDrained } from './record.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
@@ -47,4 +48,27 @@ export function selectorRefusal(selecting: string | undefined): Refusal | undefi
     because: `${selecting} selects pods by the label ${revisionKey}, and would lose the pod`,
     hint: 'remove the label from the selector, or restart the workload',
   };
+}
+
+/** Two programs must not move one pod at the same time. */
+export function moverRefusal({ metadata }: Pod): Refusal | undefined {
+  if (metadata.annotations?.[moverKey] !== 'moving') return undefined;
+  return {
+    because: 'the mover is moving it',
+    hint: `wait, or remove its annotation ${moverKey} if the mover no longer runs`,
+  };
+}
+
+const startingMs = 10 * 60_000;
+/** A move waits twice for long connections. */
+const longestMoveMs = 30 * 60_000;
+
+/** Why the mover tries the pod again later, without reporting a refusal; undefined if it need not wait. */
+export function busyBecause(pod: Pod, nowMs: number): string | undefined {
+  const { creationTimestamp, annotations = {} } = pod.metadata;
+  const ageMs = (time: string | undefined): number => nowMs - (parseTimestamp(time) ?? 0);
+  if (annotations[moverKey] !== undefined) return undefined;
+  if (bridgesOf(pod).some(({ name }) => ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < longestMoveMs))
+    return '`fairway move` may still be moving it';
+  return !isPodReady(pod) && ageMs(creationTimestamp) < startingMs ? 'it is starting' : undefined;
 }

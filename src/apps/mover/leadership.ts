@@ -1,0 +1,43 @@
+// Runs the mover's work while this replica is the leader.
+import type { Log } from '../../ports/log.ts';
+
+export interface Election {
+  /** Acquires or renews the Lease; resolves to whether this replica is the leader. */
+  readonly renew: () => Promise<boolean>;
+  readonly isLeader: () => boolean;
+  readonly sleep: (ms: number) => Promise<void>;
+  readonly log: Log;
+}
+
+const renewMs = 2000;
+const checkMs = 100;
+
+/** Calls `lead` each time that this replica becomes the leader. Resolves after `stop` has aborted. `sleep` must end early then. */
+export async function whileLeader(
+  election: Election,
+  stop: AbortSignal,
+  lead: (leadership: AbortSignal) => Promise<unknown>,
+): Promise<void> {
+  const { isLeader, sleep } = election;
+  const renewing = renewLease(election, stop);
+  for (; !stop.aborted; await sleep(checkMs)) {
+    if (!isLeader()) continue;
+    const leadership = new AbortController();
+    const work = lead(AbortSignal.any([stop, leadership.signal]));
+    // This is apart from the renewal, because a request to the API server can hang.
+    while (isLeader() && !stop.aborted) await sleep(checkMs);
+    leadership.abort();
+    await work;
+  }
+  await renewing;
+}
+
+async function renewLease({ renew, isLeader, sleep, log }: Election, stop: AbortSignal): Promise<void> {
+  let wasLeader: boolean | undefined;
+  while (!stop.aborted) {
+    await renew();
+    if (isLeader() !== wasLeader) log.info({}, isLeader() ? 'this replica is the leader' : 'waiting for the Lease');
+    wasLeader = isLeader();
+    await sleep(renewMs);
+  }
+}

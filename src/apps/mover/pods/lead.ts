@@ -1,0 +1,138 @@
+// The work of the leader: passes that begin moves, and the status of the Mesh.
+import type { MoverState, Progress } from '../../../core/progress/index.ts';
+import {
+  endMove,
+  firstSchedule,
+  forgetFailures,
+  type Move,
+  type MoveResult,
+  type MoveRules,
+  moverState,
+  nextMoves,
+  passMs,
+  pendingPods,
+  type Schedule,
+} from '../../../core/progress/moves/index.ts';
+import type { Caches } from './caches.ts';
+import { type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
+import { PodMover, type PodMoverContext } from './pod-mover.ts';
+import { logFields, type ReportContext, reportMove } from './report.ts';
+
+export interface LeadContext extends PodMoverContext, ReportContext {
+  readonly caches: Caches;
+  readonly readRules: () => Promise<Omit<MoveRules, 'isPaused'>>;
+  readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
+  /** Restores the Services that an interrupted move has changed for a pod that no longer exists. */
+  readonly restoreServices: () => Promise<void>;
+}
+
+/** Resolves after `leadership` has aborted. From then on no request is sent, and the next leader continues the moves. */
+export async function leadPods(context: LeadContext, leadership: AbortSignal): Promise<void> {
+  const leader = new Leader(fenced(context, leadership));
+  const repeat = async (work: () => Promise<void>, everyMs: number, failure: string): Promise<void> => {
+    for (let dueMs = 0; !leadership.aborted; await context.sleep(passMs)) {
+      if (context.nowMs() < dueMs) continue;
+      dueMs = context.nowMs() + everyMs;
+      await work().catch((error: unknown) => {
+        if (leadership.aborted) return;
+        dueMs = context.nowMs() + retryMs;
+        context.metrics.countFailedPass();
+        context.log.error({ err: error }, failure);
+      });
+    }
+  };
+  await Promise.all([
+    repeat(() => leader.pass(), 0, 'no move can begin'),
+    repeat(() => leader.measure(), 0, 'cannot read the progress'),
+    repeat(() => leader.publish(), 0, 'cannot write the status of the Mesh'),
+    repeat(context.restoreServices, 600_000, 'cannot restore Services'),
+  ]);
+}
+
+const retryMs = 10_000;
+const heartbeatMs = 30_000;
+
+class Leader {
+  readonly #context: LeadContext;
+  readonly #mover: PodMover;
+  /** Undefined before the first pass. */
+  #state: { readonly mesh: Mesh; readonly passedMs: number; schedule: Schedule } | undefined;
+  #measured: { readonly progress: Progress; readonly againMs: number } | undefined;
+  #published = { text: '', atMs: 0 };
+
+  constructor(context: LeadContext) {
+    this.#context = context;
+    this.#mover = new PodMover(context);
+  }
+
+  async pass(): Promise<void> {
+    const { cluster, caches, readRules, nowMs } = this.#context;
+    if (!caches.isSynced()) return;
+    const [mesh, read] = await Promise.all([readOrCreateMesh(cluster), readRules()]);
+    const rules = { ...read, isPaused: mesh.spec?.paused === true };
+    const before = this.#state?.schedule ?? firstSchedule(mesh.status?.mover, nowMs());
+    const seen = this.#state?.mesh.metadata.generation ?? mesh.status?.observedGeneration;
+    const isResumed = !rules.isPaused && mesh.metadata.generation !== seen;
+    const pending = pendingPods(caches.pods.groups(), caches.controllers(), rules);
+    const [schedule, moves] = nextMoves(rules, isResumed ? forgetFailures(before) : before, pending, nowMs());
+    this.#state = { mesh, schedule, passedMs: nowMs() };
+    for (const move of moves) void this.#run(move, rules);
+  }
+
+  async #run(move: Move, { fleet }: MoveRules): Promise<void> {
+    const { log, nowMs } = this.#context;
+    const beganMs = nowMs();
+    log.info(logFields(move), 'move begins');
+    const result = await this.#mover
+      .move(move, fleet.mover.ways)
+      .catch((error: unknown): MoveResult => ({ kind: 'later', because: String(error) }));
+    if (this.#state !== undefined) this.#state.schedule = endMove(this.#state.schedule, move, result, nowMs());
+    await reportMove(this.#context, move, result, beganMs);
+  }
+
+  /** It lists all workloads, so it takes at most a twentieth of the time. */
+  async measure(): Promise<void> {
+    const { readProgress, nowMs } = this.#context;
+    const beganMs = nowMs();
+    if (this.#state === undefined || beganMs < (this.#measured?.againMs ?? 0)) return;
+    const { schedule, mesh, passedMs } = this.#state;
+    const progress = await readProgress({
+      ...moverState(schedule, passedMs),
+      stops: schedule.stops,
+      isPaused: mesh.spec?.paused === true,
+    });
+    this.#measured = { progress, againMs: beganMs + Math.max(retryMs, 20 * (nowMs() - beganMs)) };
+  }
+
+  async publish(): Promise<void> {
+    if (this.#state === undefined || this.#measured === undefined) return;
+    const { schedule, mesh, passedMs } = this.#state;
+    const { generation } = mesh.metadata;
+    const { progress } = this.#measured;
+    const text = JSON.stringify([progress, moverState(schedule, 0), generation]);
+    if (text === this.#published.text && passedMs - this.#published.atMs < heartbeatMs) return;
+    const pass = {
+      progress,
+      mover: moverState(schedule, passedMs),
+      isPaused: mesh.spec?.paused === true,
+      nowMs: passedMs,
+    };
+    await writeStatus(this.#context.cluster, { ...pass, generation, previous: mesh.status });
+    this.#context.metrics.observe(pass);
+    this.#published = { text, atMs: passedMs };
+  }
+}
+
+function fenced(context: LeadContext, leadership: AbortSignal): LeadContext {
+  const fence =
+    <A, R>(call: (argument: A) => Promise<R>) =>
+    (argument: A): Promise<R> =>
+      leadership.aborted ? Promise.reject(new Error('this replica is no longer the leader')) : call(argument);
+  const { cluster, podHttp, sleep } = context;
+  return {
+    ...context,
+    cluster: { ...cluster, send: fence(cluster.send) },
+    podHttp: fence(podHttp),
+    sleep: fence(sleep),
+  };
+}

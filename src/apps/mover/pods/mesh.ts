@@ -1,0 +1,38 @@
+// Reads and writes the cluster's Mesh.
+import { type MeshStatus, type MeshStatusInput, meshPath, meshStatus } from '../../../core/progress/index.ts';
+import { UsageError } from '../../../core/std/errors.ts';
+import type { Cluster } from '../../../ports/cluster.ts';
+import { sendTo } from '../pod-client.ts';
+
+export interface Mesh {
+  readonly metadata: { readonly generation: number };
+  readonly spec?: { readonly paused?: boolean };
+  readonly status?: Partial<MeshStatus>;
+}
+
+export function readMesh(cluster: Cluster): Promise<Mesh | undefined> {
+  return sendTo<Mesh>(cluster, { method: 'GET', path: meshPath });
+}
+
+/** @throws UsageError if the cluster does not have the type */
+export async function readOrCreateMesh(cluster: Cluster): Promise<Mesh> {
+  const [, , group, version, plural, name] = meshPath.split('/');
+  const body = { apiVersion: `${group}/${version}`, kind: 'Mesh', metadata: { name }, spec: {} };
+  const mesh =
+    (await readMesh(cluster)) ??
+    (await sendTo<Mesh>(cluster, { method: 'POST', path: `/apis/${group}/${version}/${plural}`, body }));
+  if (mesh !== undefined) return mesh;
+  throw new UsageError(`the cluster has no type ${plural}.${group}`, {
+    hint: 'apply the output of `fairway mover manifests`',
+  });
+}
+
+export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Promise<void> {
+  const body = [{ op: 'add', path: '/status', value: meshStatus(input) }];
+  await sendTo(cluster, {
+    method: 'PATCH',
+    path: `${meshPath}/status`,
+    body,
+    contentType: 'application/json-patch+json',
+  });
+}

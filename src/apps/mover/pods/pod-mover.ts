@@ -1,0 +1,106 @@
+// Performs the moves of one leader, in place or by replacing pods.
+import type { Move, MoveResult } from '../../../core/progress/moves/index.ts';
+import type { Way } from '../../../core/rollout/fleet/index.ts';
+import {
+  busyBecause,
+  hasEnded,
+  hasRunningBridge,
+  type Pod,
+  usualPolicy,
+} from '../../../core/sidecar/handover/index.ts';
+import { UsageError } from '../../../core/std/errors.ts';
+import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
+import { type MoveContext, movePod, type Outcome, type PodMove } from '../move-pod.ts';
+import { PodClient } from '../pod-client.ts';
+import { ProvenProxies } from '../proven-proxies.ts';
+import { replacePod } from '../replace-pod.ts';
+import { RestartGate } from '../restart-gate.ts';
+import { StartLimit } from '../start-limit.ts';
+import { chooseWay, refused, type WayContext } from './choose-way.ts';
+
+export type PodMoverContext = WayContext & Pick<MoveContext, 'podHttp' | 'nowMs' | 'sleep'>;
+
+const gone: MoveResult = { kind: 'later', because: 'it has ended' };
+
+export class PodMover {
+  readonly #context: PodMoverContext;
+  readonly #shared = { policy: usualPolicy, proven: new ProvenProxies(), starts: new StartLimit() };
+  /** For the namespaces in which pods are moving. */
+  readonly #gates = new Map<string, { readonly gate: RestartGate; users: number }>();
+
+  constructor(context: PodMoverContext) {
+    this.#context = context;
+  }
+
+  /** @throws if the cluster does not answer; another call continues */
+  async move(move: Move, ways: readonly Way[]): Promise<MoveResult> {
+    const { namespace, to } = move;
+    const client = new PodClient(this.#context, { namespace, ...move.pod });
+    const pod = await client.read();
+    if (pod === undefined || isOver(pod)) return gone;
+    const { annotations = {} } = pod.metadata;
+    if (annotations[replacedKey] !== undefined) return await this.#replace(move);
+    if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, namespace);
+    if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
+    if (move.reason === 'bridged') return await this.#resume(client, pod, namespace);
+    const because = busyBecause(pod, this.#context.nowMs());
+    if (because !== undefined) return { kind: 'later', because };
+    const choice = await chooseWay(this.#context, pod, { namespace, to, ways });
+    if (choice.kind === 'replace') return await this.#replace(move);
+    return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move) : choice;
+  }
+
+  /** Goes on to the revision that the pod has recorded, because the pace and the limits have allowed only that one. */
+  async #resume(client: PodClient, pod: Pod, namespace: string): Promise<MoveResult> {
+    const to = revisionName(proxyRevision(pod.metadata) ?? '');
+    const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'] });
+    if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move);
+    await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
+    return choice.kind === 'replace' ? gone : choice;
+  }
+
+  async #inPlace(client: PodClient, move: PodMove): Promise<MoveResult> {
+    await mark(client, 'moving');
+    const outcome = await this.#handOver(move);
+    const after = await client.read();
+    // A Job can end during a move. That is not a failure of the revision.
+    if (after === undefined || isOver(after) || outcome.kind === 'gone') return gone;
+    await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
+    if (outcome.kind === 'done' || outcome.kind === 'stays') return { kind: 'moved', way: 'in-place' };
+    return failed('in-place', outcome.because);
+  }
+
+  async #handOver(move: PodMove): Promise<Outcome> {
+    const { cluster, nowMs } = this.#context;
+    const used = this.#gates.get(move.namespace) ?? { gate: new RestartGate(cluster, move.namespace, nowMs), users: 0 };
+    this.#gates.set(move.namespace, used);
+    try {
+      if (used.users++ === 0) await used.gate.restoreAll();
+      return await movePod({ ...this.#context, ...this.#shared, gate: used.gate }, move, () => {});
+    } catch (error) {
+      if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
+      throw error;
+    } finally {
+      if (--used.users === 0) this.#gates.delete(move.namespace);
+    }
+  }
+
+  async #replace({ namespace, pod, to }: Move): Promise<MoveResult> {
+    const outcome = await replacePod(this.#context, { namespace, ...pod, to });
+    if (outcome.kind === 'failed') return failed('replace', outcome.because);
+    if (outcome.kind === 'refused') return refused('replace', outcome);
+    return outcome.kind === 'done' ? { kind: 'moved', way: 'replace' } : gone;
+  }
+}
+
+function isOver(pod: Pod): boolean {
+  return pod.metadata.deletionTimestamp !== undefined || hasEnded(pod);
+}
+
+async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {
+  await client.patch({ metadata: { annotations: { [moverKey]: value } } });
+}
+
+function failed(way: Way, because: string): MoveResult {
+  return { kind: 'failed', way, because, remedy: 'fix the cause, then pause and resume the Mesh' };
+}

@@ -1,0 +1,52 @@
+// Reports the result of a move: in the log, in metrics, and as an Event of the workload.
+import { type Move, type MoveResult, workloadKey } from '../../../core/progress/moves/index.ts';
+import type { Cluster } from '../../../ports/cluster.ts';
+import type { Log } from '../../../ports/log.ts';
+import { sendEvent } from '../../shared/send-event.ts';
+import type { MoverMetrics } from '../metrics.ts';
+
+export interface ReportContext {
+  readonly cluster: Cluster;
+  readonly log: Log;
+  readonly metrics: MoverMetrics;
+  /** This replica's name. */
+  readonly instance: string;
+  readonly nowMs: () => number;
+}
+
+const reasons = { moved: 'ProxyMoved', failed: 'ProxyMoveFailed', refused: 'ProxyMoveRefused' } as const;
+
+export async function reportMove(
+  context: ReportContext,
+  move: Move,
+  result: MoveResult,
+  beganMs: number,
+): Promise<void> {
+  const { log, metrics, nowMs } = context;
+  const { kind: ending, ...details } = result;
+  log[ending === 'failed' ? 'error' : 'info']({ ...logFields(move), result: ending, ...details }, 'move has ended');
+  if (result.kind === 'later' || (result.kind === 'moved' && move.reason === 'bridged')) return;
+  metrics.countMove({ way: result.way, result: result.kind, durationMs: nowMs() - beganMs });
+  const { namespace, kind, name, uid, pod, to } = move;
+  const [type, message] =
+    result.kind === 'moved'
+      ? (['Normal', `${pod.name} has moved to revision ${to} (${result.way})`] as const)
+      : ([
+          'Warning',
+          `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`,
+        ] as const);
+  const regarding = { namespace, kind, name, uid };
+  await sendEvent(context, {
+    component: 'mover',
+    action: 'Move',
+    type,
+    reason: reasons[result.kind],
+    message,
+    regarding,
+  });
+}
+
+export function logFields(move: Move): object {
+  const { pod, from, to, reason } = move;
+  return { workload: workloadKey(move), pod: pod.name, from, to, reason };
+}

@@ -1,0 +1,73 @@
+// When pods are due to move, by the pace of fairway.yml.
+import {
+  afterOpenMs,
+  completionBound,
+  type Fleet,
+  type FleetMover,
+  proxiesPerMove,
+} from '../../rollout/fleet/index.ts';
+import { dayMs } from '../../std/duration.ts';
+import { prng } from '../../std/prng.ts';
+import { parseRfc3339 } from '../../std/rfc3339.ts';
+import type { Wave } from '../mover-state.ts';
+import { isUrgent, type Pending, workloadKey } from './pending.ts';
+
+/** A namespace stays in its wave until its pods have moved, so edits for other namespaces do not change its dates. */
+export function wavesOf(before: readonly Wave[], pending: readonly Pending[], nowMs: number): readonly Wave[] {
+  const behind = new Map(
+    pending.filter(({ reason }) => reason !== 'bridged').map(({ namespace, to }) => [namespace, to]),
+  );
+  const kept = before.flatMap((wave) => {
+    const namespaces = wave.namespaces.filter((namespace) => behind.get(namespace) === wave.to);
+    return namespaces.length === 0 ? [] : { ...wave, namespaces };
+  });
+  const known = new Set(kept.flatMap(({ namespaces }) => namespaces));
+  const added = Map.groupBy(
+    [...behind.keys()].filter((namespace) => !known.has(namespace)).sort(),
+    (namespace) => behind.get(namespace) ?? '',
+  );
+  const since = new Date(nowMs).toISOString();
+  return [...kept, ...Array.from(added, ([to, namespaces]) => ({ to, since, namespaces }))];
+}
+
+/** The rest of the pace is for moves that have to wait. */
+const spreadShare = 0.8;
+
+/** From when on each of the pending pods may move, apart from windows and freezes. Infinity: never. */
+export function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[]): (pending: Pending) => number {
+  const { pace } = fleet.mover;
+  const starts = new Map(
+    waves.flatMap(({ since, namespaces }) => namespaces.map((each) => [each, parseRfc3339(since)] as const)),
+  );
+  const lastStartMs = lastStarts(fleet.mover, all);
+  return (pending) => {
+    const { namespace, reason, bucket, from } = pending;
+    if (reason === 'interrupted') return 0;
+    if (pace === 'off') return Number.POSITIVE_INFINITY;
+    if (pace === 0 || isUrgent(pending) || reason === 'bridged') return 0;
+    const sinceMs = starts.get(namespace) ?? 0;
+    if (pace === 'deadline')
+      return lastStartMs(sinceMs + completionBound(fleet, [{ bucket, revision: from }], 0).totalMs);
+    return sinceMs + pace * spreadShare * prng(workloadKey(pending)).next();
+  };
+}
+
+const hourMs = 3_600_000;
+
+/** For a date, the last full hour after which windows and freezes leave enough time for all pods, and one more day. */
+function lastStarts(mover: FleetMover, all: readonly Pending[]): (dateMs: number) => number {
+  const proxies = all.reduce((sum, { pods }) => sum + pods.size, 0) * proxiesPerMove['in-place'];
+  const neededMs = dayMs + (proxies / mover.proxiesPerMinute) * 60_000;
+  const known = new Map<number, number>();
+  return (dateMs) => {
+    const date = Math.floor(dateMs / hourMs);
+    let [early, late] = [known.get(date) ?? date - 366 * 24, known.get(date) ?? date];
+    while (early < late) {
+      const middle = Math.ceil((early + late) / 2);
+      if (afterOpenMs(mover, middle * hourMs, neededMs) <= date * hourMs) early = middle;
+      else late = middle - 1;
+    }
+    known.set(date, early);
+    return early * hourMs;
+  };
+}

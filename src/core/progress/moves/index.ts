@@ -1,0 +1,15 @@
+// Public API of moves.
+export { dueTimes, wavesOf } from './due.ts';
+export { type MoveRules, type Pending, pendingPods, workloadKey } from './pending.ts';
+export { type IndexedObject, PodIndex } from './pod-index.ts';
+export {
+  endMove,
+  firstSchedule,
+  forgetFailures,
+  type Move,
+  type MoveResult,
+  moverState,
+  nextMoves,
+  passMs,
+  type Schedule,
+} from './schedule.ts';

@@ -1,0 +1,86 @@
+// The pods that the mover still has to move.
+import type { Fleet } from '../../rollout/fleet/index.ts';
+import { compareRevisions } from '../../rollout/spec/index.ts';
+import { type Controller, injectionStatusKey, moverKey, replacedKey } from '../../workload/index.ts';
+import type { IndexedObject, Replicas } from './pod-index.ts';
+
+interface Target {
+  readonly revision: string;
+  readonly bucket: string;
+  readonly isHeld: boolean;
+}
+
+export interface MoveRules {
+  readonly fleet: Fleet;
+  /** Undefined: the pods of the namespace stay as they are. */
+  readonly targetOf: (namespace: string) => Target | undefined;
+  readonly isPaused: boolean;
+}
+
+/** From the most urgent to the least. `bridged`: the pod has its revision, but only through a second proxy. */
+export const reasons = ['interrupted', 'held', 'rollback', 'upgrade', 'bridged'] as const;
+
+/** Pods of one workload that move in the same way. `kind`, `name` and `uid` are the workload's. */
+export interface Pending {
+  readonly namespace: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly uid?: string | undefined;
+  /** Names by uid. */
+  readonly pods: ReadonlyMap<string, string>;
+  readonly from: string;
+  readonly to: string;
+  readonly bucket: string;
+  readonly reason: (typeof reasons)[number];
+}
+
+export function pendingPods(
+  groups: Iterable<Replicas>,
+  controllerOf: (pod: IndexedObject) => Controller,
+  rules: MoveRules,
+): readonly Pending[] {
+  const pending: Pending[] = [];
+  for (const group of groups) {
+    const { metadata, names, revision: from } = group;
+    const target = rules.targetOf(metadata.namespace);
+    const reason = reasonOf(group, target, rules.fleet);
+    if (reason === undefined) continue;
+    const { revision: to = from, bucket = '' } = target ?? {};
+    // A pod without an owner is a workload of its own.
+    const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
+    for (const pods of parts) {
+      const [[podUid, podName] = ['', '']] = pods;
+      const {
+        kind,
+        name = '',
+        uid = kind === 'Pod' ? podUid : undefined,
+      } = controllerOf({ metadata: { uid: podUid, name: podName, ...metadata } });
+      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason });
+    }
+  }
+  return pending;
+}
+
+function reasonOf(
+  { metadata, revision }: Replicas,
+  target: Target | undefined,
+  fleet: Fleet,
+): Pending['reason'] | undefined {
+  const { annotations = {}, deletionTimestamp } = metadata;
+  // No injector has added the proxies of ztunnel and of istiod's gateways.
+  if (deletionTimestamp !== undefined || annotations[injectionStatusKey] === undefined) return undefined;
+  if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
+  if (target === undefined) return undefined;
+  if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
+  if (target.isHeld) return 'held';
+  return fleet.mover.pace === 0 && compareRevisions(target.revision, revision) < 0 ? 'rollback' : 'upgrade';
+}
+
+export function workloadKey({ namespace, kind, name }: Pick<Pending, 'namespace' | 'kind' | 'name'>): string {
+  return `${namespace}/${kind}/${name}`;
+}
+
+/** Urgent pods wait neither for their turn nor for a window. */
+export function isUrgent({ reason }: Pending): boolean {
+  return reason !== 'upgrade' && reason !== 'bridged';
+}

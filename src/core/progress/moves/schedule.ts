@@ -1,0 +1,178 @@
+// The mover's state machine: which moves begin now, and what follows from their results. For one pod:
+//
+//   pending ──(due, within the limits)──▶ running ──▶ moved
+//      ▲  ▲                                  ├──▶ refused, later ──┐
+//      │  │                                  └──▶ failed ──┐       │
+//      │  └────────(the Mesh is paused and resumed)────────┘       │
+//      └───────────────────────(back-off)──────────────────────────┘
+import { mayBeginUpdates, proxiesPerMove, type Way } from '../../rollout/fleet/index.ts';
+import { escapeControls } from '../../std/escape-controls.ts';
+import { type MoverState, mostFailures, type Stop, stoppedRevisions, type Wave } from '../mover-state.ts';
+import { dueTimes, wavesOf } from './due.ts';
+import { isUrgent, type MoveRules, type Pending, reasons, workloadKey } from './pending.ts';
+
+export interface Move extends Pending {
+  readonly pod: { readonly uid: string; readonly name: string };
+}
+
+export type MoveResult =
+  | { readonly kind: 'moved'; readonly way: Way }
+  | { readonly kind: 'failed' | 'refused'; readonly way: Way; readonly because: string; readonly remedy: string }
+  /** Nothing is wrong with the pod. For example, it is starting or has gone. */
+  | { readonly kind: 'later'; readonly because: string };
+
+export interface Schedule {
+  readonly waves: readonly Wave[];
+  readonly stops: readonly Stop[];
+  readonly running: readonly Move[];
+  /** Pods that were tried and are still pending, by `triedKey`. */
+  readonly tried: ReadonlyMap<string, { readonly count: number; readonly againMs: number }>;
+  /** The revisions to which a pod has moved. */
+  readonly proven: ReadonlySet<string>;
+  /** The moves so far have used up `proxiesPerMinute` until then. */
+  readonly spentUntilMs: number;
+}
+
+/** The time between two calls of `nextMoves`. */
+export const passMs = 2000;
+/** Each move sends several requests per second through the API server. */
+const mostRunning = 50;
+const backOff = { firstMs: 5000, longestMs: 3_600_000 };
+
+export function firstSchedule(saved: MoverState | undefined, nowMs: number): Schedule {
+  const { waves = [], stops = [] } = saved ?? {};
+  return { waves, stops, running: [], tried: new Map(), proven: new Set(), spentUntilMs: nowMs };
+}
+
+export function nextMoves(
+  rules: MoveRules,
+  before: Schedule,
+  pending: readonly Pending[],
+  nowMs: number,
+): readonly [Schedule, readonly Move[]] {
+  const { ways, proxiesPerMinute } = rules.fleet.mover;
+  const costMs = (Math.max(...ways.map((way) => proxiesPerMove[way])) * 60_000) / proxiesPerMinute;
+  const schedule = { ...withoutFinished(before, pending), waves: wavesOf(before.waves, pending, nowMs) };
+  const running = [...schedule.running];
+  // An idle mover saves up only for one pass.
+  let spentUntilMs = Math.max(schedule.spentUntilMs, nowMs - passMs - costMs);
+  for (const move of candidates(rules, schedule, pending, nowMs)) {
+    if (spentUntilMs + costMs > nowMs) break;
+    if (!hasRoom(move, running, schedule)) continue;
+    running.push(move);
+    spentUntilMs += costMs;
+  }
+  return [{ ...schedule, running, spentUntilMs }, running.slice(schedule.running.length)];
+}
+
+const stopKey = (stop: Stop | Pending): string => `${workloadKey(stop)} ${stop.to}`;
+const triedKey = (uid: string, { to }: Pending): string => `${uid} ${to}`;
+
+function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
+  if (schedule.stops.length + schedule.tried.size === 0) return schedule;
+  const workloads = new Set(pending.map(stopKey));
+  const tried = new Map(schedule.tried);
+  const finished = new Set(tried.keys());
+  for (const each of pending) for (const uid of each.pods.keys()) finished.delete(triedKey(uid, each));
+  for (const key of finished) tried.delete(key);
+  return { ...schedule, tried, stops: schedule.stops.filter((stop) => workloads.has(stopKey(stop))) };
+}
+
+/** One pod of each group that may move now, in the order of risk. */
+function candidates(rules: MoveRules, schedule: Schedule, pending: readonly Pending[], nowMs: number): readonly Move[] {
+  const triedOf = (uid: string, of: Pending) => schedule.tried.get(triedKey(uid, of));
+  const ranked = allowed(rules, schedule, pending, nowMs).flatMap((each) => {
+    const [uid, name] =
+      each.pods.entries().find(([id]) => triedOf(id, each) === undefined) ??
+      each.pods.entries().find(([id]) => (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
+      [];
+    if (uid === undefined || name === undefined) return [];
+    // Production goes back first and forward last. Large workloads take longest.
+    const isLast = (each.bucket === rules.fleet.defaultBucket) !== isUrgent(each);
+    const rank = [reasons.indexOf(each.reason), triedOf(uid, each)?.count ?? 0, Number(isLast), -each.pods.size];
+    return { rank, move: { pod: { uid, name }, ...each } };
+  });
+  return ranked.sort((a, b) => compareRanks(a.rank, b.rank)).map(({ move }) => move);
+}
+
+function compareRanks(a: readonly number[], b: readonly number[]): number {
+  const index = a.findIndex((value, i) => value !== b[i]);
+  return (a[index] ?? 0) - (b[index] ?? 0);
+}
+
+function allowed(
+  { fleet, isPaused }: MoveRules,
+  { waves, stops }: Schedule,
+  pending: readonly Pending[],
+  nowMs: number,
+): readonly Pending[] {
+  const dueMs = dueTimes(fleet, waves, pending);
+  const isOpen = mayBeginUpdates(fleet.mover, nowMs);
+  const stopped = stoppedRevisions(stops);
+  const waiting = new Set(
+    [...stops.filter(isFailure), ...pending.filter(({ reason }) => reason === 'interrupted')].map(stopKey),
+  );
+  return pending.filter((each) => {
+    if (each.reason === 'interrupted') return true;
+    if (isPaused || !(isOpen || isUrgent(each)) || dueMs(each) > nowMs) return false;
+    return !waiting.has(stopKey(each)) && (each.reason === 'held' || !stopped.includes(each.to));
+  });
+}
+
+const isFailure = ({ because }: Stop): boolean => because === 'move-failed';
+
+function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedule): boolean {
+  const { namespace, kind, name, to, pod } = move;
+  if (
+    running.some(
+      (each) => each.pod.uid === pod.uid || (each.name === name && each.kind === kind && each.namespace === namespace),
+    )
+  )
+    return false;
+  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
+  if (isUrgent(move)) return running.filter(isUrgent).length < mostRunning;
+  if (running.length >= mostRunning) return false;
+  if (proven.has(to)) return true;
+  const room = mostFailures - running.filter((each) => each.to === to).length;
+  return room > 0 && room > stops.filter((stop) => isFailure(stop) && stop.to === to).length;
+}
+
+/** Also a pod that has moved gets a back-off, because the watch reports the change later. */
+export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
+  const key = triedKey(move.pod.uid, move);
+  const count = schedule.tried.get(key)?.count ?? 0;
+  const againMs =
+    nowMs + Math.min(backOff.firstMs * 2 ** count, move.reason === 'interrupted' ? 60_000 : backOff.longestMs);
+  return {
+    ...schedule,
+    running: schedule.running.filter((each) => each !== move),
+    tried: new Map(schedule.tried).set(key, { count: count + 1, againMs }),
+    proven: result.kind === 'moved' ? new Set(schedule.proven).add(move.to) : schedule.proven,
+    stops: stopsAfter(schedule.stops, move, result),
+  };
+}
+
+function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult): readonly Stop[] {
+  const before = stops.find((stop) => stopKey(stop) === stopKey(move));
+  if (result.kind === 'later' || (before !== undefined && isFailure(before))) return stops;
+  const others = stops.filter((stop) => stop !== before);
+  if (result.kind === 'moved') return others;
+  const { namespace, kind, name, to, pod } = move;
+  const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(result.remedy)];
+  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy }];
+}
+
+const shortened = (text: string): string => escapeControls(text).slice(0, 400);
+
+/** All workloads are tried again at once. */
+export function forgetFailures(schedule: Schedule): Schedule {
+  return { ...schedule, stops: schedule.stops.filter((stop) => !isFailure(stop)), tried: new Map() };
+}
+
+/** The status has a limited size. The next leader finds further refusals by itself. */
+const mostSavedStops = 150;
+
+export function moverState({ waves, stops }: Schedule, nowMs: number): MoverState {
+  const sorted = stops.toSorted((a, b) => Number(isFailure(b)) - Number(isFailure(a)));
+  return { seenAt: new Date(nowMs).toISOString(), waves, stops: sorted.slice(0, mostSavedStops) };
+}
