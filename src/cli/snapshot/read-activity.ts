@@ -6,7 +6,7 @@ import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import type { Named } from '../shared/list-objects.ts';
-import { ownerOf } from '../shared/pods.ts';
+import { ownerOf } from '../../core/workload/index.ts';
 import { readStuck } from '../shared/workloads.ts';
 
 export async function readActivity(

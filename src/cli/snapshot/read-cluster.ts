@@ -16,12 +16,11 @@ import {
 } from '../../core/rollout/inventory/index.ts';
 import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
-import { dataplaneModeKey, type Labels, overridingKeys, selectableLabels } from '../../core/workload/index.ts';
+import { dataplaneModeKey, type Labels, overridingKeys, ownerOf, selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, namespacesOf, replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { list, listIfServed, metadataOnly, type Named } from '../shared/list-objects.ts';
-import { ownerOf } from '../shared/pods.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 import { readActivity } from './read-activity.ts';
 import { readRunning, withRunning } from './read-running.ts';

@@ -7,10 +7,11 @@ import {
   proxyRevision,
   revisionKey,
   revisionName,
+  topControllers,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
-import { runningPods, topControllers } from '../shared/pods.ts';
+import { runningPods } from '../shared/pods.ts';
 
 interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
   readonly counts: Record<string, number>;
