@@ -21,10 +21,11 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
   return found.map(({ metadata }) => ({ name: metadata.name, labels: metadata.labels ?? {} }));
 }
 
-/** All of them, but only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
-export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
+/** Only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
+export async function replicaSetsOf(cluster: ApiServer, which: 'all' | 'with-pods' = 'all'): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
-  return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {
+  const query = which === 'all' ? '' : '?fieldSelector=status.replicas!%3D0';
+  return await list(cluster, `/apis/apps/v1/replicasets${query}`, metadataOnly, (set) => {
     const { name, namespace = '', creationTimestamp = '', ownerReferences = [] } = (set as Named).metadata;
     const owner = ownerReferences.find(({ controller }) => controller === true);
     const key = `${namespace}/${owner?.kind}/${owner?.name}`;

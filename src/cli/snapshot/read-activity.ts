@@ -3,10 +3,10 @@ import { lastDeploy } from '../../core/admission/review/index.ts';
 import { type Activity, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
+import { ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import type { Named } from '../shared/list-objects.ts';
-import { ownerOf } from '../../core/workload/index.ts';
 import { readStuck } from '../shared/workloads.ts';
 
 export async function readActivity(

@@ -26,7 +26,7 @@ import { readActivity } from './read-activity.ts';
 import { readRunning, withRunning } from './read-running.ts';
 
 /** Copies that a watch keeps current. Of both kinds, name, namespace and the controller's kind and name are read. */
-export interface CachedObjects {
+interface CachedObjects {
   /** Those that have not ended. Also read: the labels istio.io/rev and of a Gateway's name, and what `proxyRevision` and `topControllers` read. */
   readonly pods: Iterable<Named>;
   /** Also read: creationTimestamp. */
@@ -36,7 +36,7 @@ export interface CachedObjects {
 export async function readInventory(
   cluster: ApiServer,
   { kinds, ownerLabel }: Pick<Fleet, 'kinds' | 'ownerLabel'>,
-  cached?: CachedObjects,
+  cached?: Partial<CachedObjects>,
 ): Promise<ClusterInventory> {
   const [configurations, namespaces, replicaSets] = await Promise.all([
     configurationsOf(cluster),

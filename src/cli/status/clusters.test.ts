@@ -17,10 +17,12 @@ const lists: Readonly<Record<string, readonly object[]>> = {
   pods: [pod('shop/db-0', 'StatefulSet/db', '1-25-2')],
 };
 let requests = 0;
+let mesh: readonly [status: number, body: object] = [404, {}];
 const server = createServer(({ url = '' }, response) => {
   requests++;
   const items = lists[url.split('?')[0]?.split('/').at(-1) ?? ''] ?? [];
-  response.end(JSON.stringify({ items, metadata: {} }));
+  const [status, body] = url.includes('/meshes/') ? mesh : [200, { items, metadata: {} }];
+  response.writeHead(status).end(JSON.stringify(body));
 });
 before(async () => {
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
@@ -123,5 +125,23 @@ test('init and snapshot write nothing if a cluster does not answer', async () =>
     const { code, stdout, stderr } = await run(`${command} --all-contexts`);
     assert.deepEqual([code, stdout, existsSync(join(folder, 'partial'))], [69, '', false]);
     assert.match(stderr, /gone: /);
+  }
+});
+
+test('status says if a configured mover is paused, missing or unreadable', async () => {
+  mkdirSync(join(folder, 'paced'));
+  writeFileSync(join(folder, 'paced/rollouts.yml'), 'production: {1-26-0: 100}\n');
+  writeFileSync(join(folder, 'paced/fairway.yml'), 'mover: {pace: 7d}\n');
+  const seenAt = '2026-03-01T00:00:00Z';
+  const status = { mover: { seenAt, waves: [{ to: '1-26-0', since: seenAt, namespaces: ['shop'] }] } };
+  for (const [answer, expected] of [
+    [[200, { status }], /^1-26-0: 0 of 1 pod, 0 %; on time: 6 March, promised 8 March\n/],
+    [[200, { status, spec: { paused: true } }], /late: 7 April, [^]*it is paused[^]*Miss the promised date/],
+    [[403, {}], /^warning: the state of the mover is unknown[^]*0 of 1 pod/],
+    [[404, {}], /The mover moves no pods\n {2}it has not reported/],
+  ] as const) {
+    mesh = answer;
+    const { stdout, stderr } = await run('status --config paced', { nowMs: Date.parse(seenAt) });
+    assert.match(stderr + stdout, expected);
   }
 });

@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { dayMs } from '../../core/std/duration.ts';
 import { capture } from '../testing/capture.ts';
-import { injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-status-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -43,7 +43,7 @@ test('status shows moved pods and the date of the others', async () => {
   const { code, stdout, stderr } = await status([...pods('1-26-0', '1-25-2'), cart], 1);
   assert.equal(
     stdout,
-    `On time: 2 of 3 pods (66 %) have moved, the others by 2026-03-29.
+    `1-26-0: 1 of 2 pods, 50 %; on time: 29 March, promised 29 March
 
 By revision of rollouts.yml
   1-25-2: 1 of 1 pod (100 %)
@@ -57,8 +57,8 @@ By revision of rollouts.yml
 test('status: late after the date, finished when all pods have moved', async () => {
   const late = await status(pods('1-26-0', '1-25-2'), 29, '-o', 'wide');
   assert.equal(late.code, 1);
-  assert.match(late.stdout, /^Late: 1 of 2 pods \(50 %\) have moved; the date was 2026-03-29\.\n/);
-  assert.match(late.stdout, /shop\/StatefulSet\/db +- +1 +1-25-2 → 1-26-0 +nothing\n/);
+  assert.match(late.stdout, /^1-26-0: 1 of 2 pods, 50 %; late: no date expected, promised 29 March 00:00 UTC\n/);
+  assert.match(late.stdout, /shop\/StatefulSet\/db +- +1 +1-25-2 → 1-26-0 +unknown: no deploy or new node is due\n/);
   const finished = await status(pods('1-26-0', '1-26-0'), 29, '--watch');
   assert.deepEqual(
     [finished.code, finished.stdout.split('\n')[0]],
@@ -79,7 +79,7 @@ test('status names workloads that do not move by themselves, with the way out', 
     1,
   );
   assert.equal(code, 1);
-  assert.match(stdout, /^Late: 0 of 2 pods \(0 %\) have moved\. 2 workloads do not move by themselves\.\n/);
+  assert.match(stdout, /^1-26-0: 0 of 2 pods, 0 %; late: 2 workloads do not move by themselves\n/);
   assert.match(stdout, /shop\/Pod\/tool .* run it as a Deployment, or change the label in its manifest\n/);
   assert.match(stdout, /web\/StatefulSet\/app .*`fairway adopt` shows the next safe step/);
 });
@@ -87,6 +87,7 @@ test('status names workloads that do not move by themselves, with the way out', 
 test('status prints the command that changes the label of a namespace, if the new revision is installed', async () => {
   const old = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/app-0', 'StatefulSet/app', '1-24-5')];
   const { stdout } = await status([...old, set('cart/app', 'RollingUpdate')], 1);
+  assert.match(stdout, /^1-25-2: 0 of 1 pod, 0 %; next: change the label of 1 namespace\n/);
   assert.match(stdout, /kubectl label namespace cart istio-injection- istio\.io\/rev=1-25-2 --overwrite\n/);
 });
 
@@ -100,8 +101,11 @@ test('the JSON of status has the published schema', async () => {
 test('status takes the last commit of rollouts.yml as the time of the edit', async () => {
   const options = { cwd: folder, stdin: listText(...base, ...pods('1-25-2')), nowMs: editedMs };
   const without = await capture(['status', '--manifests', '-'], options);
-  assert.match(without.stderr, /Git does not know when rollouts\.yml was edited, so there is no date: give --edited/);
-  assert.match(without.stdout, /^On time: 0 of 1 pod \(0 %\) have moved\.\n/);
+  assert.match(
+    without.stderr,
+    /Git does not know when rollouts\.yml was edited, so there is no promised date: give --edited/,
+  );
+  assert.match(without.stdout, /^1-26-0: 0 of 1 pod, 0 %; expected: 29 March\n/);
   const env = { ...process.env, GIT_COMMITTER_DATE: '2026-03-02T00:00:00Z' };
   for (const args of [
     ['init', '-q'],
@@ -110,7 +114,7 @@ test('status takes the last commit of rollouts.yml as the time of the edit', asy
   ])
     execFileSync('git', args, { cwd: folder, env });
   const dated = await capture(['status', '--manifests', '-'], options);
-  assert.match(dated.stdout, /the others by 2026-03-30\./);
+  assert.match(dated.stdout, /promised 30 March/);
 });
 
 test('status prints no command that changes a label which a selector needs', async () => {
@@ -120,4 +124,41 @@ test('status prints no command that changes a label which a selector needs', asy
   const { stdout } = await status([...old, mesh], 1);
   assert.match(stdout, /another label in istio-system\/ConfigMap\/istio\n/);
   assert.doesNotMatch(stdout, /kubectl label/);
+});
+
+test('status reads the deploys of a Deployment, and whether its roll-out fails', async () => {
+  const annotations = { 'deployment.kubernetes.io/revision': '11' };
+  const metadata = {
+    namespace: 'shop',
+    name: 'web',
+    uid: 'web',
+    creationTimestamp: '2026-01-30T00:00:00Z',
+    annotations,
+  };
+  const web = { ...deployment('shop/web'), metadata };
+  const ownerReferences = [{ kind: 'Deployment', name: 'web', controller: true }];
+  const deployed = (day: string) => [
+    {
+      apiVersion: 'apps/v1',
+      kind: 'ReplicaSet',
+      metadata: { namespace: 'shop', name: 'web-1', creationTimestamp: `${day}T00:00:00Z`, ownerReferences },
+    },
+    pod('shop/web-1-a', 'ReplicaSet/web-1', '1-25-2'),
+  ];
+  assert.match((await status([web, ...deployed('2026-02-28')], 0)).stdout, /on time: 4 March, /);
+  assert.match(
+    (await status([web, ...deployed('2026-02-20')], 0, '-o', 'wide')).stdout,
+    /10 March, with its next deploy/,
+  );
+  const failing = { ...web, status: { conditions: [{ type: 'Progressing', status: 'False' }] } };
+  assert.match((await status([failing, ...deployed('2026-02-28')], 0)).stdout, /Deployment\/web .* failing-rollout /);
+});
+
+test('status shows a hold with its end and reason, until it expires', async () => {
+  const data = { revision: '1-25-2', until: '2026-03-05T00:00:00Z', because: 'errors' };
+  const hold = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'shop', name: 'fairway-hold' }, data };
+  const { stdout } = await status([hold, ...pods('1-25-2')], 1);
+  assert.match(stdout, /held +on 1-25-2 until 2026-03-05T00:00:00Z \(errors\): .*fairway hold release -n shop\n/);
+  assert.match((await status([hold, ...pods('1-26-0')], 1)).stdout, /but not all pods are there yet/);
+  assert.equal((await status([hold, ...pods('1-25-2')], 5)).code, 0);
 });

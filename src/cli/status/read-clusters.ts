@@ -27,26 +27,23 @@ export async function readClusterStates(
   flags: StatesFlags,
   io: Io,
   readMore: (cluster: ApiServer) => Promise<Partial<ClusterState>> = async () => ({}),
+  read = readInventory,
 ): Promise<ClusterStates> {
   checkClusterFlag(flags);
   // The ConfigMap of a cluster with its own file has no rollouts.yml.
   const shared = await loadRolloutFiles(flags, io);
   const unreachable: string[] = [];
-  const states = await readClusters(
-    flags,
-    io,
-    async (cluster, name): Promise<ClusterState> => {
-      if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
-      const rules = await rulesOf(name, { shared, flags }, io);
-      const inventory = await readInventory(cluster, rules.fleet);
-      const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
-      return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
-    },
-    (name, { message }) => {
-      unreachable.push(name);
-      warn(name, message, io);
-    },
-  );
+  const readState = async (cluster: ApiServer, name: string): Promise<ClusterState> => {
+    if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
+    const rules = await rulesOf(name, { shared, flags }, io);
+    const inventory = await read(cluster, rules.fleet);
+    const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
+    return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
+  };
+  const states = await readClusters(flags, io, readState, (name, { message }) => {
+    unreachable.push(name);
+    warn(name, message, io);
+  });
   writeProblems(shared.warnings, io);
   return { shared, clusters: [...states.values()], unreachable };
 }

@@ -5,6 +5,7 @@ import {
   type Fleet,
   type FleetMover,
   proxiesPerMove,
+  spreadShare,
 } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { prng } from '../../std/prng.ts';
@@ -29,9 +30,6 @@ export function wavesOf(before: readonly Wave[], pending: readonly Pending[], no
   const since = new Date(nowMs).toISOString();
   return [...kept, ...Array.from(added, ([to, namespaces]) => ({ to, since, namespaces }))];
 }
-
-/** The rest of the pace is for moves that have to wait. */
-const spreadShare = 0.8;
 
 /** From when on each of the pending pods may move, apart from windows and freezes. Infinity: never. */
 export function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[]): (pending: Pending) => number {

@@ -5,7 +5,7 @@
 //      │  │                                  └──▶ failed ──┐       │
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
-import { mayBeginUpdates, proxiesPerMove, type Way } from '../../rollout/fleet/index.ts';
+import { mayBeginUpdates, mostRunning, proxiesPerMove, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { type MoverState, mostFailures, type Stop, stoppedRevisions, type Wave } from '../mover-state.ts';
 import { dueTimes, wavesOf } from './due.ts';
@@ -35,8 +35,6 @@ export interface Schedule {
 
 /** The time between two calls of `nextMoves`. */
 export const passMs = 2000;
-/** Each move sends several requests per second through the API server. */
-const mostRunning = 50;
 const backOff = { firstMs: 5000, longestMs: 3_600_000 };
 
 export function firstSchedule(saved: MoverState | undefined, nowMs: number): Schedule {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mayBeginUpdates } from '../fleet/index.ts';
+import { afterOpenMs, mayBeginUpdates } from '../fleet/index.ts';
 import { parseFleet } from './parse.ts';
 
 const berlin = 'windows: [{days: [Mon], from: "09:00", to: "17:00", timeZone: Europe/Berlin}]';
@@ -38,4 +38,24 @@ for (const [setting, message] of mistakes)
     const { kind, problems } = parseFleet(`mover: {${setting}}`);
     assert.equal(kind, 'invalid');
     assert.match(problems[0]?.message ?? '', message);
+  });
+
+const early = 'windows: [{from: "02:30", to: "04:00", timeZone: Europe/Berlin}]';
+const spans = [
+  ['', '2026-01-05T07:30', 5, '2026-01-05T12:30'],
+  [berlin, '2026-01-05T16:00', 0, '2026-01-12T08:00'],
+  [berlin, '2026-01-05T07:30', 8, '2026-01-05T16:00'],
+  [berlin, '2026-03-23T15:00', 2, '2026-03-30T08:00'],
+  [night, '2026-01-04T00:00', 5, '2026-01-11T23:00'],
+  [freeze, '2026-12-23T23:00', 2, '2026-12-27T01:00'],
+  [`${early}, ${freeze}`, '2026-12-23T02:00', 2, '2026-12-27T02:30'],
+  // The clock skips 02:30 in March, and shows it twice in October.
+  [early, '2026-03-28T12:00', 0, '2026-03-29T01:00'],
+  [early, '2026-10-24T12:00', 1, '2026-10-25T02:00'],
+] as const;
+for (const [setting, from, hours, expected] of spans)
+  test(`with {${setting}}, ${hours} open hours from ${from} end at ${expected}`, () => {
+    const fleet = parseFleet(`mover: {${setting}}`);
+    assert.ok(fleet.kind === 'valid');
+    assert.equal(afterOpenMs(fleet.value.mover, Date.parse(`${from}Z`), hours * 3_600_000), Date.parse(`${expected}Z`));
   });

@@ -1,6 +1,12 @@
 // How long the mover needs, and the promised end of an upgrade that follows from it. `plan` and `status` use the same arithmetic.
-import { dayMs } from '../../std/duration.ts';
-import { type FleetMover, proxiesPerMove, unavailableLimit } from './mover.ts';
+import {
+  type FleetMover,
+  machineUpdateMs,
+  mostRunning,
+  proxiesPerMove,
+  spreadShare,
+  unavailableLimit,
+} from './mover.ts';
 import type { CompletionBound } from './settings.ts';
 import { afterOpenMs } from './windows.ts';
 
@@ -12,7 +18,7 @@ export interface Work {
   readonly isBack: boolean;
 }
 
-export interface Upgrade {
+interface Upgrade {
   /** Of pods without the mover. Undefined: only machines move. */
   readonly unaided: CompletionBound | undefined;
   /** Undefined if the mover has no way for some of the pods. */
@@ -28,20 +34,23 @@ export interface PromisedBound extends CompletionBound {
   readonly machinesMs?: number;
 }
 
-const minuteMs = 60_000;
-/** Assumed times: from a commit until the mover has read it, for the move of a pod, and for the update of a machine. */
-const [deliveryMs, podMoveMs, machineUpdateMs] = [10 * minuteMs, minuteMs / 2, 5 * minuteMs];
+/** The assumed time from a commit until the mover has read it. */
+const deliveryMs = 10 * 60_000;
+const podMoveMs = 30_000;
 const withoutPods: CompletionBound = { ageMs: 0, nodeLifetimeMs: 0, drainMs: 0, totalMs: 0, assumedLifetime: false };
 
 /** The longest time from an edit until everything has moved. Pods and virtual machines move at the same time. */
 export function promisedBound(mover: FleetMover, upgrade: Upgrade, editedMs: number): PromisedBound {
   const { unaided = withoutPods, pods, machines } = upgrade;
   const nowMs = editedMs + deliveryMs;
-  const moverMs = pods && podsMovedByMs(mover, pods, { sinceMs: nowMs, nowMs }) - editedMs;
+  const times = { sinceMs: nowMs, nowMs };
+  const paceMs = typeof mover.pace === 'number' ? mover.pace : 0;
+  const moverMs = pods && Math.max(paceMs, podsMovedByMs(mover, pods, times) - editedMs);
   const bound =
     moverMs !== undefined && moverMs < unaided.totalMs ? { ...unaided, moverMs, totalMs: moverMs } : unaided;
   if (machines.sizes.length === 0) return bound;
-  const machinesMs = machinesMovedByMs(mover, machines, { sinceMs: editedMs, nowMs }) - editedMs;
+  const spreadMs = machines.isBack ? 0 : mover.machines.spreadMs;
+  const machinesMs = Math.max(spreadMs, machinesMovedByMs(mover, machines, times) - editedMs);
   return { ...bound, machinesMs, totalMs: Math.max(bound.totalMs, machinesMs) };
 }
 
@@ -53,22 +62,21 @@ interface Times {
   readonly deadlineMs?: number | undefined;
 }
 
-/** When the mover has moved the pods, even if all of them wait until the end of its pace. Infinite if it does not move them. */
+/** When the mover has moved the pods, even if all of them wait until the last one is due. Infinite if it does not move them. */
 export function podsMovedByMs(mover: FleetMover, work: Work, { sinceMs, nowMs, deadlineMs }: Times): number {
   const { pace } = mover;
   const busyMs = podsBusyMs(mover, work);
   if (pace === 0 && work.isBack) return nowMs + busyMs;
-  if (typeof pace === 'number') return afterOpenMs(mover, Math.max(nowMs, sinceMs + pace), busyMs);
+  if (typeof pace === 'number') return afterOpenMs(mover, Math.max(nowMs, sinceMs + pace * spreadShare), busyMs);
   if (pace === 'off' || deadlineMs === undefined) return Number.POSITIVE_INFINITY;
-  // The mover begins one open day before the deadline.
-  const endMs = busyMs > dayMs ? afterOpenMs(mover, deadlineMs, busyMs - dayMs) : deadlineMs;
-  return Math.max(endMs, afterOpenMs(mover, nowMs, busyMs));
+  return Math.max(deadlineMs, afterOpenMs(mover, nowMs, busyMs));
 }
 
 /** The rate limits all pods together, and the pods of one workload move one after the other. */
 function podsBusyMs({ ways, proxiesPerMinute }: FleetMover, { sizes }: Work): number {
-  const proxies = sizes.reduce((sum, size) => sum + size, 0) * Math.max(...ways.map((way) => proxiesPerMove[way]));
-  const atRateMs = Math.ceil((proxies * 60) / proxiesPerMinute) * 1000;
+  const proxies = Math.max(...ways.map((way) => proxiesPerMove[way]));
+  const eachMs = Math.max((proxies * 60_000) / proxiesPerMinute, podMoveMs / mostRunning);
+  const atRateMs = Math.ceil((sizes.reduce((sum, size) => sum + size, 0) * eachMs) / 1000) * 1000;
   return sizes.reduce((most, size) => Math.max(most, size * podMoveMs), atRateMs);
 }
 
@@ -77,5 +85,5 @@ export function machinesMovedByMs(mover: FleetMover, { sizes, isBack }: Work, { 
   const rounds = sizes.map((size) => Math.ceil(size / unavailableLimit(mover.machines, size)));
   const busyMs = machineUpdateMs * rounds.reduce((most, each) => Math.max(most, each), 0);
   if (isBack) return nowMs + busyMs;
-  return afterOpenMs(mover, Math.max(nowMs, sinceMs + mover.machines.spreadMs - busyMs), busyMs);
+  return afterOpenMs(mover, Math.max(nowMs, sinceMs + mover.machines.spreadMs * spreadShare), busyMs);
 }

@@ -17,7 +17,10 @@ export {
 export {
   defaultMover,
   type FleetMover,
+  machineUpdateMs,
+  mostRunning,
   proxiesPerMove,
+  spreadShare,
   unavailableLimit,
   type Way,
   ways,

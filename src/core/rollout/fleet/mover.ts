@@ -46,6 +46,13 @@ export const defaultMover: FleetMover = {
 /** How many proxies start for one pod. In place, these are the bridge and the pod's own one. */
 export const proxiesPerMove: Readonly<Record<Way, number>> = { 'in-place': 2, replace: 1 };
 
+/** Moves are spread over this share of their time. The rest is for those that have to wait. */
+export const spreadShare = 0.8;
+/** The most pods that move at the same time. Each move sends several requests per second through the API server. */
+export const mostRunning = 50;
+/** The time that forecasts assume for the update of a virtual machine. */
+export const machineUpdateMs = 30 * 60_000;
+
 /** How many machines of a group may be unavailable. A percentage is rounded down as for a Deployment, but to at least one. */
 export function unavailableLimit({ maxUnavailable }: FleetMover['machines'], size: number): number {
   if (typeof maxUnavailable === 'number') return maxUnavailable;

@@ -313,3 +313,27 @@ test('plan: an upgrade to Istio 1.27 changes the kind of sidecar', () => {
   );
   assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\n'), false);
 });
+
+const frozen = 'freezes: [{from: 1970-01-01, to: 1970-01-20}]';
+const group = { namespace: 'shop', workload: 'WorkloadGroup/db', count: 4 };
+const moved = {
+  Deployment: ofShop(web),
+  StatefulSet: ofShop({ ...web, kind: 'StatefulSet' }),
+  WorkloadGroup: { ...ofShop(web), workloads: [], machines: [group] },
+};
+for (const [mover, kind, revision, expected] of [
+  ['pace: 7d', 'Deployment', '1-25-2', '01-08T00:00:00'],
+  ['pace: deadline', 'Deployment', '1-25-2', '02-14T00:00:30'],
+  ['pace: now', 'Deployment', '1-25-2', '01-01T00:11:30'],
+  ['pace: now, proxiesPerMinute: 2', 'Deployment', '1-25-2', '01-01T00:13:00'],
+  [`pace: now, ${frozen}`, 'Deployment', '1-25-2', '01-21T00:01:30'],
+  [`pace: now, ${frozen}`, 'Deployment', '1-23-4', '01-01T00:11:30'],
+  ['pace: 7d, ways: [replace]', 'StatefulSet', '1-25-2', '02-07T00:00:30'],
+  [frozen, 'WorkloadGroup', '1-25-2', '01-21T02:00:00'],
+  [frozen, 'WorkloadGroup', '1-23-4', '01-01T02:10:00'],
+] as const)
+  test(`plan: with {${mover}}, a ${kind} is on ${revision} by ${expected}`, () => {
+    const to = side(`production: {${revision}: 100}\n`, undefined, `mover: {${mover}}`);
+    const { doneByMs } = plan({ from: oldSide, to, inventory: moved[kind], nowMs: 0 });
+    assert.equal(new Date(doneByMs).toISOString(), `1970-${expected}.000Z`);
+  });

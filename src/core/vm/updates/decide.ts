@@ -1,5 +1,5 @@
 // One pass of mxrc: compares the tags of all machines with rollouts.yml, and returns the tags to change.
-import { type FleetMover, mayBeginUpdates } from '../../rollout/fleet/index.ts';
+import { type FleetMover, mayBeginUpdates, spreadShare } from '../../rollout/fleet/index.ts';
 import { type SlotOf, slotCount } from '../../rollout/spec/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { compareCodePoints } from '../../std/order.ts';
@@ -49,16 +49,13 @@ export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, 
   };
 }
 
-/** The rest of the time is for updates that have to wait. */
-const scheduledShare = 0.8;
-
 function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
   const { nowMs, slotOf, mover } = pass;
   const limits = mover.machines;
   const recordedMs = rolloutStartMs(machines, target);
   const startMs = recordedMs ?? nowMs;
   const isDue = ({ id }: Machine): boolean =>
-    pass.mayBegin && nowMs >= startMs + (slotOf(id) / slotCount) * limits.spreadMs * scheduledShare;
+    pass.mayBegin && nowMs >= startMs + (slotOf(id) / slotCount) * limits.spreadMs * spreadShare;
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
     chooseMachines({ name, machines: some, target, limits, isDue, nowMs }),
   );

@@ -1,5 +1,5 @@
 // The updates of the next days: the decisions of mxrc in virtual time. Each update succeeds within one step, and health does not change.
-import { mayBeginUpdates } from '../../rollout/fleet/index.ts';
+import { machineUpdateMs, mayBeginUpdates } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { decideUpdates, type UpdateRules } from './decide.ts';
 import { groupOf, type Machine, namespaceOf, revisionOf, updateOf } from './machine.ts';
@@ -17,7 +17,6 @@ export interface Forecast {
   readonly left: readonly string[];
 }
 
-const stepMs = 30 * 60_000;
 const horizonMs = 60 * dayMs;
 
 export function forecastUpdates(observed: readonly Machine[], rules: UpdateRules, nowMs: number): Forecast {
@@ -25,7 +24,7 @@ export function forecastUpdates(observed: readonly Machine[], rules: UpdateRules
   const left = new Set(observed.filter((each) => needsUpdate(each, rules)).map(({ id }) => id));
   const updates: Forecast['updates'][number][] = [];
   let isBusy = true;
-  for (let atMs = nowMs; left.size > 0 && atMs < nowMs + horizonMs; atMs += stepMs) {
+  for (let atMs = nowMs; left.size > 0 && atMs < nowMs + horizonMs; atMs += machineUpdateMs) {
     const mayBegin = mayBeginUpdates(rules.mover, atMs);
     if (!isBusy && !mayBegin) continue;
     const { changes } = decideUpdates([...machines.values()], rules, atMs);

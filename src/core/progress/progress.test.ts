@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { defaultFleet, defaultMover, type FleetMover } from '../rollout/fleet/index.ts';
+import type { Activity, ClusterInventory, InventoryWorkload } from '../rollout/inventory/index.ts';
+import { parseRollouts } from '../rollout/spec/index.ts';
+import { dayMs } from '../std/duration.ts';
+import { formatRfc3339 } from '../std/rfc3339.ts';
+import { type ClusterState, type Progress, progressOf, type Stop } from './index.ts';
+
+interface Case {
+  readonly workload?: Partial<InventoryWorkload>;
+  readonly activity?: Activity;
+  readonly inventory?: Partial<ClusterInventory>;
+  readonly settings?: Partial<FleetMover>;
+  readonly state?: Partial<NonNullable<ClusterState['mover']>>;
+}
+
+const db = { namespace: 'shop', kind: 'StatefulSet', name: 'db' };
+const to = '1-26-0';
+
+/** One day after the edit. */
+function progress({ workload, activity = {}, inventory: more, settings, state }: Case): Progress {
+  const fleet = { ...defaultFleet, ownerLabel: 'team', mover: { ...defaultMover, ...settings } };
+  const rollouts = parseRollouts(`production: {${to}: 100}`, { fleet });
+  assert.ok(rollouts.kind === 'valid');
+  const inventory = {
+    revisions: new Map([[to, {}]]),
+    namespaces: [{ name: 'shop', labels: new Map([['team', 'sales']]) }],
+    workloads: [{ ...db, pods: 3, outsideMesh: false, running: { '1-25-2': 2, [to]: 1 }, ...workload }],
+    activity: new Map([['shop/StatefulSet/db', activity]]),
+    ...more,
+  };
+  const mover = { seenAt: formatRfc3339(dayMs), waves: [], stops: [], isPaused: false, ...state };
+  const clusters = [{ name: '', inventory, rollouts: rollouts.value, fleet, mover }];
+  return progressOf({ clusters, unreachable: [], editedMs: 0, nowMs: dayMs });
+}
+
+const settings = { pace: 10 * dayMs };
+const onDelete = { workload: { stuck: 'on-delete' }, settings } as const;
+const failed = (name: string): Stop => ({ ...db, name, to, because: 'move-failed', message: 'm', remedy: 'r' });
+const labelled = { namespaces: [{ name: 'shop', labels: new Map([['istio.io/rev', to]]) }] };
+const reasons: readonly (readonly [string, Case, string | undefined])[] = [
+  ['OnDelete with a running mover', onDelete, undefined],
+  ['OnDelete with the pace off', { ...onDelete, settings: {} }, 'on-delete'],
+  ['OnDelete with a paused mover', { ...onDelete, state: { isPaused: true } }, 'on-delete'],
+  ['OnDelete with a mover that is down', { ...onDelete, state: { seenAt: formatRfc3339(0) } }, 'on-delete'],
+  ['OnDelete with only replace', { ...onDelete, settings: { ...settings, ways: ['replace'] } }, 'on-delete'],
+  ['a selector with a running mover', { settings, workload: { stuck: 'selector' } }, 'selector'],
+  ['a failed move', { settings, state: { stops: [failed('db')] } }, 'move-failed'],
+  ['a failed move to another revision', { settings, state: { stops: [{ ...failed('db'), to: '1-27-0' }] } }, undefined],
+  ['three other failures', { settings, state: { stops: ['a', 'b', 'c'].map(failed) } }, 'revision-stopped'],
+  ['a bare pod whose namespace has the new label', { workload: { kind: 'Pod' }, inventory: labelled }, 'bare-pod'],
+];
+for (const [title, given, expected] of reasons)
+  test(`the reason for ${title} is ${expected ?? 'none'}`, () => {
+    assert.equal(progress(given).stragglers[0]?.because, expected);
+  });
+
+const daily = { createdMs: -9 * dayMs, redeploys: 10 };
+const nodes = (...days: readonly number[]) => ({ nodesCreatedMs: days.map((day) => day * dayMs) });
+const wave = { to, since: formatRfc3339(dayMs), namespaces: ['shop'] };
+const dates: readonly (readonly [string, Case, string])[] = [
+  ['no observations', {}, 'on-time: nodes on day 44 of 44'],
+  ['daily deploys', { activity: daily }, 'on-time: deploy on day 2 of 44'],
+  ['deploys that keep the revision', { activity: { ...daily, deployedMs: dayMs } }, 'late: nodes on day 45 of 44'],
+  [
+    'an old deploy',
+    { activity: { deployedMs: -20 * dayMs }, inventory: nodes(-25, -9, 1) },
+    'on-time: nodes on day 21 of 44',
+  ],
+  ['a node that is too old', { inventory: nodes(-99) }, 'late: nodes on day 114 of 44'],
+  ['a pace', { settings }, 'on-time: mover on day 8 of 10'],
+  ['a wave that began later', { settings, state: { waves: [wave] } }, 'on-time: mover on day 9 of 10'],
+  ['a paused mover', { settings, state: { isPaused: true } }, 'late: nodes on day 40 of 10'],
+  [
+    'a freeze',
+    { settings: { ...settings, freezes: [{ fromMs: 0, toMs: 20 * dayMs }] } },
+    'on-time: mover on day 20 of 20',
+  ],
+  ['the pace deadline', { settings: { pace: 'deadline' }, inventory: nodes(-99) }, 'on-time: mover on day 44 of 44'],
+];
+const dayOf = (time = ''): number => Math.floor(Date.parse(time) / dayMs);
+for (const [title, given, expected] of dates)
+  test(`with ${title}, the upgrade is ${expected}`, () => {
+    const { state, remaining, expectedBy, doneBy } = progress(given);
+    assert.equal(`${state}: ${remaining[0]?.movesWith} on day ${dayOf(expectedBy)} of ${dayOf(doneBy)}`, expected);
+  });
+
+test('virtual machines with a known revision count, and an upgrade waits for them', () => {
+  const machines = ['1-25-2', to, undefined].map((revision) => ({
+    namespace: 'shop',
+    workload: 'WorkloadGroup/vm',
+    revision,
+    count: 2,
+  }));
+  const { state, doneBy, buckets, owners } = progress({ workload: { running: { [to]: 3 } }, inventory: { machines } });
+  const share = { pods: 3, moved: 3, workloads: 2, movedWorkloads: 1, machines: 4, movedMachines: 2 };
+  assert.deepEqual([state, dayOf(doneBy), buckets, owners], ['on-time', 14, { production: share }, { sales: share }]);
+});
