@@ -64,11 +64,11 @@ export default {
     forbid('ports', 'ports import only core', { path: '^src/ports' }, { path: '^src/', pathNot: '^src/(core|ports)' }),
     forbid(
       'apps',
-      'apps import only core and ports',
+      'apps import only core, ports and apps/shared',
       { path: '^src/apps/([^/]+)/', ...outsideTests },
       {
         path: '^src/',
-        pathNot: ['^src/apps/$1/', '^src/core/', '^src/ports'],
+        pathNot: ['^src/apps/$1/', '^src/apps/shared/', '^src/core/', '^src/ports'],
       },
     ),
     forbid(

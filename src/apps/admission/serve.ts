@@ -8,12 +8,12 @@
 //   listener   /krispr and /inject; waits for the first certificate
 import type { Compat } from '../../core/sidecar/inject/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { type Address, serveHealth } from '../shared/health.ts';
 import { type Caches, emptyCaches, startCaches } from './caches.ts';
 import { type ClusterVersion, followVersion, unknownVersion } from './cluster-version.ts';
 import { type Events, noEvents, startEvents } from './events.ts';
 import type { FirstSeenStore } from './first-seen.ts';
 import { followRules, type RulePorts } from './follow-rules.ts';
-import { type Address, serveHealth } from './health.ts';
 import { injectRoute } from './inject-route.ts';
 import { followInjectors, type InjectorConfigs, noInjectors } from './injector-configs.ts';
 import { krisprRoute } from './krispr-route.ts';

@@ -9,7 +9,7 @@ import type { TLSSocket } from 'node:tls';
 import { UsageError } from '../../core/std/errors.ts';
 import { limitConnections } from '../../core/std/limit-connections.ts';
 import { limitPipelining } from '../../core/std/limit-pipelining.ts';
-import type { Address } from './health.ts';
+import type { Address } from '../shared/health.ts';
 
 export interface Certificate {
   /** PEM, the leaf first. */

@@ -1,5 +1,7 @@
 // Public API of progress: how far an upgrade is.
 
+export { type MeshStatus, meshDefinition, meshResource, newMesh } from './mesh-definition.ts';
+export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
 export { type MoverState, meshPath, type Stop, stoppedRevisions, type Wave } from './mover-state.ts';
 export { type ClusterState, type ProgressInput, progressOf } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';

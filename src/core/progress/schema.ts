@@ -43,7 +43,7 @@ const straggler = z.strictObject({
   remedy: name.describe('What to do about it.'),
 });
 
-const progressSchema = z
+export const progressSchema = z
   .strictObject({
     version: z.literal(1),
     state: z

@@ -3,7 +3,10 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { limitConnections } from '../../core/std/limit-connections.ts';
 import { limitPipelining } from '../../core/std/limit-pipelining.ts';
-import type { Metrics } from './metrics.ts';
+
+interface Metrics {
+  readonly scrape: () => Promise<{ readonly type: string; readonly text: string }>;
+}
 
 export interface Address {
   /** Absent: every address of the machine. */

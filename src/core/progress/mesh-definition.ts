@@ -1,0 +1,124 @@
+// The custom resource Mesh. Its schema is generated from the one of progress, so that the API server prunes no field.
+import * as z from 'zod';
+import type { MoverState, Stop, Wave } from './mover-state.ts';
+import { progressSchema } from './schema.ts';
+
+export const meshResource = { group: 'upgrades.fairway.dev', plural: 'meshes', name: 'default' } as const;
+const version = 'v1alpha1';
+
+/** What the mover creates if the cluster has no Mesh. */
+export const newMesh = {
+  apiVersion: `${meshResource.group}/${version}`,
+  kind: 'Mesh',
+  metadata: { name: meshResource.name },
+} as const;
+
+/** The CustomResourceDefinition. */
+export function meshDefinition(labels: Readonly<Record<string, string>>): Readonly<Record<string, unknown>> {
+  const { group, plural } = meshResource;
+  const schema = { openAPIV3Schema: structuralSchema(mesh) };
+  const subresources = { status: {} };
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `${plural}.${group}`, labels },
+    spec: {
+      group,
+      scope: 'Cluster',
+      names: { kind: newMesh.kind, plural, singular: 'mesh' },
+      versions: [{ name: version, served: true, storage: true, subresources, additionalPrinterColumns, schema }],
+    },
+  };
+}
+
+/** Kubernetes rejects these keywords. It prunes unknown fields instead of forbidding them. */
+function structuralSchema(schema: z.ZodType): unknown {
+  return z.toJSONSchema(schema, {
+    target: 'openapi-3.0',
+    io: 'input',
+    override: ({ jsonSchema }) => {
+      delete jsonSchema.readOnly;
+      if (jsonSchema.additionalProperties === false) delete jsonSchema.additionalProperties;
+    },
+  });
+}
+
+/** kubectl prints the type `date` as an age, which a time in the future does not have. */
+const additionalPrinterColumns = [
+  { name: 'Revision', type: 'string', jsonPath: '.status.summary.revisions' },
+  { name: 'Moved', type: 'string', jsonPath: '.status.summary.moved' },
+  { name: 'State', type: 'string', jsonPath: '.status.state' },
+  { name: 'Expected', type: 'string', jsonPath: '.status.expectedBy' },
+  { name: 'Promised', type: 'string', jsonPath: '.status.doneBy', priority: 1 },
+  { name: 'Late', type: 'integer', jsonPath: '.status.summary.latePods' },
+  { name: 'Paused', type: 'boolean', jsonPath: '.spec.paused' },
+  { name: 'Seen', type: 'date', jsonPath: '.status.mover.seenAt' },
+];
+
+const text = z.string();
+const count = z.int().min(0);
+const time = text.meta({ format: 'date-time' });
+const rule = (expression: string, message: string) => ({ 'x-kubernetes-validations': [{ rule: expression, message }] });
+
+/** With it, the compiler reports each field of a type that its schema lacks. */
+type Shape<T> = { readonly [K in keyof T]-?: z.ZodType<T[K]> };
+
+const wave = z.object({ to: text, since: time, namespaces: z.array(text).readonly() } satisfies Shape<Wave>);
+
+const stop = z.object({
+  namespace: text,
+  kind: text,
+  name: text,
+  to: text,
+  because: z.enum(['move-failed', 'move-refused']),
+  message: text,
+  remedy: text,
+} satisfies Shape<Stop>);
+
+const mover = z.object({
+  seenAt: time.describe('When the leader last wrote the status.'),
+  waves: z.array(wave).readonly().describe('Since when namespaces have had to move to a revision.'),
+  stops: z.array(stop).readonly().describe('Workloads that the mover does not move.'),
+} satisfies Shape<MoverState>);
+
+const condition = z.object({
+  type: text,
+  status: z.enum(['True', 'False', 'Unknown']),
+  reason: text,
+  message: text,
+  observedGeneration: count,
+  lastTransitionTime: time,
+});
+
+const summary = z.object({
+  revisions: text.describe('The revisions that pods should have.'),
+  moved: text.describe('Pods that have their revision, and all pods, such as 812/1040.'),
+  latePods: count.describe('Pods and machines of stragglers. After the promised date, all that have not moved.'),
+});
+
+const status = z.object({
+  ...progressSchema.shape,
+  omitted: count.describe('Entries of stragglers, remaining, owners and buckets that did not fit.'),
+  summary: summary.describe('The columns of `kubectl get mesh`.'),
+  mover: mover.describe('What the next leader needs to continue.'),
+  observedGeneration: count.describe('The generation of the spec that the mover has read.'),
+  conditions: z
+    .array(condition)
+    .readonly()
+    .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['type'] }),
+});
+
+export type MeshStatus = Readonly<z.infer<typeof status>>;
+
+const paused = z.boolean().default(false).describe('While it is true, the mover begins no move of a pod.');
+const hasValidCounts = 'self.revisions.all(r, self.revisions[r].moved <= self.revisions[r].pods)';
+
+const mesh = z
+  .object({
+    spec: z.object({ paused }).default({ paused: false }),
+    status: status.meta(rule(hasValidCounts, 'a revision cannot have more moved pods than pods')).optional(),
+  })
+  .meta({
+    description: 'How far the upgrade of the mesh is in this cluster.',
+    ...rule(`self.metadata.name == '${meshResource.name}'`, `a cluster has one Mesh: name it ${meshResource.name}`),
+  });

@@ -1,0 +1,108 @@
+// The status of the Mesh resource: progress of a limited size, the mover's state, and conditions.
+import { listNames } from '../std/list-names.ts';
+import { pluralize } from '../std/pluralize.ts';
+import { parseTimestamp } from '../std/rfc3339.ts';
+import { encodeUtf8 } from '../std/utf8.ts';
+import type { MeshStatus } from './mesh-definition.ts';
+import { type MoverState, stoppedRevisions } from './mover-state.ts';
+import type { Progress } from './schema.ts';
+
+export interface MeshStatusInput {
+  readonly progress: Progress;
+  readonly mover: MoverState;
+  readonly isPaused: boolean;
+  /** `metadata.generation` of the Mesh. */
+  readonly generation: number;
+  /** Its current status. */
+  readonly previous: Partial<Pick<MeshStatus, 'conditions'>> | undefined;
+  readonly nowMs: number;
+}
+
+/** It must replace the whole status, because a merge patch would keep old revisions and dates. `mover` is never cut. */
+export function meshStatus(input: MeshStatusInput): MeshStatus {
+  const { progress, mover, isPaused, generation: observedGeneration, previous, nowMs } = input;
+  const summary = summarize(progress, nowMs);
+  const findings = [complete(progress, summary), onTime(progress), paused(isPaused), degraded(mover)];
+  const conditions = findings.map((finding) => {
+    const same = previous?.conditions?.find(({ type, status }) => type === finding.type && status === finding.status);
+    const lastTransitionTime = same?.lastTransitionTime ?? new Date(nowMs).toISOString();
+    return { ...finding, observedGeneration, lastTransitionTime };
+  });
+  return { ...cutToFit(progress), summary, mover, observedGeneration, conditions };
+}
+
+function summarize({ revisions, stragglers, remaining, doneBy }: Progress, nowMs: number): MeshStatus['summary'] {
+  const shares = Object.values(revisions);
+  const isOverdue = nowMs > (parseTimestamp(doneBy) ?? nowMs);
+  return {
+    revisions: Object.keys(revisions).join(),
+    moved: `${sum(shares, 'moved')}/${sum(shares, 'pods')}`,
+    latePods: sum(stragglers, 'pods') + (isOverdue ? sum(remaining, 'pods') : 0),
+  };
+}
+
+function sum<K extends string>(items: readonly Readonly<Record<K, number>>[], key: K): number {
+  return items.reduce((total, item) => total + item[key], 0);
+}
+
+type Finding = Pick<MeshStatus['conditions'][number], 'type' | 'status' | 'reason' | 'message'>;
+
+function complete({ state }: Progress, { moved }: MeshStatus['summary']): Finding {
+  const common = { type: 'Complete', message: `${moved} pods have their revision` };
+  if (state === 'unknown') return { ...common, ...unknown };
+  if (state === 'finished') return { ...common, status: 'True', reason: 'AllMoved' };
+  return { ...common, status: 'False', reason: 'WorkloadsRemain' };
+}
+
+const unknown = { status: 'Unknown', reason: 'ClusterUnreachable', message: 'the cluster did not answer' } as const;
+
+function onTime({ state, stragglers: { length } }: Progress): Finding {
+  const type = 'OnTime';
+  if (state === 'unknown') return { type, ...unknown };
+  if (state !== 'late') return { type, status: 'True', reason: 'NothingLate', message: '' };
+  if (length === 0)
+    return { type, status: 'False', reason: 'DateMissed', message: 'the upgrade ends after the promised date' };
+  const message = `${pluralize(length, 'workload')} cannot move without help: run \`fairway status\``;
+  return { type, status: 'False', reason: 'Stragglers', message };
+}
+
+function paused(isPaused: boolean): Finding {
+  return isPaused
+    ? { type: 'Paused', status: 'True', reason: 'PausedBySpec', message: 'set spec.paused to false to resume' }
+    : { type: 'Paused', status: 'False', reason: 'NotPaused', message: '' };
+}
+
+function degraded({ stops }: MoverState): Finding {
+  const type = 'Degraded';
+  const failed = stops.filter(({ because }) => because === 'move-failed');
+  if (failed.length === 0) return { type, status: 'False', reason: 'NoFailures', message: '' };
+  const names = listNames(failed.map(({ namespace, name }) => `${namespace}/${name}`));
+  const reason = stoppedRevisions(stops).length > 0 ? 'RevisionStopped' : 'MoveFailed';
+  const message = `moves of ${names} have failed: fix the cause, then pause and resume the Mesh`;
+  return { type, status: 'True', reason, message };
+}
+
+/** etcd stores each version of the object, and the mover writes one per minute or more. */
+const limitBytes = 256 * 1024;
+
+/** Shortens the longest lists first, so that thousands of remaining workloads do not hide a few stragglers. */
+function cutToFit(progress: Progress, maxEntries = countEntries(progress)): Progress & Pick<MeshStatus, 'omitted'> {
+  const cut = {
+    ...progress,
+    stragglers: progress.stragglers.slice(0, maxEntries),
+    remaining: progress.remaining.slice(0, maxEntries),
+    owners: Object.fromEntries(Object.entries(progress.owners).slice(0, maxEntries)),
+    buckets: Object.fromEntries(Object.entries(progress.buckets).slice(0, maxEntries)),
+  };
+  if (maxEntries > 0 && !fits(JSON.stringify(cut))) return cutToFit(progress, Math.floor(maxEntries / 2));
+  return { ...cut, omitted: countEntries(progress) - countEntries(cut) };
+}
+
+/** The first comparison avoids encoding megabytes. */
+function fits(json: string): boolean {
+  return json.length <= limitBytes && encodeUtf8(json).length <= limitBytes;
+}
+
+function countEntries({ stragglers, remaining, owners, buckets }: Progress): number {
+  return stragglers.length + remaining.length + Object.keys(owners).length + Object.keys(buckets).length;
+}
