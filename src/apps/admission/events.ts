@@ -1,9 +1,6 @@
 // Writes warnings as Kubernetes Events, after the review is answered and one at a time. The same warning is written at
-// most every ten minutes, and all warnings together have a budget, because every client can send reviews with invented names. An Event that cannot be
-// written is dropped, because the log contains the warning too.
-import { escapeControls } from '../../core/std/escape-controls.ts';
-import type { Cluster } from '../../ports/cluster.ts';
-import type { Log } from '../../ports/log.ts';
+// most every ten minutes, and all warnings together have a budget, because every client can send reviews with invented names.
+import { type EventSource, sendEvent } from '../shared/send-event.ts';
 
 export interface WorkloadWarning {
   readonly namespace: string;
@@ -17,18 +14,8 @@ export interface Events {
   readonly warn: (warning: WorkloadWarning) => void;
 }
 
-interface Options {
-  readonly cluster: Pick<Cluster, 'send'>;
-  readonly nowMs: () => number;
-  /** This replica's name. */
-  readonly instance: string;
-  readonly log: Log;
-}
-
 const repeatAfterMs = 600_000;
 const maxQueued = 100;
-/** API servers reject longer ones. */
-const maxNoteLength = 1024;
 /** As client-go's spam filter: this many at once, then one per interval. */
 const budget = { burst: 25, refillMs: 10_000 };
 const maxRemembered = 10_000;
@@ -38,7 +25,7 @@ const maxKeyLength = 1000;
 /** Used by a server without a cluster. */
 export const noEvents: Events = { warn: () => {} };
 
-export function startEvents(options: Options): Events {
+export function startEvents(options: EventSource): Events {
   const lastMs = new Map<string, number>();
   const queue: WorkloadWarning[] = [];
   let isSending = false;
@@ -76,26 +63,6 @@ function tokenBucket(startMs: number): (nowMs: number) => boolean {
   };
 }
 
-async function send(warning: WorkloadWarning, { cluster, nowMs, instance, log }: Options): Promise<void> {
-  const { namespace, kind, name, reason, message } = warning;
-  const event = {
-    apiVersion: 'events.k8s.io/v1',
-    kind: 'Event',
-    metadata: { generateName: 'fairway-krispr-', namespace },
-    eventTime: new Date(nowMs()).toISOString().replace('Z', '000Z'),
-    reportingController: 'fairway.dev/krispr',
-    reportingInstance: instance,
-    action: 'Admit',
-    type: 'Warning',
-    reason,
-    note: escapeControls(message).slice(0, maxNoteLength),
-    regarding: { kind, namespace, name },
-  };
-  const path = `/apis/events.k8s.io/v1/namespaces/${namespace}/events`;
-  try {
-    const { status } = await cluster.send({ method: 'POST', path, body: event });
-    if (status >= 300) log.debug({ status, namespace, reason }, 'the API server rejected an Event');
-  } catch (error) {
-    log.debug({ error: String(error), namespace, reason }, 'cannot send an Event');
-  }
+function send({ reason, message, ...regarding }: WorkloadWarning, options: EventSource): Promise<void> {
+  return sendEvent(options, { component: 'krispr', action: 'Admit', type: 'Warning', reason, message, regarding });
 }

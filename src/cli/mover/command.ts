@@ -8,10 +8,10 @@ import { namespaceOption } from '../shared/namespace-flag.ts';
 import { clusterOption, configOption } from '../shared/rollout-flags.ts';
 import type { MoverFlags } from './run.ts';
 
-const summary = 'Move virtual machines to the revision of their namespace.';
+const summary = 'Move pods and virtual machines to the revision of their namespace.';
 const usage = examples({
-  'Show the updates of the next days': 'fairway mover serve --machines ec2:eu-west-1 --dry-run',
-  'Update the machines of two clouds': 'fairway mover serve --machines ec2:eu-west-1 gce:shop --config fleet',
+  'Show the moves of the next days': 'fairway mover serve --dry-run',
+  'Move pods, and the machines of two clouds': 'fairway mover serve --machines ec2:eu-west-1 gce:shop --config fleet',
 });
 
 export function build(io: Io): Command {
@@ -20,9 +20,11 @@ export function build(io: Io): Command {
 
 function buildServe(io: Io): Command {
   return withClusterAccess(new Command('serve'))
-    .description(`${summary} The mover changes their tags, a few at a time, until it gets SIGTERM.`)
-    .requiredOption('--machines <place...>', 'ec2:REGION, gce:PROJECT or folder:PATH')
-    .option('--dry-run', 'show the updates of the next days, and change nothing')
+    .description(`${summary} The section mover of fairway.yml sets the pace.`)
+    .option('--machines <place...>', 'ec2:REGION, gce:PROJECT or folder:PATH')
+    .option('--dry-run', 'show the moves of the next days, and change nothing')
+    .addOption(new Option('--watch', 'repeat the dry run after each interval').implies({ dryRun: true }))
+    .option('--metrics-port <port>', 'port of /metrics and /healthz', port, 9090)
     .addOption(configOption())
     .addOption(clusterOption())
     .addOption(namespaceOption('namespace of the Lease that elects one replica').default('fairway-system'))
@@ -42,4 +44,10 @@ function interval(text: string): number {
   const ms = parseDurationMs(text) ?? 0;
   if (ms < 100 || ms > 3_600_000) throw new InvalidArgumentError('It must be a duration from 100ms to 1h.');
   return ms;
+}
+
+function port(text: string): number {
+  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
+    throw new InvalidArgumentError('It must be a port from 0 to 65535.');
+  return Number(text);
 }

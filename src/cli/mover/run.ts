@@ -1,19 +1,21 @@
-// `fairway mover serve`: runs mxrc until a signal, or prints what it would do.
-import { get, type IncomingMessage } from 'node:http';
-import { isIP } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+// `fairway mover serve`: moves pods and virtual machines until a signal, or prints what it would do.
+import { hostname } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
 import { pino } from 'pino';
-import { readText } from '../../adapters/kube/read-text.ts';
-import { observeMachines, type Sources } from '../../apps/mover/machines/pass.ts';
-import { serveMachines } from '../../apps/mover/machines/serve.ts';
-import { slots } from '../../core/rollout/spec/index.ts';
-import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
-import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm/updates/index.ts';
-import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
+import type { Connection } from '../../adapters/kube/connect.ts';
+import { whileLeader } from '../../apps/mover/leadership.ts';
+import { observeMachines } from '../../apps/mover/machines/pass.ts';
+import { leadMachines } from '../../apps/mover/machines/serve.ts';
+import { createMoverMetrics, type MoverMetrics, serveMetrics } from '../../apps/mover/metrics.ts';
+import { startCaches } from '../../apps/mover/pods/caches.ts';
+import { leadPods } from '../../apps/mover/pods/lead.ts';
+import { holdsPath } from '../../core/rollout/hold/index.ts';
+import type { Cloud } from '../../ports/cloud.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import type { Log } from '../../ports/log.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
-import { workloadEntries } from '../shared/cluster-objects.ts';
-import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
+import { configurationsOf } from '../shared/cluster-objects.ts';
+import type { ClusterRulesFlags } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import { processElector } from '../shared/elector.ts';
 import type { Io } from '../shared/io.ts';
@@ -21,70 +23,114 @@ import { list } from '../shared/list-objects.ts';
 import { writeProblems } from '../shared/print.ts';
 import { openClouds } from './clouds.ts';
 import { printForecast } from './print.ts';
+import { printPods } from './print-pods.ts';
+import { followFiles, readFiles, withHolds } from './rules.ts';
+import { type Inputs, machineSources, podSources } from './sources.ts';
 
 export interface MoverFlags extends ClusterAccess, ClusterRulesFlags {
-  readonly machines: readonly string[];
+  readonly machines?: readonly string[];
   readonly dryRun?: true;
+  readonly watch?: true;
   readonly namespace: string;
+  readonly metricsPort: number;
   /** Milliseconds. */
   readonly interval: number;
 }
 
+interface Mover extends Inputs {
+  readonly cluster: Connection;
+  readonly cloud: Cloud | undefined;
+  readonly log: Log;
+  readonly metrics: MoverMetrics;
+}
+
 export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
-  const cloud = await openClouds(flags.machines, io);
-  const rules = await readRules(flags, io);
-  writeProblems(rules.problems, io);
-  const cluster = await connectCluster(flags, io);
-  const readEntries = () => list<WorkloadEntry>(cluster, workloadEntries);
-  const sources = { cloud, readEntries, readReport };
+  const cloud = flags.machines && (await openClouds(flags.machines, io));
+  const first = await readFiles(flags, io);
+  writeProblems(first.problems, io);
+  const [log, metrics] = [pino({ base: null }, io.stderr), createMoverMetrics()];
+  const fail = (fields: object, message: string): void => {
+    metrics.countFailedPass();
+    log.error(fields, message);
+  };
+  const cluster = await connectCluster(
+    flags,
+    io,
+    (what, fields) => what === 'failed' && log.warn(fields, 'a watch has failed'),
+  );
+  const files = followFiles(first, flags, io, (err) => fail({ err }, 'cannot read the rules, so upgrades wait'));
+  const caches = startCaches(cluster);
+  const readRules = () => withHolds(files(), caches, io.nowMs());
+  const mover = { cluster, cloud, caches, readRules, log, metrics, nowMs: io.nowMs };
   try {
-    if (flags.dryRun === true) printForecast(await observeMachines(sources), rules, io);
-    else await serve(sources, cluster, flags, io);
+    await (flags.dryRun === true && flags.watch !== true ? dryRunOnce(mover, io) : serve(mover, flags, io));
   } finally {
+    caches.stop();
     cluster.close();
   }
 }
 
-async function serve(sources: Sources, cluster: ApiServer, flags: MoverFlags, io: Io): Promise<void> {
-  const stop = new AbortController();
-  for (const name of ['SIGTERM', 'SIGINT']) process.once(name, () => stop.abort());
-  const log = pino({ base: null }, io.stderr);
-  // The elector ignores failed requests, so this logs them. Usual causes are a missing namespace and missing rights.
-  const send = async (request: ClusterRequest) => {
-    const response = await cluster.send(request).catch((error: unknown) => ({ status: 503, body: String(error) }));
-    const isExpected = response.status < 300 || response.status === (request.method === 'GET' ? 404 : 409);
-    if (!isExpected) log.error({ answer: response.body }, 'cannot use the Lease');
-    return response;
-  };
-  const elector = processElector({ send }, { namespace: flags.namespace, lease: 'fairway-mover' }, io.nowMs);
-  const time = {
-    nowMs: io.nowMs,
-    intervalMs: flags.interval,
-    sleep: (ms: number) => sleep(ms, undefined, { signal: stop.signal }).catch(() => {}),
-  };
-  await serveMachines({ ...sources, ...elector, ...time, log, readRules: () => readRules(flags, io) }, stop.signal);
+/** Watches retry for ever, so this first checks that the cluster answers and that the account has the rights. */
+async function dryRunOnce(mover: Mover, io: Io): Promise<void> {
+  await Promise.all([configurationsOf(mover.cluster), list(mover.cluster, holdsPath)]);
+  while (!mover.caches.isSynced()) await wait(100);
+  await printMoves(mover, io);
+}
+
+async function printMoves(mover: Mover, io: Io): Promise<void> {
+  await printPods({ ...mover, ...podSources(mover) }, io);
+  if (mover.cloud === undefined) return;
+  const sources = machineSources(mover, mover.cloud);
+  printForecast(await observeMachines(sources), await sources.readRules(), io);
+}
+
+interface Server extends Mover {
+  readonly stop: AbortSignal;
+  /** Ends early after a signal. */
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+async function serve(mover: Mover, flags: MoverFlags, io: Io): Promise<void> {
+  const controller = new AbortController();
+  for (const name of ['SIGTERM', 'SIGINT']) process.once(name, () => controller.abort());
+  const stop = controller.signal;
+  const server = { ...mover, stop, sleep: (ms: number) => wait(ms, undefined, { signal: stop }).catch(() => {}) };
+  const { port, close } = await serveMetrics(mover.metrics, flags.metricsPort);
+  mover.log.info({ port }, 'serving metrics');
+  while (!mover.caches.isSynced() && !stop.aborted) await server.sleep(100);
+  await (flags.dryRun === true ? repeatDryRun(server, flags, io) : lead(server, flags));
+  await close();
+}
+
+async function repeatDryRun(server: Server, { interval }: MoverFlags, io: Io): Promise<void> {
+  for (; !server.stop.aborted; await server.sleep(interval))
+    await printMoves(server, io).catch((err: unknown) => server.log.error({ err }, 'the dry run has failed'));
+  io.exitCode = 0;
+}
+
+async function lead(server: Server, { namespace, interval: intervalMs }: MoverFlags): Promise<void> {
+  const { cluster, cloud, metrics, log, nowMs, stop } = server;
+  const elector = processElector(logged(cluster, log), { namespace, lease: 'fairway-mover' }, nowMs);
+  await whileLeader({ ...server, ...elector }, stop, async (signal) => {
+    const leader = { ...server, sleep: (ms: number) => wait(ms, undefined, { signal }).catch(() => {}) };
+    metrics.setLeader(true);
+    await Promise.all([
+      leadPods({ ...leader, ...podSources(server), podHttp: cluster.podHttp, instance: hostname() }, signal),
+      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs }, signal),
+    ]);
+    metrics.setLeader(false);
+  });
   await elector.release();
 }
 
-async function readRules(flags: MoverFlags, io: Io): Promise<UpdateRules & { readonly problems: readonly Problem[] }> {
-  const { read, missing, problems } = await readClusterRules(flags, io);
-  if (read === undefined)
-    throw new UsageError(`there is no ${missing}`, { hint: 'name the folder of rollouts.yml with --config' });
-  const { rules, fleet } = read;
-  const targetOf = (namespace: string): string | undefined => {
-    const assignment = rules.assignmentOf(namespace);
-    return assignment.kind === 'assigned' && !rules.isRetired(assignment.revision) ? assignment.revision : undefined;
+/** The elector ignores failed requests, so this logs them. Usual causes are a missing namespace and missing rights. */
+function logged(cluster: ApiServer, log: Log): ApiServer {
+  return {
+    send: async (request) => {
+      const response = await cluster.send(request).catch((error: unknown) => ({ status: 503, body: String(error) }));
+      const isExpected = response.status < 300 || response.status === (request.method === 'GET' ? 404 : 409);
+      if (!isExpected) log.error({ answer: response.body }, 'cannot use the Lease');
+      return response;
+    },
   };
-  return { targetOf, slotOf: slots(fleet.salt), mover: fleet.mover, problems };
-}
-
-async function readReport(host: string): Promise<HostReport | undefined> {
-  if (isIP(host) === 0) return undefined;
-  const request = { host, port: reportPort, path: '/status', agent: false, signal: AbortSignal.timeout(3000) };
-  try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => get(request, resolve).on('error', reject));
-    return parseReport(await readText(response, 65_536));
-  } catch {
-    return undefined;
-  }
 }

@@ -29,13 +29,12 @@ export interface Stop {
   readonly remedy: string;
 }
 
+export const isFailure = ({ because }: Stop): boolean => because === 'move-failed';
+
 export const mostFailures = 3;
 
 /** The revisions to which no further pod of the cluster moves. */
 export function stoppedRevisions(stops: readonly Stop[]): readonly string[] {
-  const failed = Map.groupBy(
-    stops.filter(({ because }) => because === 'move-failed'),
-    ({ to }) => to,
-  );
+  const failed = Map.groupBy(stops.filter(isFailure), ({ to }) => to);
   return [...failed].flatMap(([to, some]) => (some.length >= mostFailures ? to : []));
 }

@@ -1,6 +1,7 @@
 // The mover's copies of a cluster's objects. Both replicas have them, so that a new leader can continue at once.
+import { injectorsOf } from '../../../core/admission/injectors/index.ts';
 import { type IndexedObject, PodIndex } from '../../../core/progress/moves/index.ts';
-import { activeHolds, type Hold, holdName } from '../../../core/rollout/hold/index.ts';
+import { activeHolds, type Hold, holdName, isActive } from '../../../core/rollout/hold/index.ts';
 import { type Controller, notEnded, ownerOf, topControllers } from '../../../core/workload/index.ts';
 import type { Cluster, Sink } from '../../../ports/cluster.ts';
 
@@ -8,31 +9,37 @@ export interface Caches {
   readonly pods: PodIndex;
   readonly controllers: () => (pod: IndexedObject) => Controller;
   readonly holds: (nowMs: number) => ReadonlyMap<string, Hold>;
+  /** The revisions that injectors serve. */
+  readonly served: () => ReadonlySet<string>;
   readonly isSynced: () => boolean;
   readonly stop: () => void;
 }
 
-const core = { group: '', version: 'v1' };
-/** A Deployment keeps ten old ReplicaSets without pods. */
-const usedSets = { group: 'apps', version: 'v1', plural: 'replicasets', fields: 'status.replicas!=0' };
+const resources = {
+  pods: { group: '', version: 'v1', plural: 'pods', fields: notEnded },
+  holds: { group: '', version: 'v1', plural: 'configmaps', name: holdName },
+  // A Deployment keeps ten old ReplicaSets without pods.
+  sets: { group: 'apps', version: 'v1', plural: 'replicasets', fields: 'status.replicas!=0' },
+  webhooks: { group: 'admissionregistration.k8s.io', version: 'v1', plural: 'mutatingwebhookconfigurations' },
+};
 
 export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
   const pods = new PodIndex();
-  const [sets, holds] = [new Map<string, IndexedObject>(), new Map<string, IndexedObject>()];
-  const podSink: Sink = { put: (pod) => pods.put(pod as IndexedObject), remove: (uid) => pods.remove(uid) };
+  const [sets, holds, served] = [copyOf(onlyOwner), copyOf(validHolds), copyOf(revisionsOf)];
   const followers = [
-    follow({ ...core, plural: 'pods', fields: notEnded }, 'metadata', podSink),
-    follow(usedSets, 'metadata', sinkOf(sets, onlyOwner)),
-    follow(
-      { ...core, plural: 'configmaps', name: holdName },
-      'objects',
-      sinkOf(holds, (hold) => hold),
-    ),
+    follow(resources.pods, 'metadata', {
+      put: (pod) => pods.put(pod as IndexedObject),
+      remove: (uid) => pods.remove(uid),
+    }),
+    follow(resources.sets, 'metadata', sets),
+    follow(resources.holds, 'objects', holds),
+    follow(resources.webhooks, 'objects', served),
   ];
   return {
     pods,
-    controllers: () => topControllers([...sets.values()]),
-    holds: (nowMs) => activeHolds([...holds.values()], nowMs),
+    controllers: () => topControllers(sets.all()),
+    holds: (nowMs) => new Map(holds.all().flatMap((hold) => (isActive(hold, nowMs) ? [[hold.namespace, hold]] : []))),
+    served: () => new Set(served.all()),
     isSynced: () => followers.every(({ synced }) => synced()),
     stop: () => {
       for (const { stop } of followers) stop();
@@ -40,15 +47,25 @@ export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
   };
 }
 
-function sinkOf<T>(objects: Map<string, T>, keep: (object: IndexedObject) => T): Sink {
+function copyOf<T>(keep: (object: IndexedObject) => readonly T[]): Sink & { readonly all: () => readonly T[] } {
+  const kept = new Map<string, readonly T[]>();
   return {
-    put: (object) => objects.set((object as IndexedObject).metadata.uid, keep(object as IndexedObject)),
-    remove: (uid) => objects.delete(uid),
+    put: (object) => kept.set((object as IndexedObject).metadata.uid, keep(object as IndexedObject)),
+    remove: (uid) => kept.delete(uid),
+    all: () => [...kept.values()].flat(),
   };
 }
 
-function onlyOwner({ metadata }: IndexedObject): IndexedObject {
+function validHolds(configMap: IndexedObject): readonly Hold[] {
+  return [...activeHolds([configMap], 0).values()];
+}
+
+function revisionsOf(configuration: IndexedObject): readonly string[] {
+  return injectorsOf([configuration]).map(({ revision }) => revision);
+}
+
+function onlyOwner({ metadata }: IndexedObject): readonly IndexedObject[] {
   const { name, namespace, uid } = metadata;
   const owner = ownerOf({ metadata });
-  return { metadata: { name, namespace, uid, ownerReferences: owner === undefined ? [] : [owner] } };
+  return owner === undefined ? [] : [{ metadata: { name, namespace, uid, ownerReferences: [owner] } }];
 }

@@ -18,9 +18,9 @@ import { type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
 
-export interface LeadContext extends PodMoverContext, ReportContext {
+export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'cluster'> {
   readonly caches: Caches;
-  readonly readRules: () => Promise<Omit<MoveRules, 'isPaused'>>;
+  readonly readRules: () => Omit<MoveRules, 'isPaused'>;
   readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
   /** Restores the Services that an interrupted move has changed for a pod that no longer exists. */
   readonly restoreServices: () => Promise<void>;
@@ -67,9 +67,8 @@ class Leader {
 
   async pass(): Promise<void> {
     const { cluster, caches, readRules, nowMs } = this.#context;
-    if (!caches.isSynced()) return;
-    const [mesh, read] = await Promise.all([readOrCreateMesh(cluster), readRules()]);
-    const rules = { ...read, isPaused: mesh.spec?.paused === true };
+    const mesh = await readOrCreateMesh(cluster);
+    const rules = { ...readRules(), isPaused: mesh.spec?.paused === true };
     const before = this.#state?.schedule ?? firstSchedule(mesh.status?.mover, nowMs());
     const seen = this.#state?.mesh.metadata.generation ?? mesh.status?.observedGeneration;
     const isResumed = !rules.isPaused && mesh.metadata.generation !== seen;

@@ -1,17 +1,10 @@
 // Reports the result of a move: in the log, in metrics, and as an Event of the workload.
 import { type Move, type MoveResult, workloadKey } from '../../../core/progress/moves/index.ts';
-import type { Cluster } from '../../../ports/cluster.ts';
-import type { Log } from '../../../ports/log.ts';
-import { sendEvent } from '../../shared/send-event.ts';
+import { type EventSource, sendEvent } from '../../shared/send-event.ts';
 import type { MoverMetrics } from '../metrics.ts';
 
-export interface ReportContext {
-  readonly cluster: Cluster;
-  readonly log: Log;
+export interface ReportContext extends EventSource {
   readonly metrics: MoverMetrics;
-  /** This replica's name. */
-  readonly instance: string;
-  readonly nowMs: () => number;
 }
 
 const reasons = { moved: 'ProxyMoved', failed: 'ProxyMoveFailed', refused: 'ProxyMoveRefused' } as const;

@@ -9,6 +9,7 @@ import {
   loadFleet,
   loadRollouts,
   otherEnding,
+  type RolloutRules,
   rolloutPaths,
   type TextFile,
 } from '../../rollout/index.ts';
@@ -22,6 +23,8 @@ export type RuleFiles = Readonly<Record<string, string>>;
 export interface ReadRules {
   readonly rules: Rules;
   readonly fleet: Fleet;
+  /** What the rules are made from. Absent if they change no pod. */
+  readonly files?: RolloutRules;
 }
 
 const mostRemembered = 100_000;
@@ -38,7 +41,11 @@ export function readRules(files: RuleFiles, cluster?: string): Parsed<ReadRules>
   if (rollouts === undefined) return missing(paths.rollouts, loadFleet(fleet, cluster));
   const loaded = loadRollouts({ rollouts, fleet, lock: fileOf(files, paths.lock), cluster, tolerated });
   if (loaded.kind === 'invalid') return loaded;
-  const value = { rules: rulesOf(createResolver(loaded.value), loaded.value.fleet), fleet: loaded.value.fleet };
+  const value = {
+    rules: rulesOf(createResolver(loaded.value), loaded.value.fleet),
+    fleet: loaded.value.fleet,
+    files: loaded.value,
+  };
   const ignored = fleet === undefined ? fileOf(files, otherEnding(paths.fleet)) : undefined;
   return { kind: 'valid', value, problems: [...(ignored ? [ignoredFleet(ignored.name)] : []), ...loaded.problems] };
 }

@@ -7,10 +7,11 @@ import {
   proxiesPerMove,
 } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
+import { compareCodePoints } from '../../std/order.ts';
 import { prng } from '../../std/prng.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import type { Wave } from '../mover-state.ts';
-import { isUrgent, type Pending, workloadKey } from './pending.ts';
+import { isFailure, type MoverState, stoppedRevisions, type Wave } from '../mover-state.ts';
+import { isUrgent, type MoveRules, type Pending, stopKey, workloadKey } from './pending.ts';
 
 /** A namespace stays in its wave until its pods have moved, so edits for other namespaces do not change its dates. */
 export function wavesOf(before: readonly Wave[], pending: readonly Pending[], nowMs: number): readonly Wave[] {
@@ -30,23 +31,62 @@ export function wavesOf(before: readonly Wave[], pending: readonly Pending[], no
   return [...kept, ...Array.from(added, ([to, namespaces]) => ({ to, since, namespaces }))];
 }
 
+type Memory = Pick<MoverState, 'waves' | 'stops'>;
+
+/** When each group would begin to move, without the limits, the earliest first. Infinity: never. */
+export function forecastMoves(
+  rules: MoveRules,
+  saved: Memory | undefined,
+  all: readonly Pending[],
+  nowMs: number,
+): readonly { readonly pending: Pending; readonly atMs: number }[] {
+  const memory = { waves: wavesOf(saved?.waves ?? [], all, nowMs), stops: saved?.stops ?? [] };
+  const beginMs = beginTimes(rules, memory, all, nowMs);
+  const moves = all.map((pending) => {
+    const ms = beginMs(pending);
+    return { pending, atMs: ms > nowMs && Number.isFinite(ms) ? afterOpenMs(rules.fleet.mover, ms, 0) : ms };
+  });
+  return moves.sort((a, b) => a.atMs - b.atMs || compareCodePoints(stopKey(a.pending), stopKey(b.pending)));
+}
+
+/** The earliest time at which each group may move: `nowMs` or later. Infinity: something has to change first. */
+export function beginTimes(
+  { fleet, isPaused }: MoveRules,
+  { waves, stops }: Memory,
+  all: readonly Pending[],
+  nowMs: number,
+): (pending: Pending) => number {
+  const dueMs = dueTimes(fleet, waves, all);
+  const openMs = afterOpenMs(fleet.mover, nowMs, 0);
+  const stopped = stoppedRevisions(stops);
+  const waiting = new Set(
+    [...stops.filter(isFailure), ...all.filter(({ reason }) => reason === 'interrupted')].map(stopKey),
+  );
+  return (pending) => {
+    const { reason, to } = pending;
+    if (reason === 'interrupted') return nowMs;
+    const isStopped = waiting.has(stopKey(pending)) || (reason !== 'held' && stopped.includes(to));
+    if (isPaused || isStopped || fleet.mover.pace === 'off') return Number.POSITIVE_INFINITY;
+    if (isUrgent(pending)) return nowMs;
+    return reason === 'bridged' ? openMs : Math.max(openMs, dueMs(pending));
+  };
+}
+
 /** The rest of the pace is for moves that have to wait. */
 const spreadShare = 0.8;
 
-/** From when on each of the pending pods may move, apart from windows and freezes. Infinity: never. */
-export function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[]): (pending: Pending) => number {
+/** When it is the turn of an upgrade. */
+function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[]): (pending: Pending) => number {
   const { pace } = fleet.mover;
   const starts = new Map(
     waves.flatMap(({ since, namespaces }) => namespaces.map((each) => [each, parseRfc3339(since)] as const)),
   );
   const lastStartMs = lastStarts(fleet.mover, all);
   return (pending) => {
-    const { namespace, reason, bucket, from } = pending;
-    if (reason === 'interrupted') return 0;
-    if (pace === 'off') return Number.POSITIVE_INFINITY;
-    if (pace === 0 || isUrgent(pending) || reason === 'bridged') return 0;
+    const { namespace, bucket, from } = pending;
+    if (pace === 0) return 0;
     const sinceMs = starts.get(namespace) ?? 0;
-    if (pace === 'deadline')
+    if (typeof pace !== 'number')
       return lastStartMs(sinceMs + completionBound(fleet, [{ bucket, revision: from }], 0).totalMs);
     return sinceMs + pace * spreadShare * prng(workloadKey(pending)).next();
   };

@@ -1,5 +1,5 @@
 // Public API of moves.
-export { dueTimes, wavesOf } from './due.ts';
+export { forecastMoves } from './due.ts';
 export { type MoveRules, type Pending, pendingPods, workloadKey } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
 export {

@@ -84,3 +84,8 @@ export function workloadKey({ namespace, kind, name }: Pick<Pending, 'namespace'
 export function isUrgent({ reason }: Pending): boolean {
   return reason !== 'upgrade' && reason !== 'bridged';
 }
+
+/** A stop concerns one workload and one revision. */
+export function stopKey(stop: Pick<Pending, 'namespace' | 'kind' | 'name' | 'to'>): string {
+  return `${workloadKey(stop)} ${stop.to}`;
+}

@@ -5,11 +5,11 @@
 //      │  │                                  └──▶ failed ──┐       │
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
-import { mayBeginUpdates, proxiesPerMove, type Way } from '../../rollout/fleet/index.ts';
+import { proxiesPerMove, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
-import { type MoverState, mostFailures, type Stop, stoppedRevisions, type Wave } from '../mover-state.ts';
-import { dueTimes, wavesOf } from './due.ts';
-import { isUrgent, type MoveRules, type Pending, reasons, workloadKey } from './pending.ts';
+import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../mover-state.ts';
+import { beginTimes, wavesOf } from './due.ts';
+import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 
 export interface Move extends Pending {
   readonly pod: { readonly uid: string; readonly name: string };
@@ -65,7 +65,6 @@ export function nextMoves(
   return [{ ...schedule, running, spentUntilMs }, running.slice(schedule.running.length)];
 }
 
-const stopKey = (stop: Stop | Pending): string => `${workloadKey(stop)} ${stop.to}`;
 const triedKey = (uid: string, { to }: Pending): string => `${uid} ${to}`;
 
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
@@ -80,8 +79,10 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
 
 /** One pod of each group that may move now, in the order of risk. */
 function candidates(rules: MoveRules, schedule: Schedule, pending: readonly Pending[], nowMs: number): readonly Move[] {
+  const beginMs = beginTimes(rules, schedule, pending, nowMs);
   const triedOf = (uid: string, of: Pending) => schedule.tried.get(triedKey(uid, of));
-  const ranked = allowed(rules, schedule, pending, nowMs).flatMap((each) => {
+  const ranked = pending.flatMap((each) => {
+    if (beginMs(each) > nowMs) return [];
     const [uid, name] =
       each.pods.entries().find(([id]) => triedOf(id, each) === undefined) ??
       each.pods.entries().find(([id]) => (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
@@ -99,27 +100,6 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
   const index = a.findIndex((value, i) => value !== b[i]);
   return (a[index] ?? 0) - (b[index] ?? 0);
 }
-
-function allowed(
-  { fleet, isPaused }: MoveRules,
-  { waves, stops }: Schedule,
-  pending: readonly Pending[],
-  nowMs: number,
-): readonly Pending[] {
-  const dueMs = dueTimes(fleet, waves, pending);
-  const isOpen = mayBeginUpdates(fleet.mover, nowMs);
-  const stopped = stoppedRevisions(stops);
-  const waiting = new Set(
-    [...stops.filter(isFailure), ...pending.filter(({ reason }) => reason === 'interrupted')].map(stopKey),
-  );
-  return pending.filter((each) => {
-    if (each.reason === 'interrupted') return true;
-    if (isPaused || !(isOpen || isUrgent(each)) || dueMs(each) > nowMs) return false;
-    return !waiting.has(stopKey(each)) && (each.reason === 'held' || !stopped.includes(each.to));
-  });
-}
-
-const isFailure = ({ because }: Stop): boolean => because === 'move-failed';
 
 function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedule): boolean {
   const { namespace, kind, name, to, pod } = move;

@@ -1,0 +1,58 @@
+// What `fairway mover serve --dry-run` prints about pods: when each workload would begin to move, and in which way.
+import { sendTo } from '../../apps/mover/pod-client.ts';
+import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
+import { readMesh } from '../../apps/mover/pods/mesh.ts';
+import { forecastMoves, type Pending, pendingPods, workloadKey } from '../../core/progress/moves/index.ts';
+import type { Way } from '../../core/rollout/fleet/index.ts';
+import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { pluralize } from '../../core/std/pluralize.ts';
+import type { Io } from '../shared/io.ts';
+import { table, writeLine } from '../shared/print.ts';
+import type { Inputs } from './sources.ts';
+
+/** Each row takes server-side dry runs. */
+const mostRows = 50;
+
+export async function printPods(context: Inputs & WayContext, io: Io): Promise<void> {
+  const { cluster, caches, readRules } = context;
+  const mesh = await readMesh(cluster);
+  const rules = { ...readRules(), isPaused: mesh?.spec?.paused === true };
+  const { ways, pace } = rules.fleet.mover;
+  const moves = forecastMoves(
+    rules,
+    mesh?.status?.mover,
+    pendingPods(caches.pods.groups(), caches.controllers(), rules),
+    io.nowMs(),
+  );
+  if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
+  const pods = pluralize(
+    moves.reduce((sum, { pending }) => sum + pending.pods.size, 0),
+    'pod',
+  );
+  const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
+  const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY']];
+  for (const { pending, atMs } of moves.slice(0, mostRows)) {
+    const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
+    rows.push([
+      time,
+      workloadKey(pending),
+      String(pending.pods.size),
+      `${pending.from} → ${pending.to}`,
+      await wayOf(context, pending, ways),
+    ]);
+  }
+  io.stdout.write(`${pods} to move.${obstacle}\n\n${table(rows, io.columns)}`);
+  if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more`);
+  io.exitCode = 1;
+}
+
+async function wayOf(context: WayContext, { namespace, pods, to }: Pending, ways: readonly Way[]): Promise<string> {
+  const [name] = pods.values();
+  const pod = await sendTo<Pod>(context.cluster, {
+    method: 'GET',
+    path: `/api/v1/namespaces/${namespace}/pods/${name}`,
+  });
+  if (pod === undefined) return 'none: it has ended';
+  const choice = await chooseWay(context, pod, { namespace, to, ways });
+  return 'because' in choice ? `none: ${choice.because}` : choice.kind;
+}

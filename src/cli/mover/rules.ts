@@ -1,0 +1,57 @@
+// The mover's rules: rollouts.yml and fairway.yml, which it reads again and again, and the holds of the cluster.
+import type { Caches } from '../../apps/mover/pods/caches.ts';
+import type { ReadRules } from '../../core/admission/review/index.ts';
+import type { MoveRules } from '../../core/progress/moves/index.ts';
+import { wantedRevision } from '../../core/rollout/hold/index.ts';
+import type { RolloutRules } from '../../core/rollout/index.ts';
+import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
+import type { Io } from '../shared/io.ts';
+
+type Read = Required<ReadRules> & { readonly problems: readonly Problem[] };
+export type MoverRules = Omit<MoveRules, 'isPaused'> & { readonly files: RolloutRules };
+
+/** @throws UsageError if there are no files, SpecError with their problems */
+export async function readFiles(flags: ClusterRulesFlags, io: Io): Promise<Read> {
+  const { read, missing, problems } = await readClusterRules(flags, io);
+  if (read?.files !== undefined) return { ...read, files: read.files, problems };
+  throw new UsageError(`there is no ${missing}`, { hint: 'name the folder of rollouts.yml with --config' });
+}
+
+const everyMs = 5000;
+
+/** The last valid files. They are read in the background, so that a slow server delays no hold. */
+export function followFiles(
+  first: Read,
+  flags: ClusterRulesFlags,
+  io: Io,
+  onError: (error: unknown) => void,
+): () => Read {
+  let last = first;
+  const again = async (): Promise<void> => {
+    last = await readFiles(flags, io).catch((error: unknown) => {
+      onError(error);
+      return frozen(last);
+    });
+    setTimeout(again, everyMs).unref();
+  };
+  setTimeout(again, everyMs).unref();
+  return () => last;
+}
+
+/** An invalid edit may be meant to stop the upgrade. So only holds and rollbacks go on, as in a freeze. */
+function frozen(read: Read): Read {
+  const freezes = [{ fromMs: 0, toMs: Date.UTC(9999, 0) }];
+  return { ...read, fleet: { ...read.fleet, mover: { ...read.fleet.mover, freezes } } };
+}
+
+export function withHolds({ rules, fleet, files }: Read, caches: Caches, nowMs: number): MoverRules {
+  const facts = { rules, holds: caches.holds(nowMs), served: caches.served() };
+  const targetOf: MoveRules['targetOf'] = (namespace) => {
+    const { revision, hold } = wantedRevision(namespace, facts) ?? {};
+    if (revision === undefined || rules.isRetired(revision)) return undefined;
+    const assignment = rules.assignmentOf(namespace);
+    return { revision, bucket: assignment.kind === 'assigned' ? assignment.bucket : '', isHeld: hold !== undefined };
+  };
+  return { fleet, files, targetOf };
+}

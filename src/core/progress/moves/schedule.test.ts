@@ -1,0 +1,230 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { defaultFleet, defaultMover, type FleetMover } from '../../rollout/fleet/index.ts';
+import { dayMs } from '../../std/duration.ts';
+import {
+  injectedRevision,
+  injectionStatusKey,
+  type Labels,
+  movedProxyKey,
+  moverKey,
+  proxyRevision,
+  topControllers,
+} from '../../workload/index.ts';
+import {
+  endMove,
+  firstSchedule,
+  forecastMoves,
+  forgetFailures,
+  type Move,
+  type MoveResult,
+  type MoveRules,
+  moverState,
+  nextMoves,
+  PodIndex,
+  passMs,
+  pendingPods,
+} from './index.ts';
+
+const [older, newer] = ['1-25-2', '1-26-0'];
+/** A Monday. */
+const startMs = Date.UTC(2027, 0, 4);
+const moved: MoveResult = { kind: 'moved', way: 'in-place' };
+const failed: MoveResult = { kind: 'failed', way: 'in-place', because: 'no image', remedy: 'push it' };
+const refused: MoveResult = { ...failed, kind: 'refused' };
+const frozen = [{ fromMs: 0, toMs: startMs + 100 * dayMs }];
+
+/** A pod is named `namespace/workload/replica`. The namespace `held` has a hold, and `staging` is not in production. */
+class Cluster {
+  readonly index = new PodIndex();
+  nowMs = startMs;
+  schedule = firstSchedule(undefined, startMs - dayMs);
+  wanted = newer;
+  rules: MoveRules;
+
+  constructor(mover: Partial<FleetMover>, pods: readonly string[], revision = older) {
+    const fleet = { ...defaultFleet, mover: { ...defaultMover, pace: 0, proxiesPerMinute: 6000, ...mover } };
+    const targetOf = (namespace: string) => ({
+      revision: this.wanted,
+      bucket: namespace === 'staging' ? namespace : 'production',
+      isHeld: namespace === 'held',
+    });
+    this.rules = { fleet, targetOf, isPaused: false };
+    for (const pod of pods) this.put(pod, revision);
+  }
+
+  put(uid: string, revision: string, more: Labels = {}): void {
+    const [namespace = '', name = ''] = uid.split('/');
+    const annotations = { [injectionStatusKey]: JSON.stringify({ revision }), ...more };
+    const ownerReferences = name === '' ? [] : [{ kind: 'StatefulSet', name, controller: true }];
+    this.index.put({ metadata: { uid, name: uid, namespace, annotations, ownerReferences } });
+  }
+
+  get pending() {
+    return pendingPods(this.index.groups(), topControllers([]), this.rules);
+  }
+
+  /** The pods that begin. */
+  pass(afterMs = passMs): readonly string[] {
+    this.nowMs += afterMs;
+    const [schedule, moves] = nextMoves(this.rules, this.schedule, this.pending, this.nowMs);
+    this.schedule = schedule;
+    return moves.map(({ pod }) => pod.uid);
+  }
+
+  end(result: MoveResult, moves: readonly Move[] = this.schedule.running): void {
+    for (const move of moves) {
+      this.schedule = endMove(this.schedule, move, result, this.nowMs);
+      if (result.kind === 'moved') this.put(move.pod.uid, move.to);
+    }
+  }
+
+  /** Days from the start. */
+  forecast(): readonly number[] {
+    return forecastMoves(this.rules, this.schedule, this.pending, this.nowMs).map(
+      ({ atMs }) => (atMs - startMs) / dayMs,
+    );
+  }
+}
+
+const workloads = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => `shop/w${i}/0`);
+
+for (const [title, mover, wanted, expected] of [
+  ['off moves nothing', { pace: 'off' }, older, []],
+  ['an upgrade moves production last', {}, newer, ['held', 'staging', 'shop']],
+  ['a rollback moves production first', {}, older, ['held', 'shop', 'staging']],
+  ['a freeze stops upgrades, but not holds', { freezes: frozen }, newer, ['held']],
+  ['a freeze does not stop a rollback', { freezes: frozen }, older, ['held', 'shop', 'staging']],
+  ['a way back keeps a slow pace', { pace: 7 * dayMs }, older, ['held']],
+] as const)
+  test(`mover: ${title}`, () => {
+    const cluster = new Cluster(mover, ['shop/a/0', 'staging/a/0', 'held/a/0'], wanted === older ? newer : older);
+    cluster.wanted = wanted;
+    assert.deepEqual(
+      cluster.pass(),
+      expected.map((namespace) => `${namespace}/a/0`),
+    );
+  });
+
+test('the pods of a workload move one after the other, and each pod without an owner is a workload', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1', 'shop//x', 'shop//y']);
+  assert.deepEqual(cluster.pass(), ['shop/a/0', 'shop//x', 'shop//y']);
+  cluster.end(moved, cluster.schedule.running.slice(1));
+  assert.deepEqual(cluster.pass(), []);
+  cluster.end(moved);
+  assert.deepEqual(cluster.pass(), ['shop/a/1']);
+});
+
+for (const proxiesPerMinute of [2, 14, 120, 600])
+  test(`a new leader starts nearly ${proxiesPerMinute} proxies per minute, and not more`, () => {
+    const cluster = new Cluster({ proxiesPerMinute }, workloads(proxiesPerMinute + 10));
+    cluster.schedule = firstSchedule(undefined, startMs);
+    let proxies = 0;
+    while (cluster.nowMs < startMs + 120_000) {
+      proxies += 2 * cluster.pass().length;
+      cluster.end(moved);
+    }
+    assert.ok(proxies <= 2 * proxiesPerMinute && proxies >= 1.8 * proxiesPerMinute, String(proxies));
+  });
+
+test('three failed workloads stop a revision, also for the next leader, until the Mesh is resumed', () => {
+  const cluster = new Cluster({}, workloads(9));
+  assert.equal(cluster.pass().length, 3);
+  cluster.end(failed, cluster.schedule.running.slice(1));
+  assert.deepEqual(cluster.pass(), []);
+  cluster.end(failed);
+  cluster.schedule = firstSchedule(moverState(cluster.schedule, cluster.nowMs), cluster.nowMs);
+  assert.deepEqual(cluster.pass(dayMs), []);
+  cluster.schedule = forgetFailures(cluster.schedule);
+  assert.equal(cluster.pass().length, 3);
+  cluster.end(moved);
+  assert.equal(cluster.pass().length, 6);
+});
+
+test('a failure stops the other pods of the workload, but not its way back', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1', 'shop/a/2']);
+  for (const result of [moved, failed]) {
+    cluster.pass();
+    cluster.end(result);
+  }
+  assert.deepEqual(cluster.pass(dayMs), []);
+  cluster.wanted = older;
+  assert.deepEqual([cluster.pass(), cluster.schedule.stops], [['shop/a/0'], []]);
+});
+
+test('a refused pod delays no other, is tried less and less often, and is forgotten when it has gone', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1']);
+  cluster.pass();
+  cluster.end(refused);
+  assert.deepEqual(cluster.pass(dayMs), ['shop/a/1']);
+  cluster.end(moved);
+  const tries = Array.from({ length: 8 }, () => {
+    const { length } = cluster.pass(10_000);
+    cluster.end(refused);
+    return length;
+  });
+  assert.deepEqual(tries, [1, 1, 0, 1, 0, 0, 0, 1]);
+  assert.equal(cluster.schedule.stops[0]?.message, 'shop/a/0: no image');
+  cluster.index.remove('shop/a/0');
+  cluster.pass();
+  assert.deepEqual([cluster.schedule.stops, cluster.schedule.waves, cluster.schedule.tried.size], [[], [], 0]);
+});
+
+test('a paused mover finishes an interrupted move, and begins no other', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'held/b/0']);
+  cluster.put('shop/a/1', newer, { [moverKey]: 'moving' });
+  cluster.rules = { ...cluster.rules, isPaused: true };
+  assert.deepEqual(cluster.pass(), ['shop/a/1']);
+});
+
+test('upgrades that take long do not delay a hold', () => {
+  const cluster = new Cluster({}, workloads(80));
+  cluster.pass();
+  cluster.end(moved);
+  assert.equal(cluster.pass().length, 50);
+  cluster.put('held/a/0', older);
+  assert.deepEqual(cluster.pass(), ['held/a/0']);
+});
+
+test('a pace spreads workloads over its time, which begins later for a namespace of a later edit', () => {
+  const cluster = new Cluster({ pace: 10 * dayMs }, workloads(400));
+  cluster.pass(0);
+  const perDay = Array.from(Map.groupBy(cluster.forecast(), Math.floor).values(), ({ length }) => length);
+  assert.ok(perDay.length === 8 && Math.max(...perDay) < 75, String(perDay));
+  cluster.put('late/a/0', older);
+  cluster.pass(20 * dayMs);
+  assert.equal(cluster.forecast().filter((day) => day > 20).length, 1);
+});
+
+const mondays = { days: ['Mon'], from: '00:00', to: '13:00', timeZone: 'UTC' } as const;
+for (const [title, mover, day] of [
+  ['a day before the date', {}, 42],
+  [
+    'before a freeze that includes the date',
+    { freezes: [{ fromMs: startMs + 30 * dayMs, toMs: startMs + 50 * dayMs }] },
+    28,
+  ],
+  ['early enough for its windows', { windows: [mondays] }, 35],
+] as const)
+  test(`the pace deadline begins ${title}`, () => {
+    const cluster = new Cluster({ ...mover, pace: 'deadline' }, ['shop/a/0']);
+    assert.deepEqual(cluster.pass(0), []);
+    const [due = 0] = cluster.forecast();
+    assert.equal(Math.floor(due), day);
+    assert.deepEqual([cluster.pass(due * dayMs - 1000), cluster.pass()], [[], ['shop/a/0']]);
+  });
+
+test('the index keeps the revisions of pods, and one copy of what replicas share', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1']);
+  for (const i of [0, 1])
+    cluster.put(`shop/a/${i}`, older, { [movedProxyKey]: `{"revision":"${newer}","drained":"${i}"}` });
+  assert.equal([...cluster.index.groups()].length, 1);
+  const revisions = Array.from(cluster.index.pods(), ({ metadata }) => [
+    injectedRevision(metadata),
+    proxyRevision(metadata),
+  ]);
+  assert.deepEqual(revisions, [
+    [older, newer],
+    [older, newer],
+  ]);
+});
