@@ -30,10 +30,6 @@ function start(): void {
       count: cluster.deployments * cluster.replicaSetsEach,
       at: (i) => replicaSet(i, cluster.replicaSetsEach),
     },
-    'replicasets?status.replicas!=0': {
-      count: cluster.deployments,
-      at: (i) => replicaSet(i * cluster.replicaSetsEach, cluster.replicaSetsEach),
-    },
     pods: {
       count: cluster.deployments * (cluster.podsEach ?? 0),
       at: (i) => pod(i, cluster.podsEach ?? 1, cluster.replicaSetsEach),
@@ -59,9 +55,8 @@ function answer({ url = '', headers }: IncomingMessage, response: ServerResponse
   response.setHeader('content-type', 'application/json');
   if (query.has('watch')) return response.flushHeaders();
   const plural = pathname.split('/').at(-1) ?? '';
-  const selector = query.get('fieldSelector') ?? '';
-  const listed = kinds[`${plural}?${selector}`] ?? kinds[plural] ?? noObjects;
-  const kind = plural === 'configmaps' ? configMapNamed(cluster, selector) : listed;
+  const kind =
+    plural === 'configmaps' ? configMapNamed(cluster, query.get('fieldSelector') ?? '') : (kinds[plural] ?? noObjects);
   const from = Number(query.get('continue') ?? 0);
   const to = Math.min(kind.count, from + Number(query.get('limit') ?? kind.count));
   const metadataOnly = (headers.accept ?? '').includes('PartialObjectMetadata');

@@ -21,11 +21,10 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
   return found.map(({ metadata }) => ({ name: metadata.name, labels: metadata.labels ?? {} }));
 }
 
-/** Only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
-export async function replicaSetsOf(cluster: ApiServer, which: 'all' | 'with-pods' = 'all'): Promise<readonly Named[]> {
+/** All of them, but only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
+export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
-  const query = which === 'all' ? '' : '?fieldSelector=status.replicas!%3D0';
-  return await list(cluster, `/apis/apps/v1/replicasets${query}`, metadataOnly, (set) => {
+  return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {
     const { name, namespace = '', creationTimestamp = '', ownerReferences = [] } = (set as Named).metadata;
     const owner = ownerReferences.find(({ controller }) => controller === true);
     const key = `${namespace}/${owner?.kind}/${owner?.name}`;

@@ -36,7 +36,7 @@ interface CachedObjects {
 export async function readInventory(
   cluster: ApiServer,
   { kinds, ownerLabel }: Pick<Fleet, 'kinds' | 'ownerLabel'>,
-  cached?: Partial<CachedObjects>,
+  cached?: CachedObjects,
 ): Promise<ClusterInventory> {
   const [configurations, namespaces, replicaSets] = await Promise.all([
     configurationsOf(cluster),

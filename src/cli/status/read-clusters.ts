@@ -27,7 +27,6 @@ export async function readClusterStates(
   flags: StatesFlags,
   io: Io,
   readMore: (cluster: ApiServer) => Promise<Partial<ClusterState>> = async () => ({}),
-  read = readInventory,
 ): Promise<ClusterStates> {
   checkClusterFlag(flags);
   // The ConfigMap of a cluster with its own file has no rollouts.yml.
@@ -36,7 +35,7 @@ export async function readClusterStates(
   const readState = async (cluster: ApiServer, name: string): Promise<ClusterState> => {
     if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
     const rules = await rulesOf(name, { shared, flags }, io);
-    const inventory = await read(cluster, rules.fleet);
+    const inventory = await readInventory(cluster, rules.fleet);
     const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
     return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
   };

@@ -6,13 +6,12 @@ import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { namespacesOf, replicaSetsOf } from '../shared/cluster-objects.ts';
+import { namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { printData, writeLine } from '../shared/print.ts';
 import type { RolloutFiles } from '../shared/rollout-files.ts';
-import { readInventory } from '../snapshot/read-cluster.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags } from './read-clusters.ts';
 
@@ -43,7 +42,7 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
 }
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
-  const { shared, clusters, unreachable } = await readClusterStates(flags, io, readSelections, readActive);
+  const { shared, clusters, unreachable } = await readClusterStates(flags, io, readSelections);
   const editedMs = flags.edited === undefined ? lastEditMs(shared, flags.config, io) : parseTime(flags.edited);
   const progress = progressOf({ clusters, unreachable, editedMs, nowMs: io.nowMs() });
   if (progress.doneBy === undefined && progress.remaining.length > 0)
@@ -73,11 +72,7 @@ function parseTime(text: string): number {
   });
 }
 
-/** Empty ReplicaSets are most of the objects of a cluster. Without them, their last terminating pods count under the ReplicaSet's name. */
-const readActive: typeof readInventory = async (cluster, fleet) =>
-  await readInventory(cluster, fleet, { replicaSets: await replicaSetsOf(cluster, 'with-pods') });
-
-async function readSelections(cluster: ApiServer) {
+export async function readSelections(cluster: ApiServer) {
   const namespaces = await namespacesOf(cluster);
   const { selections } = await readLabelUsers(cluster, namespaces);
   return { selections, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };
