@@ -6,7 +6,7 @@ imagePullSecrets: [] # for example [{name: registry}]
 rollouts: "" # content of rollouts.yml: --set-file rollouts=rollouts.yml
 fairway: "" # content of fairway.yml, if you have one
 lock: "" # content of rollouts.lock, if you have one
-existingConfigMap: "" # a ConfigMap with these files, which you update yourself. Set `fairway`, too, if it has `kinds`
+existingConfigMap: "" # a ConfigMap with these files, which you update yourself. Set `fairway`, too, if it has `kinds` or `mover`
 cluster: "" # the name of this cluster in fairway.yml
 
 inject: [] # revisions whose pods Fairway injects, for example [1-26-0]
@@ -22,3 +22,16 @@ resources: # the server's heap has 512 MB, so the limit must be higher
     memory: 1Gi
 nodeSelector: {}
 tolerations: []
+
+mover: # it also uses image, imagePullSecrets, cluster, nodeSelector and tolerations. Its pace and ways are in `fairway`
+  enabled: false
+  dryRun: false # log what it would do, and move nothing
+  proxyImages: [] # for moves in place: allowed images of proxies or their beginnings, for example [docker.io/istio/proxyv2]
+  machines: [] # where virtual machines are, for example ["ec2:eu-west-1"]
+  serviceAccountAnnotations: {} # for rights in a cloud, for example eks.amazonaws.com/role-arn
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 1Gi

@@ -1,10 +1,11 @@
-// The Helm chart of the admission server. Its templates are the objects of `fairway admission manifests`, made with
-// placeholders that are then replaced by template expressions. So the chart and the command cannot differ.
+// The Helm chart of the admission server and the mover. Its templates are the objects of their commands `manifests`, made with
+// placeholders that are then replaced by template expressions. So the chart and the commands cannot differ.
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Document, visit } from 'yaml';
 import packageJson from '../../package.json' with { type: 'json' };
+import { type MoverOptions, moverObjects } from '../../src/cli/mover/manifests/objects.ts';
 import {
   declaredWebhooksKey,
   type InjectedRevision,
@@ -13,12 +14,13 @@ import {
   type KubeObject,
   priorityClass,
 } from '../../src/core/admission/install/index.ts';
+import { ways } from '../../src/core/rollout/fleet/index.ts';
 import { writeTarGz } from './tar.ts';
 
 interface Placeholder {
   readonly text: string;
-  /** A template expression. */
-  readonly value: string;
+  /** A template expression. Absent: the text stays. */
+  readonly value?: string;
   /** The action around lines with this placeholder. */
   readonly around?: string;
 }
@@ -39,6 +41,11 @@ const placeholders: readonly Placeholder[] = [
   { text: 'LOCK', value: '$.Values.lock', around: 'if $.Values.lock' },
   { text: 'CLUSTER', value: '$.Values.cluster', around: 'if $.Values.cluster' },
   { text: 'GROUP', value: 'splitList "/" .apiVersion | first', around: 'range (fromYaml $.Values.fairway).kinds' },
+  { text: 'MOVER_RESOURCES', value: '$.Values.mover.resources' },
+  { text: 'ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
+  { text: 'IMAGES/', value: 'include "fairway.proxyImages" $' },
+  { text: 'MACHINES', value: '.', around: 'range $.Values.mover.machines' },
+  { text: '--dry-run', around: 'if $.Values.mover.dryRun' },
   { text: 'RESOURCES', value: '$.Values.resources' },
   { text: 'RESOURCE', value: 'include "fairway.resource" .kind' },
   { text: 'PRIORITY', value: JSON.stringify(priorityClass), around: 'if $.Values.inject' },
@@ -84,6 +91,7 @@ function writeChart(folder: string): void {
   const chart = { apiVersion: 'v2', name, version, appVersion: version, description, kubeVersion: '>=1.30.0-0' };
   writeFileSync(join(folder, 'Chart.yaml'), new Document(chart).toString({ lineWidth: 0 }));
   for (const [file, text] of templates()) writeFileSync(join(folder, 'templates', file), text);
+  writeFileSync(join(folder, 'templates', 'mover.yaml'), enclose('if $.Values.mover.enabled', moverTemplate()));
 }
 
 /** One file for each kind. Helm creates the namespace itself. */
@@ -95,7 +103,7 @@ function templates(): ReadonlyMap<string, string> {
   const files = Map.groupBy(objects, ({ kind }) => `${String(kind).toLowerCase()}.yaml`);
   const text = (object: KubeObject): string => {
     if (nameOf(object).includes('REVISION')) return enclose(everyRevision, injectorTemplate(object));
-    const template = `---\n${templateOf(withPodValues(object))}`;
+    const template = `---\n${templateOf(withPodValues(object, 'RESOURCES'))}`;
     if (nameOf(object) === 'ConfigMap fairway-config') return enclose('if not $.Values.existingConfigMap', template);
     return always.has(nameOf(object)) ? template : enclose('if $.Values.inject', template);
   };
@@ -139,21 +147,47 @@ function webhooksOf(settings: Partial<InjectedRevision>): readonly unknown[] {
   return last?.['webhooks'] as readonly unknown[];
 }
 
+const moverWithoutWays: MoverOptions = {
+  ...withoutInjectors,
+  ways: [],
+  proxyImages: ['IMAGES/'],
+  machines: ['MACHINES'],
+  accountAnnotations: {},
+  dryRun: true,
+};
+
+/** The objects that every mover has, and then the policy and the rights for each choice of ways. */
+function moverTemplate(): string {
+  const always = moverObjects(moverWithoutWays);
+  const names = new Set(always.map(nameOf));
+  const choices = [...ways.map((way) => [way]), ways].map((chosen) => {
+    const added = moverObjects({ ...moverWithoutWays, ways: chosen }).filter((object) => !names.has(nameOf(object)));
+    return enclose(`if eq (include "fairway.ways" $) "${chosen.join()}"`, added.map(moverObjectTemplate).join(''));
+  });
+  return [...always.map(moverObjectTemplate), ...choices].join('');
+}
+
+function moverObjectTemplate(object: KubeObject): string {
+  const annotations = object['kind'] === 'ServiceAccount' ? { annotations: 'ANNOTATIONS' } : {};
+  const metadata = { ...(object['metadata'] as object), ...annotations };
+  return `---\n${templateOf(withPodValues({ ...object, metadata }, 'MOVER_RESOURCES'))}`;
+}
+
 interface PodSpec {
   readonly priorityClassName?: string;
   readonly containers: readonly object[];
 }
 
 /** Adds the values that only a chart has to the pods of the Deployment, and the priority class that only injectors need. */
-function withPodValues(object: KubeObject): KubeObject {
+function withPodValues(object: KubeObject, resources: string): KubeObject {
   if (object['kind'] !== 'Deployment') return object;
   const deployment = structuredClone(object) as { spec: { template: { spec: PodSpec } } };
   const { template } = deployment.spec;
   template.spec = {
     ...template.spec,
-    priorityClassName: 'PRIORITY',
+    ...(template.spec.priorityClassName === undefined ? {} : { priorityClassName: 'PRIORITY' }),
     ...Object.fromEntries(podValues.map((name) => [name, `POD_${name}`])),
-    containers: template.spec.containers.map((container) => ({ ...container, resources: 'RESOURCES' })),
+    containers: template.spec.containers.map((container) => ({ ...container, resources })),
   };
   return deployment;
 }
@@ -178,19 +212,24 @@ const enclose = (action: string, text: string): string => `{{- ${action} }}\n${t
 function fill(text: string): string {
   // Istio's names for the revision `default` do not contain it.
   const named = text.replace(/(istio(?:-sidecar-injector)?)-REVISION/g, '$1{{ if ne . "default" }}-{{ . }}{{ end }}');
-  return placeholders.reduce(
-    (filled, { text: name, value }) =>
-      filled
-        .replace(new RegExp(`(?<=: |- )${name}$`, 'gm'), () => `{{ ${value} | toJson }}`)
-        .replaceAll(name, () => `{{ ${value} }}`),
-    named,
-  );
+  return placeholders
+    .filter(({ value }) => value !== undefined)
+    .reduce(
+      (filled, { text: name, value }) =>
+        filled
+          .replace(new RegExp(`(?<=: |- )${name}$`, 'gm'), () => `{{ ${value} | toJson }}`)
+          .replaceAll(name, () => `{{ ${value} }}`),
+      named,
+    );
 }
 
-/** A rule for a kind of fairway.yml is in one line, so that it can be repeated. */
+/** A rule for a kind of fairway.yml is in one line, so that it can be repeated. A block with images needs no escapes of YAML. */
 function yaml(value: unknown): string {
   const document = new Document(value, { aliasDuplicateObjects: false });
   visit(document, {
+    Scalar(_key, scalar) {
+      if (String(scalar.value).includes('IMAGES/')) scalar.type = 'BLOCK_LITERAL';
+    },
     Map(_key, rule) {
       if (JSON.stringify(rule.get('apiGroups')) === '["GROUP"]') rule.flow = true;
     },

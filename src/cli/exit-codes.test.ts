@@ -71,6 +71,7 @@ const rows: readonly (readonly [line: string, code: number])[] = [
   ['mutate --revision 1-25-2 --strict --krm', 2],
   ['inject --revision 1-25-2 --proxy-image a pod.yaml', 0],
   ['admission manifests --image a', 0],
+  ['mover manifests --image a', 0],
   ['doctor --kubeconfig empty.yml', 1],
   ['adopt --kubeconfig empty.yml', 0],
   ['snapshot --kubeconfig empty.yml', 0],

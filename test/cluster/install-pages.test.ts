@@ -16,6 +16,7 @@ import {
 import { type HelmVersion, helms, objectsIn, prepareHelm, withHelm } from './helm.ts';
 import { applyInjectorConfigMaps } from './install.ts';
 import { kubectl, newNamespace, until } from './kube.ts';
+import { testMoverInstallation } from './mover-install.ts';
 import { stopReplicas } from './replica.ts';
 import { type ClusterSetup, setUpCluster } from './setup.ts';
 
@@ -197,3 +198,5 @@ test('fairway mutate is a post-renderer of both versions, and its messages are v
     assert.match(failed.stdout, /namespace-missing.*\n.*HELM_NAMESPACE/);
   }
 });
+
+testMoverInstallation();

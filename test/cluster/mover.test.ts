@@ -1,4 +1,4 @@
-// `fairway mover serve` with moto as EC2, and a real API server with Istio's types. The replicas use the account of deploy/mover.
+// `fairway mover serve` with moto as EC2, and a real API server with Istio's types. The replicas use the installed account.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -38,7 +38,9 @@ before(async () => {
   connection = await clusterUp();
   runRig('istio', '1-25-2');
   kubectl(['create', 'namespace', 'fairway-system']);
-  kubectl(['apply', '--validate=strict', '-f', 'deploy/mover/mover.yaml']);
+  setTarget('1-25-2');
+  const { stdout } = await fairway('mover', 'manifests', '--image', 'example.test/fairway', '--config', folder);
+  kubectl(['apply', '--validate=strict', '-f', '-'], stdout);
 });
 after(() => {
   stopMoto();

@@ -66,22 +66,25 @@ export function condaTools(spec: string): string {
 
 /** A static busybox in the folder of the builds. Installing the package would replace the machine's busybox. */
 export function busybox(): string {
-  const folder = join(layout.cache, 'busybox');
-  const program = join(folder, 'bin', 'busybox');
+  return debianProgram('busybox', ['busybox-static']);
+}
+
+/** Unpacks a program from the first of these packages that this release of Debian has, without installing it. */
+export function debianProgram(name: string, packages: readonly string[]): string {
+  const program = join(layout.cache, name, 'bin', name);
   if (existsSync(program)) return program;
-  say('downloading busybox-static');
-  mkdirSync(folder, { recursive: true });
+  say(`downloading ${name}`);
+  mkdirSync(join(layout.cache, name, 'bin'), { recursive: true });
   sh('apt-get', ['update', '-qq']);
-  const unpacked = mkdtempSync(join(layout.cache, '.busybox-'));
-  sh('apt-get', ['download', '-qq', 'busybox-static'], { cwd: unpacked });
-  const archive = readdirSync(unpacked).find((name) => name.endsWith('.deb')) ?? '';
-  sh('dpkg', ['-x', join(unpacked, archive), folder]);
+  const unpacked = mkdtempSync(join(layout.cache, `.${name}-`));
+  const available = packages.find((each) => succeeds('apt-cache', ['show', each]));
+  sh('apt-get', ['download', '-qq', available ?? name], { cwd: unpacked });
+  const archive = readdirSync(unpacked).find((file) => file.endsWith('.deb')) ?? '';
+  sh('dpkg', ['-x', join(unpacked, archive), unpacked]);
+  // In newer Debian releases /bin is a link, and packages have their programs below usr/.
+  const inBin = join(unpacked, 'bin', name);
+  renameSync(existsSync(inBin) ? inBin : join(unpacked, 'usr', 'bin', name), program);
   rmSync(unpacked, { recursive: true });
-  // In newer Debian releases /bin is a link, and the package has the program below usr/.
-  if (!existsSync(program)) {
-    mkdirSync(join(folder, 'bin'), { recursive: true });
-    renameSync(join(folder, 'usr', 'bin', 'busybox'), program);
-  }
   return program;
 }
 

@@ -16,3 +16,23 @@
 {{- else }}{{ $kind }}s
 {{- end -}}
 {{- end -}}
+
+{{/* The ways for which the mover gets rights, as src/cli/mover/manifests/run.ts chooses them. Helm reads `off` as false. */}}
+{{- define "fairway.ways" -}}
+{{- $mover := (fromYaml .Values.fairway).mover | default dict -}}
+{{- $ways := $mover.ways | default (list "in-place") -}}
+{{- if and (has "in-place" $ways) (not .Values.mover.proxyImages) -}}
+{{- if not (has (dig "pace" "off" $mover | toString) (list "off" "false")) -}}
+{{- fail "fairway.yml lets the mover move pods in place, but no image is allowed: list the images of your proxies in mover.proxyImages" -}}
+{{- end -}}
+{{- $ways = without $ways "in-place" -}}
+{{- end -}}
+{{ $ways | uniq | sortAlpha | join "," }}
+{{- end -}}
+
+{{/* The pattern for allowed images in a CEL string, as src/core/sidecar/handover/admission-policy.ts writes it. */}}
+{{- define "fairway.proxyImages" -}}
+{{- range $i, $image := .Values.mover.proxyImages -}}
+{{ if $i }}|{{ end }}{{ regexQuoteMeta $image | replace `\` `\\` }}{{ if not (regexMatch "[/:@]$" $image) }}([/:@]|$){{ end }}
+{{- end -}}
+{{- end -}}

@@ -6,6 +6,7 @@ import { examples } from '../shared/examples.ts';
 import type { Io } from '../shared/io.ts';
 import { namespaceOption } from '../shared/namespace-flag.ts';
 import { clusterOption, configOption } from '../shared/rollout-flags.ts';
+import { build as buildManifests } from './manifests/command.ts';
 import type { MoverFlags } from './run.ts';
 
 const summary = 'Move virtual machines to the revision of their namespace.';
@@ -15,7 +16,11 @@ const usage = examples({
 });
 
 export function build(io: Io): Command {
-  return new Command('mover').description(summary).addCommand(buildServe(io)).addHelpText('after', usage);
+  return new Command('mover')
+    .description(summary)
+    .addCommand(buildServe(io))
+    .addCommand(buildManifests(io))
+    .addHelpText('after', usage);
 }
 
 function buildServe(io: Io): Command {

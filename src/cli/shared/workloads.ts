@@ -25,7 +25,7 @@ import { list, type Named } from './list-objects.ts';
 import { ownerOf } from './pods.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
-const usualKinds: readonly FleetKind[] = [
+export const usualKinds: readonly FleetKind[] = [
   { apiVersion: 'argoproj.io', kind: 'Rollout', template: usualTemplate },
   { apiVersion: 'apps.openshift.io', kind: 'DeploymentConfig', template: usualTemplate },
 ];

@@ -52,8 +52,10 @@ const objects = [
 /** The API server itself changes these with each update. */
 const versionFields = ['generation', 'managedFields', 'resourceVersion'];
 
+export type MetadataKeys = Readonly<Record<'labels' | 'annotations', readonly string[]>>;
+
 /** Whether an update changes nothing of the metadata but these labels and annotations. */
-export function isMetadataSame(except: Readonly<Record<'labels' | 'annotations', readonly string[]>>): string {
+export function isMetadataSame(except: MetadataKeys): string {
   return [
     isFieldSame('metadata', ['labels', 'annotations', ...versionFields]),
     isFieldSame('metadata.?labels.orValue({})', except.labels),

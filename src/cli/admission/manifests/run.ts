@@ -4,11 +4,11 @@ import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import {
   affectsPods,
+  groupResourceOf,
   type InjectedRevision,
   type InstallOptions,
   installManifests,
   minPolicyMinor,
-  resourceOf,
 } from '../../../core/admission/install/index.ts';
 import { readRules } from '../../../core/admission/review/index.ts';
 import type { Fleet } from '../../../core/rollout/fleet/index.ts';
@@ -138,10 +138,7 @@ async function readConfig(
   writeProblems(rules.problems, io);
   checkRevisions(inject, rules.value.fleet);
   for (const name of Object.keys(files)) checkKey(name);
-  const kinds = rules.value.fleet.kinds.map(({ apiVersion, kind }) => ({
-    group: apiVersion.split('/')[0] ?? '',
-    resource: resourceOf(kind),
-  }));
+  const kinds = rules.value.fleet.kinds.map(groupResourceOf);
   return { files, kinds, cluster, kubernetesMinor: rules.value.fleet.kubernetesMinor };
 }
 

@@ -47,7 +47,7 @@ function refuseOtherFlags({ parent }: Command): void {
     });
 }
 
-function addImage(text: string, previous: readonly string[] = []): readonly string[] {
+export function addImage(text: string, previous: readonly string[] = []): readonly string[] {
   if (!/^[\w[][\w.:/@[\]-]*$/.test(text))
     throw new InvalidArgumentError('Give an image or its beginning, such as docker.io/istio/proxyv2.');
   return [...previous, text];

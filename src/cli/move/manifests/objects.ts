@@ -19,7 +19,7 @@ export function accountObjects({ namespace, image: images }: AccountOptions): re
   return [...policy, ...accountWithRoles({ name, namespace, labels }, [podsRole])];
 }
 
-const podsRole: Role = {
+export const podsRole: Role = {
   purpose: 'pods',
   rules: [
     { apiGroups: [''], resources: ['pods'], verbs: ['get', 'list', 'create', 'patch'] },

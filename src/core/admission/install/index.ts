@@ -4,15 +4,17 @@ export { affectsPods, installManifests } from './manifests.ts';
 export {
   appName,
   caSecretName,
+  configName,
   firstSeenName,
   type InjectedRevision,
   type InstallOptions,
   type KubeObject,
   leaseName,
 } from './options.ts';
+export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
-export { resourceOf } from './resource.ts';
-export { type Account, accountWithRoles, type Role } from './rights.ts';
+export { groupResourceOf, resourceOf } from './resource.ts';
+export { type Account, accountWithRoles, leaseRules, type Role, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 export { memoryOptions, priorityClass } from './workload.ts';

@@ -23,6 +23,7 @@ export interface Account {
   readonly namespace: string;
   /** Labels of all its objects. */
   readonly labels: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 export interface Role {
@@ -79,7 +80,7 @@ function policyRoles(options: InstallOptions): readonly Role[] {
     // Not limited by name, because the names contain the number of tables.
     { purpose: 'tables', rules: [{ ...tables, verbs: [...watchVerbs, 'create', 'update', 'delete'] }] },
     configRole(options.namespace),
-    { namespace: options.namespace, purpose: 'lease', rules: leaseRules },
+    { namespace: options.namespace, purpose: 'lease', rules: leaseRules(leaseName) },
   ];
 }
 
@@ -94,12 +95,12 @@ function ownerRules({ kinds }: InstallOptions, types: readonly WatchedType[]): r
   return [...rulesByGroup(watched), replicaSets, ...rulesByGroup(kinds)];
 }
 
-function rulesByGroup(types: InstallOptions['kinds']): readonly Rule[] {
+export function rulesByGroup(types: InstallOptions['kinds'], verbs = watchVerbs): readonly Rule[] {
   const groups = Map.groupBy(types, ({ group }) => group);
   return Array.from(groups, ([group, list]) => ({
     apiGroups: [group],
     resources: list.map(({ resource }) => resource),
-    verbs: watchVerbs,
+    verbs,
   }));
 }
 
@@ -149,9 +150,9 @@ function configRole(namespace: string): Role {
 }
 
 /** RBAC cannot limit `create` by name. */
-const leaseRules: readonly Rule[] = [
+export const leaseRules = (name: string): readonly Rule[] => [
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create'] },
-  { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [leaseName], verbs: ['get', 'update'] },
+  { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [name], verbs: ['get', 'update'] },
 ];
 
 /** The ConfigMap with the times at which owners of unwatched kinds were first seen. */
@@ -163,7 +164,7 @@ const firstSeenRules: readonly Rule[] = [
 const certificateRules: readonly Rule[] = [
   { apiGroups: [''], resources: ['secrets'], verbs: ['create'] },
   { apiGroups: [''], resources: ['secrets'], resourceNames: [caSecretName], verbs: ['get', 'update'] },
-  ...leaseRules,
+  ...leaseRules(leaseName),
 ];
 
 function roleObject(role: Role, account: Account): KubeObject {

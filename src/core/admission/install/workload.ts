@@ -2,6 +2,7 @@
 // roots of client certificates.
 import { injectKey } from '../../workload/index.ts';
 import { appName, clientCaName, configName, type InstallOptions, type KubeObject, ownLabels } from './options.ts';
+import { containerDefaults, podDefaults } from './pod-defaults.ts';
 
 const tlsFolder = '/etc/fairway-tls';
 const clientCaFolder = '/etc/fairway-client-ca';
@@ -107,13 +108,7 @@ function podSpec(options: InstallOptions): KubeObject {
     ...(isCritical(options) ? { priorityClassName: priorityClass } : {}),
     // Longer than the drain: API servers must stop using the endpoint before the port closes.
     terminationGracePeriodSeconds: 30,
-    securityContext: { runAsNonRoot: true, runAsUser: 65_532, seccompProfile: { type: 'RuntimeDefault' } },
-    topologySpreadConstraints: ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((topologyKey) => ({
-      maxSkew: 1,
-      topologyKey,
-      whenUnsatisfiable: 'ScheduleAnyway',
-      labelSelector: { matchLabels: selector },
-    })),
+    ...podDefaults(selector),
     containers: [container(options)],
     ...(volumes.length === 0 ? {} : { volumes }),
   };
@@ -152,8 +147,7 @@ function container(options: InstallOptions): KubeObject {
     readinessProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 2, failureThreshold: 1 },
     // The caches of the largest clusters take a minute to fill.
     startupProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 1, failureThreshold: 120 },
-    resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { memory: '1Gi' } },
-    securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ['ALL'] } },
+    ...containerDefaults,
     ...(volumeMounts.length === 0 ? {} : { volumeMounts }),
   };
 }

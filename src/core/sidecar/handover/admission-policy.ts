@@ -1,5 +1,12 @@
 // Limits what an account that moves pods may write to the changes that bridge.ts, record.ts and restart.ts describe.
-import { accountPolicy, isFieldSame, isMetadataSame, isSame, type PolicyRules } from '../../std/account-policy.ts';
+import {
+  accountPolicy,
+  isFieldSame,
+  isMetadataSame,
+  isSame,
+  type MetadataKeys,
+  type PolicyRules,
+} from '../../std/account-policy.ts';
 import { revisionKey } from '../../workload/index.ts';
 import { apiTokenPath, dataPath, startKey, startValue, writtenPaths } from './bridge.ts';
 import { hasSameEnvironment } from './bridge-environment.ts';
@@ -15,12 +22,15 @@ export interface MoverPolicyOptions {
   readonly user: string;
   /** Images of proxies, or their beginnings up to `/`, `:` or `@`. */
   readonly images: readonly string[];
+  /** Further metadata of pods that the account may change. */
+  readonly otherKeys?: MetadataKeys | undefined;
 }
 
 /** The policy and its binding. */
-export function moverPolicy({ name, labels, user, images }: MoverPolicyOptions): ReturnType<typeof accountPolicy> {
+export function moverPolicy(options: MoverPolicyOptions): ReturnType<typeof accountPolicy> {
+  const { name, labels, user, images, otherKeys = { labels: [], annotations: [] } } = options;
   const isAllowedImage = allowedImage(images);
-  const podChanges = { ...bridgeRules(isAllowedImage), ...bridgeRights(), ...podRules(isAllowedImage) };
+  const podChanges = { ...bridgeRules(isAllowedImage), ...bridgeRights(), ...podRules(isAllowedImage, otherKeys) };
   const rules = { ...podChanges, ...serviceRules() };
   const written = ['pods', 'pods/ephemeralcontainers', 'services'];
   const resources = { apiGroups: [''], operations: ['CREATE', 'UPDATE'], resources: written };
@@ -105,13 +115,15 @@ function bridgeRights(): PolicyRules {
 }
 
 /** The API server itself does not let containers be added to a pod, or removed. */
-function podRules(isAllowedImage: string): PolicyRules {
+function podRules(isAllowedImage: string, otherKeys: MetadataKeys): PolicyRules {
+  const labels = [revisionKey, ...otherKeys.labels];
+  const annotations = [addressKey, recordKey, startKey, ...otherKeys.annotations];
   const hasAllowedImage = `(c.image == o.image || c.name == "${proxyName}" && ${isAllowedImage})`;
   const isUnchanged = `o.name == c.name && ${hasAllowedImage} && ${isSame('o', 'c', ['image'])}`;
   return {
     'pods may be created only by dry runs': 'request.operation != "CREATE" || request.?dryRun.orValue(false)',
-    [`of a pod's metadata, only ${revisionKey}, ${addressKey}, ${recordKey} and ${startKey} may change`]: onPod(
-      isMetadataSame({ labels: [revisionKey], annotations: [addressKey, recordKey, startKey] }),
+    [`of a pod's metadata, only ${[...labels, ...annotations].join(', ')} may change`]: onPod(
+      isMetadataSame({ labels, annotations }),
     ),
     // It becomes a part of the bridge's configuration.
     [`the annotation ${startKey} must be ${startValue}`]: onPod(

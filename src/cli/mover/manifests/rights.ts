@@ -1,0 +1,91 @@
+// The mover's service account: one role per purpose, and the policy that limits how it changes pods.
+import {
+  type Account,
+  accountWithRoles,
+  groupResourceOf,
+  type InstallOptions,
+  type KubeObject,
+  leaseRules,
+  type Role,
+  rulesByGroup,
+} from '../../../core/admission/install/index.ts';
+import { meshResource } from '../../../core/progress/index.ts';
+import type { Way } from '../../../core/rollout/fleet/index.ts';
+import { holdName } from '../../../core/rollout/hold/index.ts';
+import { watchedTypes } from '../../../core/rollout/reach/index.ts';
+import { moverPolicy } from '../../../core/sidecar/handover/index.ts';
+import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
+import { podsRole } from '../../move/manifests/objects.ts';
+import { usualKinds } from '../../shared/workloads.ts';
+
+export interface RightsOptions extends Pick<InstallOptions, 'kinds'> {
+  /** Empty: the mover cannot change pods. */
+  readonly ways: readonly Way[];
+  /** Images of proxies, or their beginnings. The way `in-place` needs at least one. */
+  readonly proxyImages: readonly string[];
+}
+
+/** The policy comes first, so that the account never has rights without it. */
+export function moverRights(account: Account, options: RightsOptions): readonly KubeObject[] {
+  const roles = [
+    { purpose: 'observe', rules: [...observeRules, ...rulesByGroup(options.kinds, ['list'])] },
+    { purpose: 'report', rules: reportRules },
+    { purpose: 'lease', rules: leaseRules(account.name), namespace: account.namespace },
+    ...options.ways.map((way) => ({ purpose: way, rules: wayRules[way] })),
+  ];
+  return [...policy(account, options), ...accountWithRoles(account, roles)];
+}
+
+/** What `readInventory` lists. */
+const listed = [
+  { group: '', resource: 'namespaces' },
+  { group: '', resource: 'nodes' },
+  { group: 'admissionregistration.k8s.io', resource: 'mutatingwebhookconfigurations' },
+  { group: 'networking.istio.io', resource: 'workloadentries' },
+  { group: 'policy', resource: 'poddisruptionbudgets' },
+  ...watchedTypes.flatMap(({ group, plural, kind }) =>
+    kind === 'ControllerRevision' ? [] : { group, resource: plural },
+  ),
+  ...usualKinds.map(groupResourceOf),
+];
+
+const observeRules: Role['rules'] = [
+  ...rulesByGroup(listed, ['list']),
+  { apiGroups: [''], resources: ['pods'], verbs: ['list', 'watch'] },
+  { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['watch'] },
+  { apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: ['list', 'watch'] },
+];
+
+const reportRules: Role['rules'] = [
+  { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] },
+  { apiGroups: [meshResource.group], resources: [meshResource.plural], verbs: ['get', 'create'] },
+  { apiGroups: [meshResource.group], resources: [`${meshResource.plural}/status`], verbs: ['update', 'patch'] },
+];
+
+const wayRules: Readonly<Record<Way, Role['rules']>> = {
+  'in-place': podsRole.rules,
+  replace: [
+    { apiGroups: [''], resources: ['pods'], verbs: ['get', 'patch'] },
+    { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
+    // Whether a second pod can run beside the old one, and whether the old one stays in its Services.
+    { apiGroups: ['apps'], resources: ['deployments'], verbs: ['get'] },
+    { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['get'] },
+    { apiGroups: [''], resources: ['services'], verbs: ['list'] },
+  ],
+};
+
+const replaceKeys = { labels: ['pod-template-hash'], annotations: ['fairway.dev/replaced'] };
+
+/** One policy for all ways, because a request must pass every policy. */
+function policy({ name, namespace, labels }: Account, { ways, proxyImages }: RightsOptions): readonly KubeObject[] {
+  const subject = { name, labels, user: `system:serviceaccount:${namespace}:${name}` };
+  const otherKeys = ways.includes('replace') ? replaceKeys : undefined;
+  if (ways.includes('in-place')) return moverPolicy({ ...subject, images: proxyImages, otherKeys });
+  if (otherKeys === undefined) return [];
+  const message = `of a pod, only ${Object.values(otherKeys).flat().join(' and ')} may change`;
+  // `kubectl apply` does not delete the role of a former way, so the policy also rejects what that role allows.
+  const written = ['pods', 'pods/ephemeralcontainers', 'services'];
+  const resources = { apiGroups: [''], operations: ['CREATE', 'UPDATE'], resources: written };
+  const isAllowed = `request.operation == "UPDATE" && ${isMetadataSame(otherKeys)} && ${isFieldSame('spec', [])}`;
+  return accountPolicy({ ...subject, resources, rules: { [message]: isAllowed } });
+}

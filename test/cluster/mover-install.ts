@@ -1,0 +1,122 @@
+// The installation of the mover. install-pages.test.ts runs these tests, so that they need no cluster and no build of their own.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { meshPath, meshStatus, newMesh } from '../../src/core/progress/index.ts';
+import { lateUpgrade } from '../../src/core/progress/testing/late-upgrade.ts';
+import { holdsPath } from '../../src/core/rollout/hold/index.ts';
+import { commandBlocks, file, run, runLines } from './follow-page.ts';
+import { objectsIn, withHelm } from './helm.ts';
+import { apply, kubeconfigOf, kubectl, until } from './kube.ts';
+
+export function testMoverInstallation(): void {
+  test('the chart has the same mover as fairway mover manifests', compareWithChart);
+  test('Helm installs a mover whose pods are allowed in a restricted namespace', installWithHelm);
+  test('the Mesh keeps every field that the mover writes, and kubectl shows it', writeMesh);
+  test('the mover reads what status reads, but no Secret, and changes no template', checkRights);
+  test('a mover that only replaces pods cannot change their containers', checkReplacing);
+}
+
+const [enable = [], install = [], remove = []] = commandBlocks('install-the-mover.md');
+const release =
+  'fairway RELEASE/fairway-chart.tgz -n fairway-system --set image.repository=a,image.tag=v1 --set-file rollouts=rollouts.yml';
+const asMover = '--as=system:serviceaccount:fairway-system:fairway-mover';
+const helm = (...lines: readonly string[]) => runLines(lines.map((line) => withHelm('Helm 4', line)));
+const setFleet = (text: string): void => writeFileSync(file('fairway.yml'), `${text}\n`);
+
+const sameObjects: readonly (readonly [fleet: string, flags: string, values: string])[] = [
+  ['mover: {pace: off}', '', 'mover.dryRun=false'],
+  ['mover: {pace: 7d}', '--proxy-image a.b/c d/', 'mover.proxyImages={a.b/c,d/}'],
+  ['mover: {pace: now, ways: [replace]}', '--dry-run', 'mover.dryRun=true'],
+  [
+    'mover: {ways: [replace, in-place]}\nclusters: {eu: {}}\nkinds: [{apiVersion: a.b/v1, kind: Policy, template: /spec/template}]',
+    '--proxy-image a --cluster eu --machines ec2:a gce:b --account-annotation role=a:b',
+    'mover.proxyImages={a},cluster=eu,mover.machines={ec2:a,gce:b},mover.serviceAccountAnnotations.role=a:b',
+  ],
+];
+
+async function compareWithChart(): Promise<void> {
+  const template = `helm template ${release} -s templates/mover.yaml --set-file fairway=fairway.yml --set mover.enabled=true`;
+  for (const [fleet, flags, values] of sameObjects) {
+    setFleet(fleet);
+    const printed = await runLines([`fairway mover manifests --image a:v1 ${flags}`]);
+    for (const version of ['Helm 3', 'Helm 4'] as const) {
+      const rendered = await runLines([withHelm(version, `${template} --set '${values}'`)]);
+      assert.deepEqual(objectsIn(rendered.stdout), objectsIn(printed.stdout));
+    }
+  }
+  setFleet('mover: {pace: 7d}');
+  assert.match(
+    (await run(withHelm('Helm 4', template))).stderr,
+    /list the images of your proxies in mover\.proxyImages/,
+  );
+}
+
+async function installWithHelm(): Promise<void> {
+  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+  apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fairway-system', labels } });
+  kubectl(['-n', 'shop', 'run', 'web', '--image=a', '--labels=pod-template-hash=1']);
+  setFleet('mover: {pace: 7d, ways: [in-place, replace]}');
+  await helm(`helm install ${release}`, ...enable);
+  const pods = () => kubectl(['-n', 'fairway-system', 'get', 'pods']).match(/fairway-mover/g);
+  await until('the pods of the mover', () => pods()?.length === 2);
+}
+
+function writeMesh(): void {
+  kubectl(['wait', 'crd/meshes.upgrades.fairway.dev', '--for=condition=Established']);
+  const send = (args: readonly string[], body: object) =>
+    JSON.parse(kubectl([asMover, ...args, '-f', '-'], JSON.stringify(body))) as Record<string, unknown>;
+  const mesh = send(['create', '-o', 'json'], newMesh);
+  assert.throws(() => send(['create'], { ...newMesh, metadata: { name: 'other' } }), /a cluster has one Mesh/);
+  const write = (status: object) => send(['replace', '--raw', `${meshPath}/status`], { ...mesh, status });
+  const valid = meshStatus(lateUpgrade);
+  const revisions = { a: { ...valid.clusters[''], moved: 11 } };
+  assert.throws(() => write({ ...valid, revisions }), /more moved pods than pods/);
+  assert.deepEqual(write(valid)['status'], valid);
+  assert.match(kubectl(['get', 'mesh']), /^default +1-26-0 +5\/10 +late +2027-01-09T00:00:00Z +2 +false /m);
+}
+
+async function checkRights(): Promise<void> {
+  await runLines([`fairway snapshot --kubeconfig ${kubeconfigOf('fairway-system', 'fairway-mover')}`]);
+  kubectl([asMover, 'get', '--raw', holdsPath]);
+  const allowed = ['watch pods', 'create events.events.k8s.io', evict, addContainer];
+  const reads = ['get secrets', 'list secrets', 'list configmaps'];
+  const writes = ['patch deployments', 'update statefulsets', 'patch meshes/default', 'delete pods'];
+  assert.deepEqual(await allowedOf([...allowed, ...reads, ...writes]), allowed);
+  await checkPolicy();
+}
+
+async function checkReplacing(): Promise<void> {
+  await helm('helm uninstall fairway -n fairway-system');
+  kubectl(['wait', 'crd/meshes.upgrades.fairway.dev', '--for=delete']);
+  setFleet('mover: {pace: 7d, ways: [replace]}');
+  await runLines(install);
+  assert.deepEqual(await allowedOf([evict, addContainer, 'patch services']), [evict]);
+  await until('the new policy', () => isRejected({ metadata: { labels: { 'istio.io/rev': 'a' } } }));
+  await checkPolicy();
+  await runLines(remove);
+}
+
+const evict = 'create pods --subresource=eviction';
+const addContainer = 'patch pods --subresource=ephemeralcontainers';
+
+async function allowedOf(requests: readonly string[]): Promise<readonly string[]> {
+  const answers = await Promise.all(
+    requests.map((each) => run(`kubectl ${asMover} -n fairway-system auth can-i ${each}`)),
+  );
+  return requests.filter((_, i) => answers[i]?.stdout.trim() !== 'no');
+}
+
+async function checkPolicy(): Promise<void> {
+  await until('the policy', () => isRejected({ metadata: { labels: { app: 'other' } } }));
+  assert.ok(await isRejected({ spec: { containers: [{ name: 'web', image: 'docker.io/istio/proxyv2' }] } }));
+  const metadata = { labels: { 'pod-template-hash': null }, annotations: { 'fairway.dev/replaced': '{}' } };
+  await runLines([patchLine({ metadata })]);
+}
+
+const patchLine = (patch: object): string =>
+  `kubectl ${asMover} -n shop patch pod web --dry-run=server -p '${JSON.stringify(patch)}'`;
+
+async function isRejected(patch: object): Promise<boolean> {
+  return /ValidatingAdmissionPolicy.*may change/.test((await run(patchLine(patch))).stderr);
+}
