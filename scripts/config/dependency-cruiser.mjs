@@ -10,7 +10,7 @@ const systems = {
   admission: ['rollout', 'workload', 'formats'],
   sidecar: ['workload', 'formats'],
   pod: [],
-  progress: ['rollout', 'workload'],
+  progress: ['rollout', 'sidecar', 'workload'],
   vm: ['rollout', 'workload', 'formats'],
 };
 

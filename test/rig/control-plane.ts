@@ -52,6 +52,8 @@ export async function startControlPlane(plane: ControlPlane): Promise<void> {
   start('controller-manager', [
     'kube-controller-manager',
     ...client,
+    // With the default of 20, tests with many workloads mostly wait for this limit.
+    '--kube-api-qps=200',
     '--use-service-account-credentials=false',
     '--service-account-private-key-file',
     pki('accounts.key'),

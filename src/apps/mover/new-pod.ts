@@ -70,7 +70,7 @@ interface Asked {
 }
 
 /** What gave a new pod its revision, and how to change that. */
-function sourceOf({ metadata }: Pod, { namespace, label: asked, revision }: Asked): Required<Refusal> {
+export function sourceOf({ metadata }: Pod, { namespace, label: asked, revision }: Asked): Required<Refusal> {
   const label = metadata.labels?.[revisionKey];
   if (label !== asked) return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
   if (label !== undefined && label === injectedRevision(metadata))

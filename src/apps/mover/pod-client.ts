@@ -1,7 +1,7 @@
 // Requests about one pod: to the API server, and through it to the pod's ports.
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
+import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 
 export interface Access {
@@ -58,8 +58,12 @@ export async function patchAt(cluster: Cluster, path: string, body: object): Pro
  * @throws UsageError if the API server refuses the request, TransientError if it cannot answer it
  */
 export async function sendTo<T>(cluster: Cluster, request: ClusterRequest): Promise<T | undefined> {
-  const { status, body } = await cluster.send(request);
-  if (status < 300) return body as T;
+  return bodyOf(request, await cluster.send(request)) as T | undefined;
+}
+
+/** Returns and throws as `sendTo` does. */
+export function bodyOf(request: ClusterRequest, { status, body }: ClusterResponse): unknown {
+  if (status < 300) return body;
   if (status === 404) return undefined;
   const { message = `${request.method} ${request.path}: HTTP ${status}` } = (body ?? {}) as {
     readonly message?: string;

@@ -65,7 +65,7 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
 }
 
 /** Quotas count new pods of dry runs too. */
-function withWayOut(because: string): Refusal {
+export function withWayOut(because: string): Refusal {
   if (!because.includes('exceeded quota'))
     return { because, hint: "ask the cluster's administrator to allow the request, or restart the pod instead" };
   return {

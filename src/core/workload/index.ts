@@ -50,7 +50,8 @@ export { losingNamespace, type NamespaceSelection, namespaceSelections, reselect
 export { firstNativeIstioMinor, firstNativeSidecarMinor, stableNativeSidecarMinor } from './native-sidecars.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
-export { selectorsByRevision } from './pod-selectors.ts';
+export { selectorsByLabel, selectorsByRevision } from './pod-selectors.ts';
 export { injectedRevision, movedProxyKey, proxyRevision, revisionName } from './proxy-revision.ts';
+export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-types.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { type Controller, ownerOf, replacedKey, topControllers } from './top-controllers.ts';

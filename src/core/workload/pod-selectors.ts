@@ -19,8 +19,11 @@ const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespa
 
 /** Every selector in an object that depends on the revision of pods. */
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
-  const selectors = selectorsBelow(object, []).filter(({ selector }) => keysOf(selector).includes(revisionKey));
-  return [...boundSelectors(object), ...selectors];
+  return [...boundSelectors(object), ...selectorsByLabel(object, revisionKey)];
+}
+
+export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
+  return selectorsBelow(object, []).filter(({ selector }) => keysOf(selector).includes(key));
 }
 
 function selectorsBelow(value: unknown, path: readonly string[]): readonly PodSelector[] {

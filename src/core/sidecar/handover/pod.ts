@@ -15,6 +15,7 @@ export interface Pod {
 interface PodMetadata {
   readonly name: string;
   readonly uid?: string;
+  readonly resourceVersion?: string;
   readonly generateName?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;

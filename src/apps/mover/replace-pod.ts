@@ -1,0 +1,140 @@
+// Replaces a pod of a Deployment before it evicts it. `core/progress/replace` decides the steps.
+import {
+  claimRefusal,
+  newPodOf,
+  nextStep,
+  notDeployment,
+  type Observed,
+  type Outcome,
+  type ReplicaSet,
+  releasePatch,
+  replacementOf,
+  type Step,
+  selectingRefusal,
+  workloadRefusal,
+} from '../../core/progress/replace/index.ts';
+import type { Pod, Refusal } from '../../core/sidecar/handover/index.ts';
+import { UsageError } from '../../core/std/errors.ts';
+import { proxyRevision, replacedKey, revisionKey, revisionName } from '../../core/workload/index.ts';
+import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
+import { sourceOf } from './new-pod.ts';
+import { bodyOf, sendTo } from './pod-client.ts';
+import { withWayOut } from './prepare.ts';
+import { readClaims, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
+
+export interface ReplaceDependencies {
+  readonly cluster: Cluster;
+  readonly nowMs: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+interface OldPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string | undefined;
+  /** Undefined: only finish a replacement that has begun. */
+  readonly to: string | undefined;
+}
+
+interface Wanted {
+  readonly namespace: string;
+  readonly to: string;
+}
+
+const pollMs = 2000;
+
+/** Begins a replacement, or continues the one that the pod records. After any error, a later call can continue. */
+export async function replacePod(dependencies: ReplaceDependencies, old: OldPod): Promise<Outcome> {
+  const { cluster, sleep } = dependencies;
+  let { to } = old;
+  for (;;) {
+    const pod = await sendTo<Pod>(cluster, { method: 'GET', path: pathOf(old) });
+    if (pod === undefined || pod.metadata.uid !== old.uid || pod.metadata.deletionTimestamp !== undefined)
+      return { kind: 'gone' };
+    const hasBegun = pod.metadata.annotations?.[replacedKey] !== undefined;
+    if (hasBegun) to = undefined;
+    const outcome = await (hasBegun ? proceed : begin)(dependencies, { ...old, to }, pod);
+    if (outcome !== undefined) return outcome;
+    await sleep(pollMs);
+  }
+}
+
+/** Why the pod cannot be replaced now. It changes nothing: its only write is a dry run. */
+export async function replaceRefusal(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Refusal | undefined> {
+  const observed = await readOwners(cluster, wanted.namespace, pod);
+  return observed === undefined ? notDeployment : await refusalOf(cluster, observed, wanted);
+}
+
+async function begin({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: Pod): Promise<Outcome | undefined> {
+  const { namespace, to } = old;
+  if (to === undefined) return { kind: 'refused', because: 'the replacement of the pod was undone' };
+  const observed = await readOwners(cluster, namespace, pod);
+  if (observed === undefined) return { kind: 'refused', because: notDeployment.because };
+  const refusal = await refusalOf(cluster, observed, { namespace, to });
+  if (refusal !== undefined) return { kind: 'refused', because: refusal.because };
+  const patch = releasePatch(observed, { to, since: new Date(nowMs()).toISOString() });
+  return await perform(cluster, old, { kind: 'patch', patch });
+}
+
+async function proceed({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: Pod): Promise<Outcome | undefined> {
+  const record = replacementOf(pod);
+  const owners = record && (await readFormerOwners(cluster, old.namespace, record));
+  return await perform(cluster, old, nextStep({ pod, ...owners }, nowMs()));
+}
+
+async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): Promise<Refusal | undefined> {
+  const { pod, set } = observed;
+  return (
+    workloadRefusal(observed) ??
+    (await readClaims(cluster, wanted.namespace, set)).map(claimRefusal).find(Boolean) ??
+    selectingRefusal(pod, await readSelecting(cluster, wanted.namespace)) ??
+    (await newPodRefusal(cluster, set, wanted))
+  );
+}
+
+async function newPodRefusal(
+  cluster: Cluster,
+  set: ReplicaSet,
+  { namespace, to }: Wanted,
+): Promise<Refusal | undefined> {
+  const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
+  try {
+    const pod = await sendTo<Pod>(cluster, { method: 'POST', path, body: newPodOf(set) });
+    const revision = pod && proxyRevision(pod.metadata);
+    if (pod === undefined || revision === undefined)
+      return { because: 'a new pod would get no proxy', hint: '`fairway doctor` lists the injectors' };
+    if (revisionName(revision) === to) return undefined;
+    const label = set.spec.template.metadata.labels?.[revisionKey];
+    const { because, hint } = sourceOf(pod, { namespace, label, revision: to });
+    return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return withWayOut(error.message);
+  }
+}
+
+/** Undefined if the replacement goes on. */
+async function perform(cluster: Cluster, old: OldPod, step: Step): Promise<Outcome | undefined> {
+  if (step.kind === 'wait') return undefined;
+  const request = requestFor(old, step);
+  const response = await cluster.send(request);
+  if (response.status === 404 || response.status === 409) return undefined;
+  // A budget denies with 429, two budgets with 500, and a webhook with any status.
+  if (step.kind === 'evict' && response.status >= 300) return await perform(cluster, old, step.ifDenied);
+  bodyOf(request, response);
+  return step.kind === 'patch' ? step.outcome : { kind: step.kind === 'evict' ? 'done' : 'gone' };
+}
+
+function requestFor(old: OldPod, step: Step): ClusterRequest {
+  const path = pathOf(old);
+  if (step.kind === 'patch')
+    return { method: 'PATCH', path, body: step.patch, contentType: 'application/merge-patch+json' };
+  const deleteOptions = { preconditions: { uid: old.uid } };
+  if (step.kind === 'delete') return { method: 'DELETE', path, body: deleteOptions };
+  const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: old.name }, deleteOptions };
+  return { method: 'POST', path: `${path}/eviction`, body };
+}
+
+function pathOf({ namespace, name }: OldPod): string {
+  return `/api/v1/namespaces/${namespace}/pods/${name}`;
+}

@@ -1,0 +1,69 @@
+// Reads what the replacement of a pod depends on. It uses no cache, because an eviction must follow from current counts.
+import {
+  claimsOf,
+  type Deployment,
+  type Observed,
+  type Replacement,
+  type ReplicaSet,
+  type Replicas,
+} from '../../core/progress/replace/index.ts';
+import type { Pod } from '../../core/sidecar/handover/index.ts';
+import type { JsonObject } from '../../core/std/json.ts';
+import { configuringTypes, listPath, ownerOf, selectingTypes } from '../../core/workload/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { sendTo } from './pod-client.ts';
+
+/** Undefined if the pod does not belong to a Deployment. */
+export async function readOwners(cluster: Cluster, namespace: string, pod: Pod): Promise<Observed | undefined> {
+  const owner = ownerOf(pod);
+  if (owner?.kind !== 'ReplicaSet') return undefined;
+  const set = await read<ReplicaSet>(cluster, `${apps(namespace)}/replicasets`, owner.name);
+  const top = set && ownerOf(set);
+  const replicas = top?.kind === 'Deployment' ? await readReplicas(cluster, namespace, top.name) : undefined;
+  return set && replicas && { pod, set, replicas };
+}
+
+export async function readFormerOwners(
+  cluster: Cluster,
+  namespace: string,
+  { deployment, replicaSet }: Replacement,
+): Promise<{ readonly set: ReplicaSet | undefined; readonly replicas: Replicas | undefined }> {
+  const set = await read<ReplicaSet>(cluster, `${apps(namespace)}/replicasets`, replicaSet);
+  return { set, replicas: await readReplicas(cluster, namespace, deployment) };
+}
+
+export async function readClaims(cluster: Cluster, namespace: string, set: ReplicaSet): Promise<readonly JsonObject[]> {
+  const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
+  const claims = await Promise.all(claimsOf(set).map((name) => read<JsonObject>(cluster, path, name)));
+  return claims.filter((claim) => claim !== undefined);
+}
+
+export async function readSelecting(cluster: Cluster, namespace: string): Promise<readonly JsonObject[]> {
+  const lists = [...selectingTypes, ...configuringTypes].map(async (type) => {
+    const [, kind] = type;
+    return (await list<JsonObject>(cluster, listPath(type, namespace))).map((object) => ({ ...object, kind }));
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+async function readReplicas(cluster: Cluster, namespace: string, name?: string): Promise<Replicas | undefined> {
+  const deployment = await read<Deployment>(cluster, `${apps(namespace)}/deployments`, name);
+  if (deployment === undefined) return undefined;
+  const labels = Object.entries(deployment.spec.selector.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
+  const query = `?labelSelector=${encodeURIComponent(labels.join(','))}`;
+  const sets = await list<ReplicaSet>(cluster, `${apps(namespace)}/replicasets${query}`);
+  return { deployment, sets, pods: await list<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`) };
+}
+
+function apps(namespace: string): string {
+  return `/apis/apps/v1/namespaces/${namespace}`;
+}
+
+/** The API server does not validate the names in owner references and volumes. */
+async function read<T>(cluster: Cluster, path: string, name = ''): Promise<T | undefined> {
+  return await sendTo<T>(cluster, { method: 'GET', path: `${path}/${encodeURIComponent(name)}` });
+}
+
+async function list<T>(cluster: Cluster, path: string): Promise<readonly T[]> {
+  return (await sendTo<{ readonly items?: readonly T[] }>(cluster, { method: 'GET', path }))?.items ?? [];
+}

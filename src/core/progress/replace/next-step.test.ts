@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { replacedKey } from '../../workload/index.ts';
+import { nextStep, type Step } from './next-step.ts';
+import { type Changes, example, labels, ownedBy, podOf } from './testing/example.ts';
+
+const record = { uid: 'old', deployment: 'web', replicaSet: 'web-h1', hash: 'h1', to: 'b', others: 1 };
+const late = { since: '1970-01-01T00:00:00Z' };
+const nowMs = 600_000;
+const others = [podOf('other'), podOf('new')];
+const unready = [podOf('other'), podOf('new', false)];
+const owned = ownedBy('ReplicaSet', 'web-h1');
+
+function old(changes: object = {}, metadata: object = {}, isReady = true) {
+  const annotations = { [replacedKey]: JSON.stringify({ ...record, since: '1970-01-01T00:00:01Z', ...changes }) };
+  return podOf('old', isReady, { labels: { app: 'web' }, ownerReferences: [], annotations, ...metadata });
+}
+
+const seen = (changes: Changes) => example({ pod: old(), others, ...changes });
+
+function summaryOf(step: Step): string {
+  if (step.kind === 'evict') return `evict, or ${summaryOf(step.ifDenied)}`;
+  if (step.kind !== 'patch') return step.kind;
+  return step.outcome?.kind ?? `undo ${/undone\W+([\w-]+)/.exec(JSON.stringify(step.patch))?.[1]}`;
+}
+
+for (const [title, observed, expected] of [
+  ['the new pod is available', seen({}), 'evict, or wait'],
+  ['it is available after the deadline', seen({ pod: old(late) }), 'evict, or undo not-evicted'],
+  ['the pod is not released yet', seen({ pod: old({}, owned) }), 'wait'],
+  ['it is never released', seen({ pod: old(late, owned) }), 'undo changed'],
+  ['the status still counts the old pod', seen({ others: unready }), 'wait'],
+  ['minReadySeconds have not passed', seen({ available: 1 }), 'wait'],
+  ['the ReplicaSet is about to delete a pod', seen({ setReplicas: 1 }), 'wait'],
+  ['a ready pod terminates', seen({ others: [podOf('a'), podOf('b', true, { deletionTimestamp: 'x' })] }), 'wait'],
+  ['a ready pod has another owner', seen({ others: [podOf('a'), podOf('b', true, ownedBy('Job', 'j'))] }), 'wait'],
+  ['the Deployment was scaled up', seen({ spec: { replicas: 3 } }), 'wait'],
+  ['it was scaled to 0', seen({ spec: { replicas: 0 } }), 'undo changed'],
+  ['it got the strategy Recreate', seen({ spec: { strategy: { type: 'Recreate' } } }), 'undo changed'],
+  ['it was deleted without its ReplicaSet', { ...seen({}), replicas: undefined }, 'undo changed'],
+  ['it was deleted', { pod: old() }, 'delete'],
+  ['the new pod is never ready', seen({ pod: old(late), others: unready }), 'undo not-ready'],
+  ['the new pod is never created', seen({ pod: old(late), others: [] }), 'undo changed'],
+  ['only the new pod is ready', seen({ pod: old({ others: 0 }, {}, false), others: unready }), 'evict, or wait'],
+  ['neither pod is ready', seen({ pod: old({}, {}, false), others: unready }), 'wait'],
+  ['the old pod has ended', seen({ pod: { ...old(), status: { phase: 'Failed' } } }), 'delete'],
+  ['the label is restored', seen({ pod: old({}, { labels }) }), 'wait'],
+  ['the ReplicaSet was deleted after that', { pod: old({}, { labels }) }, 'delete'],
+  ['the pod is adopted', seen({ pod: old({ undone: 'not-ready' }, { labels, ...owned }) }), 'failed'],
+  ['another controller owns it', { pod: old({}, ownedBy('StatefulSet', 'db')) }, 'refused'],
+  ['its other labels were removed', seen({ pod: old({}, { labels: {} }) }), 'refused'],
+  ['the record is of another pod', { pod: old({ uid: 'x' }) }, 'refused'],
+  ['the record is on a bare pod', { pod: old({}, { generateName: undefined }) }, 'refused'],
+  ['the record has a path as a name', { pod: old({ deployment: '../x' }) }, 'refused'],
+  ['the record is from the future', seen({ pod: old({ since: '2999-01-01' }), others: [] }), 'undo changed'],
+] as const)
+  test(`${title}: ${expected}`, () => assert.equal(summaryOf(nextStep(observed, nowMs)), expected));

@@ -1,0 +1,109 @@
+// The next step of a replacement that has begun.
+//
+//   released ── enough other pods are available ─────────────────▶ evicted
+//      │ deadline, scaled to 0, Deployment deleted
+//      ▼
+//   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
+//      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
+import { hasEnded, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import { parseRfc3339 } from '../../std/rfc3339.ts';
+import { ownerOf, selects } from '../../workload/index.ts';
+import { countOthers, type Deployment, isDeleted, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
+import {
+  hashKey,
+  type Replacement,
+  removeRecordPatch,
+  replacementOf,
+  restorePatch,
+  type UndoReason,
+} from './record.ts';
+
+export type Outcome =
+  | { readonly kind: 'done' | 'gone' }
+  | { readonly kind: 'failed' | 'refused'; readonly because: string };
+
+export type Step =
+  | { readonly kind: 'wait' | 'delete' }
+  | { readonly kind: 'evict'; readonly ifDenied: Step }
+  /** With an outcome, it is the last step. */
+  | { readonly kind: 'patch'; readonly patch: object; readonly outcome?: Outcome };
+
+/** A pod with the annotation, and those of its former owners that still exist. */
+interface Remaining {
+  readonly pod: Pod;
+  readonly set?: ReplicaSet | undefined;
+  readonly replicas?: Replicas | undefined;
+}
+
+const wait: Step = { kind: 'wait' };
+const longestWaitSeconds = 3600;
+
+export function nextStep(observed: Remaining, nowMs: number): Step {
+  const { pod, set } = observed;
+  const record = replacementOf(pod);
+  if (record === undefined)
+    return leave(pod, refused('the mover has not written the record on the pod, and removed it'));
+  const [owner, labels] = [ownerOf(pod), pod.metadata.labels ?? {}];
+  const hasLabel = labels[hashKey] !== undefined;
+  if (owner !== undefined) {
+    const awaitsRelease = !hasLabel && owner.kind === 'ReplicaSet' && owner.name === record.replicaSet;
+    return awaitsRelease ? awaitRelease(observed, record, nowMs) : leave(pod, outcomeOf(record));
+  }
+  if (set !== undefined && !selects(set.spec.selector, { [hashKey]: record.hash, ...labels }))
+    return leave(pod, refused('other labels of the pod were changed, so it no longer belongs to its Deployment'));
+  // ReplicaSets do not adopt such pods.
+  if (hasEnded(pod)) return { kind: 'delete' };
+  return hasLabel ? undo(observed, record, 'changed') : awaitReplacement(observed, record, nowMs);
+}
+
+function awaitRelease({ pod, replicas }: Remaining, record: Replacement, nowMs: number): Step {
+  if (replicas !== undefined && !isOverdue(record, replicas.deployment, nowMs)) return wait;
+  return { kind: 'patch', patch: restorePatch(pod, record, 'changed') };
+}
+
+function awaitReplacement(observed: Remaining, record: Replacement, nowMs: number): Step {
+  const { pod, set, replicas } = observed;
+  if (replicas === undefined || !allowsExtraPod(replicas.deployment)) return undo(observed, record, 'changed');
+  const waitOrUndo = (reason: UndoReason): Step =>
+    isOverdue(record, replicas.deployment, nowMs) ? undo(observed, record, reason) : wait;
+  const desired = replicas.deployment.spec.replicas;
+  // If a revision makes all pods unready, they must still be able to leave it one after the other.
+  const needed = isPodReady(pod) ? desired : Math.min(desired, record.others + 1);
+  if (countOthers(pod, replicas) >= needed) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
+  return waitOrUndo(set === undefined || podsOf(set, replicas).every(isPodReady) ? 'changed' : 'not-ready');
+}
+
+function allowsExtraPod(deployment: Deployment): boolean {
+  return !isDeleted(deployment) && deployment.spec.replicas > 0 && deployment.spec.strategy?.type !== 'Recreate';
+}
+
+/** A forged time far in the future counts as overdue too. */
+function isOverdue({ since }: Replacement, { spec }: Deployment, nowMs: number): boolean {
+  const limitMs = Math.min(spec.progressDeadlineSeconds ?? longestWaitSeconds, longestWaitSeconds) * 1000;
+  return Math.abs(nowMs - (parseRfc3339(since) ?? 0)) >= limitMs;
+}
+
+/** Without a ReplicaSet, Kubernetes would have deleted the pod whatever its budget says. An eviction might never be allowed. */
+function undo({ pod, set }: Remaining, record: Replacement, reason: UndoReason): Step {
+  if (set === undefined || isDeleted(set)) return { kind: 'delete' };
+  if (pod.metadata.labels?.[hashKey] !== undefined) return wait;
+  return { kind: 'patch', patch: restorePatch(pod, record, reason) };
+}
+
+function leave(pod: Pod, outcome: Outcome): Step {
+  return { kind: 'patch', patch: removeRecordPatch(pod), outcome };
+}
+
+function outcomeOf({ undone, deployment, to }: Replacement): Outcome {
+  if (undone === 'not-ready')
+    return {
+      kind: 'failed',
+      because: `a new pod of Deployment ${deployment} with ${to} was not ready within progressDeadlineSeconds`,
+    };
+  if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
+  return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);
+}
+
+function refused(because: string): Outcome {
+  return { kind: 'refused', because };
+}

@@ -1,0 +1,73 @@
+// The parts of a Deployment and its ReplicaSets that a replacement reads, as the API server returns them.
+import { isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import type { JsonObject } from '../../std/json.ts';
+import { type Labels, ownerOf, type Selector } from '../../workload/index.ts';
+
+export interface Deployment {
+  readonly metadata: Pod['metadata'] & { readonly generation?: number };
+  readonly spec: {
+    readonly replicas: number;
+    readonly selector: Selector;
+    readonly paused?: boolean;
+    readonly progressDeadlineSeconds?: number;
+    readonly strategy?: { readonly type?: string; readonly rollingUpdate?: { readonly maxSurge?: number | string } };
+  };
+  readonly status?: { readonly observedGeneration?: number; readonly updatedReplicas?: number };
+}
+
+export interface ReplicaSet {
+  readonly metadata: Pod['metadata'];
+  readonly spec: {
+    readonly replicas: number;
+    readonly selector: Selector;
+    readonly template: {
+      readonly metadata: { readonly labels?: Labels; readonly annotations?: Labels };
+      readonly spec: JsonObject;
+    };
+  };
+  readonly status?: { readonly availableReplicas?: number };
+}
+
+/** A Deployment with at least the ReplicaSets and pods that it selects. */
+export interface Replicas {
+  readonly deployment: Deployment;
+  readonly sets: readonly ReplicaSet[];
+  readonly pods: readonly Pod[];
+}
+
+export interface Observed {
+  readonly pod: Pod;
+  /** The ReplicaSet that created the pod. */
+  readonly set: ReplicaSet;
+  readonly replicas: Replicas;
+}
+
+export function setsOf({ deployment, sets }: Replicas): readonly ReplicaSet[] {
+  return sets.filter((set) => isOwnedBy(set, 'Deployment', deployment));
+}
+
+export function podsOf(set: ReplicaSet, { pods }: Replicas): readonly Pod[] {
+  return pods.filter((pod) => isOwnedBy(pod, 'ReplicaSet', set));
+}
+
+/**
+ * Available pods of the Deployment without this one. Each of three counts can be too high: the status lags, ready pods
+ * may not have reached minReadySeconds, and a ReplicaSet is about to delete pods above its replicas.
+ */
+export function countOthers(pod: Pod, replicas: Replicas): number {
+  return setsOf(replicas).reduce((sum, set) => {
+    const ready = podsOf(set, replicas).filter((each) => isPodReady(each) && each.metadata.uid !== pod.metadata.uid);
+    return sum + Math.min(ready.length, set.status?.availableReplicas ?? 0, set.spec.replicas);
+  }, 0);
+}
+
+type Named = Pick<Pod, 'metadata'>;
+
+export function isDeleted({ metadata }: Named): boolean {
+  return metadata.deletionTimestamp !== undefined;
+}
+
+function isOwnedBy(object: Named, kind: string, { metadata }: Named): boolean {
+  const owner = ownerOf(object);
+  return owner?.kind === kind && owner.name === metadata.name && !isDeleted(object);
+}

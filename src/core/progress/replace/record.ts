@@ -1,0 +1,72 @@
+// The record of a replacement on the old pod, and the merge patches that write it.
+import * as z from 'zod';
+import type { Pod } from '../../sidecar/handover/index.ts';
+import { parseObject } from '../../std/json.ts';
+import { replacedKey } from '../../workload/index.ts';
+import { countOthers, type Observed } from './observed.ts';
+
+export const hashKey = 'pod-template-hash';
+
+/** Names become parts of request paths. */
+const objectName = z.string().regex(/^[a-z0-9][a-z0-9.-]{0,252}$/);
+
+const schema = z.object({
+  /** Of the pod. A record that came from a template or from another pod cannot have it. */
+  uid: z.string(),
+  deployment: objectName,
+  replicaSet: objectName,
+  hash: z.string().regex(/^[a-z0-9]{1,63}$/),
+  to: z.string().max(63),
+  since: z.string(),
+  /** How many other pods were available at the beginning. */
+  others: z.number(),
+  /** Why the label was restored. */
+  undone: z.enum(['not-ready', 'not-evicted', 'changed']).optional(),
+});
+
+export type Replacement = Readonly<z.infer<typeof schema>>;
+export type UndoReason = NonNullable<Replacement['undone']>;
+
+/** Undefined if the pod has no record, or one that the mover cannot have written. */
+export function replacementOf({ metadata }: Pod): Replacement | undefined {
+  const { data } = schema.safeParse(parseObject(metadata.annotations?.[replacedKey] ?? ''));
+  return data?.uid === metadata.uid && metadata.generateName === `${data?.replicaSet}-` ? data : undefined;
+}
+
+/** Takes the pod out of its ReplicaSet and records that, atomically. `since` is in RFC 3339. */
+export function releasePatch({ pod, set, replicas }: Observed, intent: Pick<Replacement, 'to' | 'since'>): object {
+  return patchOf(
+    pod,
+    { [hashKey]: null },
+    {
+      uid: pod.metadata.uid ?? '',
+      deployment: replicas.deployment.metadata.name,
+      replicaSet: set.metadata.name,
+      hash: pod.metadata.labels?.[hashKey] ?? '',
+      others: countOthers(pod, replicas),
+      ...intent,
+    },
+  );
+}
+
+/** The record stays, because the ReplicaSet may be deleted before it has adopted the pod. */
+export function restorePatch(pod: Pod, record: Replacement, undone: UndoReason): object {
+  return patchOf(pod, { [hashKey]: record.hash }, { ...record, undone });
+}
+
+export function removeRecordPatch(pod: Pod): object {
+  return patchOf(pod, {}, undefined);
+}
+
+/** The API server rejects it with 409 if the pod has changed since it was read. */
+function patchOf({ metadata: { resourceVersion } }: Pod, labels: object, record: Replacement | undefined): object {
+  const annotations = { [replacedKey]: record === undefined ? null : JSON.stringify(record) };
+  return { metadata: { resourceVersion, labels, annotations } };
+}
+
+/** Whether `replacementOf` would accept the record of this pod. A ReplicaSet may also adopt pods that it has not created. */
+export function isRecordable({ pod: { metadata }, set }: Observed): boolean {
+  return (
+    metadata.generateName === `${set.metadata.name}-` && schema.shape.hash.safeParse(metadata.labels?.[hashKey]).success
+  );
+}

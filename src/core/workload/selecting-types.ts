@@ -1,0 +1,26 @@
+// The types of objects that select pods by their labels.
+
+export type ObjectType = readonly [apiVersion: string, kind: string, plural: string];
+
+export const selectingTypes: readonly ObjectType[] = [
+  ['v1', 'Service', 'services'],
+  ['policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'],
+  ['networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'],
+];
+
+/** Types of Istio with selectors, or with versions of proxies. */
+export const configuringTypes: readonly ObjectType[] = [
+  ['networking.istio.io/v1beta1', 'DestinationRule', 'destinationrules'],
+  ['networking.istio.io/v1beta1', 'Gateway', 'gateways'],
+  ['networking.istio.io/v1alpha3', 'EnvoyFilter', 'envoyfilters'],
+  ['networking.istio.io/v1beta1', 'Sidecar', 'sidecars'],
+  ['security.istio.io/v1beta1', 'AuthorizationPolicy', 'authorizationpolicies'],
+  ['security.istio.io/v1beta1', 'PeerAuthentication', 'peerauthentications'],
+  ['security.istio.io/v1beta1', 'RequestAuthentication', 'requestauthentications'],
+];
+
+/** Without a namespace: the objects of all namespaces. */
+export function listPath([apiVersion, , plural]: ObjectType, namespace?: string): string {
+  const place = namespace === undefined ? '' : `namespaces/${namespace}/`;
+  return `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/${place}${plural}`;
+}
