@@ -20,6 +20,7 @@ interface PodMetadata {
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly ownerReferences?: readonly OwnerReference[];
+  readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
 }
 
@@ -83,7 +84,7 @@ export interface ContainerStatus {
   readonly lastState?: { readonly terminated?: { readonly startedAt?: string } };
   readonly state?: {
     readonly waiting?: { readonly reason?: string; readonly message?: string };
-    readonly running?: object;
+    readonly running?: { readonly startedAt?: string };
     readonly terminated?: { readonly exitCode?: number; readonly message?: string };
   };
 }
