@@ -45,7 +45,7 @@ const placeholders: readonly Placeholder[] = [
   { text: 'ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
   { text: 'IMAGES/', value: 'include "fairway.proxyImages" $' },
   { text: 'MACHINES', value: '.', around: 'range $.Values.mover.machines' },
-  { text: '--dry-run', around: 'if $.Values.mover.dryRun' },
+  ...['--dry-run', '--watch'].map((text) => ({ text, around: 'if $.Values.mover.dryRun' })),
   { text: 'RESOURCES', value: '$.Values.resources' },
   { text: 'RESOURCE', value: 'include "fairway.resource" .kind' },
   { text: 'PRIORITY', value: JSON.stringify(priorityClass), around: 'if $.Values.inject' },

@@ -1,11 +1,11 @@
 // The installation of the mover. install-pages.test.ts runs these tests, so that they need no cluster and no build of their own.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { test } from 'node:test';
+import { spawn } from 'node:child_process';
+import { type TestContext, test } from 'node:test';
 import { meshPath, meshStatus, newMesh } from '../../src/core/progress/index.ts';
 import { lateUpgrade } from '../../src/core/progress/testing/late-upgrade.ts';
-import { holdsPath } from '../../src/core/rollout/hold/index.ts';
-import { commandBlocks, file, run, runLines } from './follow-page.ts';
+import { commandBlocks, file, run, runLines, work } from './follow-page.ts';
 import { objectsIn, withHelm } from './helm.ts';
 import { apply, kubeconfigOf, kubectl, until } from './kube.ts';
 
@@ -13,8 +13,9 @@ export function testMoverInstallation(): void {
   test('the chart has the same mover as fairway mover manifests', compareWithChart);
   test('Helm installs a mover whose pods are allowed in a restricted namespace', installWithHelm);
   test('the Mesh keeps every field that the mover writes, and kubectl shows it', writeMesh);
-  test('the mover reads what status reads, but no Secret, and changes no template', checkRights);
+  test('the mover reads no Secret, and changes no template', checkRights);
   test('a mover that only replaces pods cannot change their containers', checkReplacing);
+  test('the mover runs with the arguments and the rights of its Deployment, and can be paused and removed', runMover);
 }
 
 const [enable = [], install = [], remove = []] = commandBlocks('install-the-mover.md');
@@ -77,11 +78,9 @@ function writeMesh(): void {
 }
 
 async function checkRights(): Promise<void> {
-  await runLines([`fairway snapshot --kubeconfig ${kubeconfigOf('fairway-system', 'fairway-mover')}`]);
-  kubectl([asMover, 'get', '--raw', holdsPath]);
-  const allowed = ['watch pods', 'create events.events.k8s.io', evict, addContainer];
+  const allowed = ['create events.events.k8s.io', evict, addContainer];
   const reads = ['get secrets', 'list secrets', 'list configmaps'];
-  const writes = ['patch deployments', 'update statefulsets', 'patch meshes/default', 'delete pods'];
+  const writes = ['patch deployments', 'update statefulsets', 'patch meshes/default'];
   assert.deepEqual(await allowedOf([...allowed, ...reads, ...writes]), allowed);
   await checkPolicy();
 }
@@ -94,6 +93,24 @@ async function checkReplacing(): Promise<void> {
   assert.deepEqual(await allowedOf([evict, addContainer, 'patch services']), [evict]);
   await until('the new policy', () => isRejected({ metadata: { labels: { 'istio.io/rev': 'a' } } }));
   await checkPolicy();
+  const create = [asMover, '-n', 'shop', 'run', 'other', '--image=a'];
+  kubectl([...create, '--dry-run=server']);
+  assert.throws(() => kubectl(create), /only by dry runs/);
+}
+
+async function runMover(t: TestContext): Promise<void> {
+  // With such a label, `fairway status` reads more than the mover may.
+  kubectl(['label', 'namespace', 'shop', 'istio.io/rev=1-26-0']);
+  const args = kubectl(['-n', 'fairway-system', 'get', 'deployment/fairway-mover', '-o', 'jsonpath={..args[*]}']);
+  const local = [`--config=${work}`, '--metrics-port=0', `--kubeconfig=${kubeconfigOf('fairway-system', 'fairway-mover')}`];
+  const child = spawn(file('bin', 'fairway'), [...args.split(' '), ...local]);
+  t.after(() => child.kill('SIGKILL'));
+  let log = '';
+  child.stderr.on('data', (chunk: Buffer) => (log += String(chunk)));
+  const failure = /"level":[45]0|error/;
+  await until('the status', () => failure.test(log) || kubectl(['get', 'mesh']).includes('finished'), 500);
+  assert.doesNotMatch(log, failure);
+  await runLines(commandBlocks('../reference/mesh.md').flat());
   await runLines(remove);
 }
 

@@ -22,8 +22,8 @@
 {{- $mover := (fromYaml .Values.fairway).mover | default dict -}}
 {{- $ways := $mover.ways | default (list "in-place") -}}
 {{- if and (has "in-place" $ways) (not .Values.mover.proxyImages) -}}
-{{- if not (has (dig "pace" "off" $mover | toString) (list "off" "false")) -}}
-{{- fail "fairway.yml lets the mover move pods in place, but no image is allowed: list the images of your proxies in mover.proxyImages" -}}
+{{- if or .Values.mover.dryRun (not (has (dig "pace" "off" $mover | toString) (list "off" "false"))) -}}
+{{- fail "the mover uses the way in-place, but no image is allowed: list the images of your proxies in mover.proxyImages" -}}
 {{- end -}}
 {{- $ways = without $ways "in-place" -}}
 {{- end -}}

@@ -110,7 +110,7 @@ const status = z.object({
 
 export type MeshStatus = Readonly<z.infer<typeof status>>;
 
-const paused = z.boolean().default(false).describe('While it is true, the mover begins no move of a pod.');
+const paused = z.boolean().default(false).describe('While it is true, the mover begins no move.');
 const hasValidCounts = 'self.revisions.all(r, self.revisions[r].moved <= self.revisions[r].pods)';
 
 const mesh = z

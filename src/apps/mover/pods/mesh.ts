@@ -1,5 +1,5 @@
 // Reads and writes the cluster's Mesh.
-import { type MeshStatus, type MeshStatusInput, meshPath, meshStatus } from '../../../core/progress/index.ts';
+import { type MeshStatus, type MeshStatusInput, meshPath, meshResource, meshStatus, newMesh } from '../../../core/progress/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { sendTo } from '../pod-client.ts';
@@ -16,11 +16,10 @@ export function readMesh(cluster: Cluster): Promise<Mesh | undefined> {
 
 /** @throws UsageError if the cluster does not have the type */
 export async function readOrCreateMesh(cluster: Cluster): Promise<Mesh> {
-  const [, , group, version, plural, name] = meshPath.split('/');
-  const body = { apiVersion: `${group}/${version}`, kind: 'Mesh', metadata: { name }, spec: {} };
+  const { group, plural } = meshResource;
   const mesh =
     (await readMesh(cluster)) ??
-    (await sendTo<Mesh>(cluster, { method: 'POST', path: `/apis/${group}/${version}/${plural}`, body }));
+    (await sendTo<Mesh>(cluster, { method: 'POST', path: `/apis/${newMesh.apiVersion}/${plural}`, body: newMesh }));
   if (mesh !== undefined) return mesh;
   throw new UsageError(`the cluster has no type ${plural}.${group}`, {
     hint: 'apply the output of `fairway mover manifests`',

@@ -27,8 +27,8 @@ for (const [mover, flags, ways] of [
   });
 
 test('mover manifests passes its flags on to the mover and its account', async () => {
-  const { stdout } = await run('', '-n mesh --machines ec2:a gce:b --dry-run --account-annotation a=b=c d=e');
-  assert.match(stdout, /--machines=ec2:a\s+- --machines=gce:b\s+- --dry-run/);
+  const { stdout } = await run('', '-n mesh --proxy-image b --machines ec2:a gce:b --dry-run --account-annotation a=b=c d=e');
+  assert.match(stdout, /--machines=ec2:a\s+- --machines=gce:b\s+- --dry-run\s+- --watch/);
   assert.match(stdout, /annotations:\s+a: b=c\s+d: e/);
   assert.doesNotMatch(stdout, /fairway-system/);
 });
@@ -44,3 +44,7 @@ for (const [flags, message] of [
     assert.deepEqual({ code, stdout }, { code: 2, stdout: '' });
     assert.match(stderr, message);
   });
+
+test('a dry run of the mover needs images even if the pace is off, because it checks each move', async () => {
+  assert.match((await run('pace: off', '--dry-run')).stderr, /--proxy-image/);
+});

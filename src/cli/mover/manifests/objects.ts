@@ -70,6 +70,6 @@ function serveFlags({ namespace, cluster, machines = [], dryRun }: MoverOptions)
     `--metrics-port=${metricsPort}`,
     ...(cluster === undefined ? [] : [`--cluster=${cluster}`]),
     ...machines.map((place) => `--machines=${place}`),
-    ...(dryRun === true ? ['--dry-run'] : []),
+    ...(dryRun === true ? ['--dry-run', '--watch'] : []),
   ];
 }

@@ -15,6 +15,8 @@ import { holdName } from '../../../core/rollout/hold/index.ts';
 import { watchedTypes } from '../../../core/rollout/reach/index.ts';
 import { moverPolicy } from '../../../core/sidecar/handover/index.ts';
 import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
+import { hashKey } from '../../../core/progress/replace/index.ts';
+import { configuringTypes, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
 import { podsRole } from '../../move/manifests/objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
 
@@ -36,11 +38,11 @@ export function moverRights(account: Account, options: RightsOptions): readonly 
   return [...policy(account, options), ...accountWithRoles(account, roles)];
 }
 
-/** What `readInventory` lists. */
+/** What `readInventory` lists, and Services, which an interrupted move may have changed. */
 const listed = [
   { group: '', resource: 'namespaces' },
   { group: '', resource: 'nodes' },
-  { group: 'admissionregistration.k8s.io', resource: 'mutatingwebhookconfigurations' },
+  { group: '', resource: 'services' },
   { group: 'networking.istio.io', resource: 'workloadentries' },
   { group: 'policy', resource: 'poddisruptionbudgets' },
   ...watchedTypes.flatMap(({ group, plural, kind }) =>
@@ -53,6 +55,7 @@ const observeRules: Role['rules'] = [
   ...rulesByGroup(listed, ['list']),
   { apiGroups: [''], resources: ['pods'], verbs: ['list', 'watch'] },
   { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['watch'] },
+  { apiGroups: ['admissionregistration.k8s.io'], resources: ['mutatingwebhookconfigurations'], verbs: ['list', 'watch'] },
   { apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: ['list', 'watch'] },
 ];
 
@@ -62,19 +65,25 @@ const reportRules: Role['rules'] = [
   { apiGroups: [meshResource.group], resources: [`${meshResource.plural}/status`], verbs: ['update', 'patch'] },
 ];
 
+const selecting = [...selectingTypes, ...configuringTypes].map(([apiVersion, , resource]) => ({
+  group: apiVersion.split('/').at(-2) ?? '',
+  resource,
+}));
+
 const wayRules: Readonly<Record<Way, Role['rules']>> = {
   'in-place': podsRole.rules,
   replace: [
-    { apiGroups: [''], resources: ['pods'], verbs: ['get', 'patch'] },
+    // A dry run shows the revision of a new pod. An old pod is deleted if it has ended or its ReplicaSet is gone.
+    { apiGroups: [''], resources: ['pods'], verbs: ['get', 'patch', 'create', 'delete'] },
     { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
     // Whether a second pod can run beside the old one, and whether the old one stays in its Services.
-    { apiGroups: ['apps'], resources: ['deployments'], verbs: ['get'] },
+    { apiGroups: ['apps'], resources: ['deployments', 'replicasets'], verbs: ['get'] },
     { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['get'] },
-    { apiGroups: [''], resources: ['services'], verbs: ['list'] },
+    ...rulesByGroup(selecting, ['list']),
   ],
 };
 
-const replaceKeys = { labels: ['pod-template-hash'], annotations: ['fairway.dev/replaced'] };
+const replaceKeys = { labels: [hashKey], annotations: [replacedKey] };
 
 /** One policy for all ways, because a request must pass every policy. */
 function policy({ name, namespace, labels }: Account, { ways, proxyImages }: RightsOptions): readonly KubeObject[] {
@@ -82,10 +91,10 @@ function policy({ name, namespace, labels }: Account, { ways, proxyImages }: Rig
   const otherKeys = ways.includes('replace') ? replaceKeys : undefined;
   if (ways.includes('in-place')) return moverPolicy({ ...subject, images: proxyImages, otherKeys });
   if (otherKeys === undefined) return [];
-  const message = `of a pod, only ${Object.values(otherKeys).flat().join(' and ')} may change`;
+  const message = `pods may be created only by dry runs, and only ${Object.values(otherKeys).flat().join(' and ')} may change`;
   // `kubectl apply` does not delete the role of a former way, so the policy also rejects what that role allows.
   const written = ['pods', 'pods/ephemeralcontainers', 'services'];
   const resources = { apiGroups: [''], operations: ['CREATE', 'UPDATE'], resources: written };
-  const isAllowed = `request.operation == "UPDATE" && ${isMetadataSame(otherKeys)} && ${isFieldSame('spec', [])}`;
+  const isAllowed = `request.operation == "CREATE" ? request.?dryRun.orValue(false) : ${isMetadataSame(otherKeys)} && ${isFieldSame('spec', [])}`;
   return accountPolicy({ ...subject, resources, rules: { [message]: isAllowed } });
 }

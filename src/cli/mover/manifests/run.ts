@@ -21,16 +21,16 @@ export async function printManifests(flags: ManifestFlags, io: Io): Promise<void
   if (rules.kind === 'invalid') throw new SpecError(rules.problems);
   writeProblems(rules.problems, io);
   const { mover, kinds } = rules.value.fleet;
-  const ways = grantedWays(mover, proxyImages);
+  const ways = grantedWays(mover, flags);
   const objects = moverObjects({ ...flags, proxyImages, accountAnnotations, ways, kinds: kinds.map(groupResourceOf) });
   io.stdout.write(objects.map(yamlText).join('---\n'));
 }
 
 /** With images, a mover whose pace is off gets its rights too, so that one edit of fairway.yml can start a rollback. */
-function grantedWays({ pace, ways }: FleetMover, proxyImages: readonly string[]): readonly Way[] {
-  if (proxyImages.length > 0 || !ways.includes('in-place')) return ways;
-  if (pace === 'off') return ways.filter((way) => way !== 'in-place');
-  throw new UsageError('fairway.yml lets the mover move pods in place, but no image is allowed', {
+function grantedWays({ pace, ways }: FleetMover, { proxyImage, dryRun }: ManifestFlags): readonly Way[] {
+  if (proxyImage !== undefined || !ways.includes('in-place')) return ways;
+  if (pace === 'off' && dryRun !== true) return ways.filter((way) => way !== 'in-place');
+  throw new UsageError('the mover uses the way in-place, but no image is allowed', {
     hint: 'list the images of your proxies: --proxy-image docker.io/istio/proxyv2',
   });
 }
