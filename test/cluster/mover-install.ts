@@ -1,7 +1,7 @@
 // The installation of the mover. install-pages.test.ts runs these tests, so that they need no cluster and no build of their own.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { meshPath, meshStatus, newMesh } from '../../src/core/progress/index.ts';
 import { lateUpgrade } from '../../src/core/progress/testing/late-upgrade.ts';
@@ -102,7 +102,11 @@ async function runMover(t: TestContext): Promise<void> {
   // With such a label, `fairway status` reads more than the mover may.
   kubectl(['label', 'namespace', 'shop', 'istio.io/rev=1-26-0']);
   const args = kubectl(['-n', 'fairway-system', 'get', 'deployment/fairway-mover', '-o', 'jsonpath={..args[*]}']);
-  const local = [`--config=${work}`, '--metrics-port=0', `--kubeconfig=${kubeconfigOf('fairway-system', 'fairway-mover')}`];
+  const local = [
+    `--config=${work}`,
+    '--metrics-port=0',
+    `--kubeconfig=${kubeconfigOf('fairway-system', 'fairway-mover')}`,
+  ];
   const child = spawn(file('bin', 'fairway'), [...args.split(' '), ...local]);
   t.after(() => child.kill('SIGKILL'));
   let log = '';

@@ -7,7 +7,7 @@ import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { readMesh } from '../../apps/mover/pods/mesh.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
-import { progressOf } from '../../core/progress/index.ts';
+import { progressOf, type Straggler } from '../../core/progress/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
 import { publishedForKey } from '../../core/sidecar/handover/index.ts';
 import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
@@ -18,7 +18,6 @@ import { revisionSelectors } from '../move/select-pods.ts';
 import { workloadEntries } from '../shared/cluster-objects.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
-import { readSelections } from '../status/run.ts';
 import type { MoverRules } from './rules.ts';
 
 export interface Inputs {
@@ -42,21 +41,21 @@ export function podSources({
     readProgress: async (mover) => {
       const { files } = readRules();
       const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
-      const state = {
-        ...files,
-        ...(await readSelections(cluster)),
-        name: '',
-        inventory,
-        mover,
-        holds: caches.holds(nowMs()),
-      };
-      return progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
+      const state = { ...files, name: '', inventory, mover, holds: caches.holds(nowMs()) };
+      const progress = progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
+      return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };
     },
     restoreServices: async () => {
       const namespaces = new Set((await list(cluster, '/api/v1/services', metadataOnly, namespaceIfChanged)).flat());
       for (const namespace of namespaces) await new RestartGate(cluster, namespace, nowMs).restoreAll();
     },
   };
+}
+
+/** Whether a namespace's label may change depends on Istio's ConfigMaps, which the mover may not read. */
+function withoutRelabelling(straggler: Straggler): Straggler {
+  const remedy = 'run `fairway status`, which checks whether the label of the namespace may change';
+  return straggler.because === 'namespace-label' ? { ...straggler, remedy } : straggler;
 }
 
 function namespaceIfChanged(service: unknown): readonly string[] {

@@ -1,5 +1,12 @@
 // Reads and writes the cluster's Mesh.
-import { type MeshStatus, type MeshStatusInput, meshPath, meshResource, meshStatus, newMesh } from '../../../core/progress/index.ts';
+import {
+  type MeshStatus,
+  type MeshStatusInput,
+  meshPath,
+  meshResource,
+  meshStatus,
+  newMesh,
+} from '../../../core/progress/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { sendTo } from '../pod-client.ts';

@@ -27,7 +27,10 @@ for (const [mover, flags, ways] of [
   });
 
 test('mover manifests passes its flags on to the mover and its account', async () => {
-  const { stdout } = await run('', '-n mesh --proxy-image b --machines ec2:a gce:b --dry-run --account-annotation a=b=c d=e');
+  const { stdout } = await run(
+    '',
+    '-n mesh --proxy-image b --machines ec2:a gce:b --dry-run --account-annotation a=b=c d=e',
+  );
   assert.match(stdout, /--machines=ec2:a\s+- --machines=gce:b\s+- --dry-run\s+- --watch/);
   assert.match(stdout, /annotations:\s+a: b=c\s+d: e/);
   assert.doesNotMatch(stdout, /fairway-system/);

@@ -10,12 +10,12 @@ import {
   rulesByGroup,
 } from '../../../core/admission/install/index.ts';
 import { meshResource } from '../../../core/progress/index.ts';
+import { hashKey } from '../../../core/progress/replace/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { holdName } from '../../../core/rollout/hold/index.ts';
 import { watchedTypes } from '../../../core/rollout/reach/index.ts';
 import { moverPolicy } from '../../../core/sidecar/handover/index.ts';
 import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
-import { hashKey } from '../../../core/progress/replace/index.ts';
 import { configuringTypes, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
 import { podsRole } from '../../move/manifests/objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
@@ -55,7 +55,11 @@ const observeRules: Role['rules'] = [
   ...rulesByGroup(listed, ['list']),
   { apiGroups: [''], resources: ['pods'], verbs: ['list', 'watch'] },
   { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['watch'] },
-  { apiGroups: ['admissionregistration.k8s.io'], resources: ['mutatingwebhookconfigurations'], verbs: ['list', 'watch'] },
+  {
+    apiGroups: ['admissionregistration.k8s.io'],
+    resources: ['mutatingwebhookconfigurations'],
+    verbs: ['list', 'watch'],
+  },
   { apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: ['list', 'watch'] },
 ];
 
