@@ -87,6 +87,11 @@ export const commandGroups: readonly { readonly heading: string; readonly entrie
         load: () => import('./move/command.ts'),
       },
       {
+        name: 'hold',
+        summary: 'Keep a namespace on a revision for some days',
+        load: () => import('./hold/command.ts'),
+      },
+      {
         name: 'admission',
         summary: 'Install and run the admission server',
         load: () => import('./admission/command.ts'),

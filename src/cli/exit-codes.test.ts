@@ -77,6 +77,7 @@ const rows: readonly (readonly [line: string, code: number])[] = [
   ['status --kubeconfig empty.yml', 0],
   ['revision check 1-25-2 --kubeconfig empty.yml', 1],
   ['bundle', 0],
+  ['hold list --kubeconfig empty.yml', 0],
   ['init --folder new --kubeconfig empty.yml', 2],
   ['move --kubeconfig empty.yml', 2],
   ['mover serve --machines folder:. --dry-run --kubeconfig empty.yml', 0],
@@ -105,7 +106,15 @@ test('every command has a row', () => {
   );
 });
 
-const access = ['doctor', 'move', 'admission serve', 'admission take-over 1-25-2', 'admission give-back 1-25-2'];
+const access = [
+  'doctor',
+  'move',
+  'hold list',
+  'hold release',
+  'admission serve',
+  'admission take-over 1-25-2',
+  'admission give-back 1-25-2',
+];
 for (const line of access)
   test(`fairway ${line} without a kubeconfig: 69`, async () => {
     const { code, stderr } = await capture(line.split(' '), { cwd: folder, env: { KUBECONFIG: '/no/kubeconfig' } });

@@ -47,7 +47,7 @@ for (const { name, summary } of documentedCommands)
   });
 
 const verb =
-  /^(?:Add|Build|Create|Check|Delete|Explain|Find|Install|Label|Move|Print|Publish|Replace|Run|Show|Simulate|Switch|Write) /;
+  /^(?:Add|Build|Create|Check|Delete|Explain|Find|Install|Keep|Label|Move|Print|Publish|Replace|Run|Show|Simulate|Switch|Write) /;
 for (const { path, command } of commands)
   test(`fairway ${path.join(' ')} --help fits 80 columns and begins with a verb`, async () => {
     const { code, stdout } = await capture([...path, '--help']);
@@ -74,7 +74,7 @@ for (const args of ['init -q', 'add .', '-c user.name=x -c user.email=x@example.
 
 /** These need a cluster, a running `pod run`, a store or time: only their flags are parsed. */
 const parsedOnly =
-  /^(?:init|status|revision|snapshot|adopt|doctor|move|artifact|admission (?:serve|take-over|give-back)|pod (?:run|apply|get|logs|exec|delete)) ?/;
+  /^(?:init|status|revision|snapshot|adopt|doctor|hold|move|artifact|admission (?:serve|take-over|give-back)|pod (?:run|apply|get|logs|exec|delete)) ?/;
 
 for (const { path } of commands)
   test(`the examples of fairway ${path.join(' ')} work`, async () => {

@@ -135,6 +135,37 @@ test('every pod gets the sidecar of its label, and a dry run writes nothing', as
   assert.equal(kubectl(['-n', dry, 'get', 'events', '-o', 'name']), '');
 });
 
+test('an owner with the role edit creates, lists and releases a hold, which Krispr, doctor and move follow', async () => {
+  const team = await newNamespace('held');
+  kubectl(['-n', team, 'create', 'rolebinding', 'owner', '--clusterrole=edit', `--serviceaccount=${team}:default`]);
+  const access = ['-n', team, '--kubeconfig', kubeconfigOf(team, 'default')];
+  const metadata = { name: 'web', namespace: team, labels: { 'istio.io/rev': 'b-2' } };
+  const newPod = async () => labelAndInjected(await createPod(connection, team, { ...metadata, name: 'new' }, true));
+  await serveAlone();
+  const body = { metadata, spec: { containers: [{ name: 'istio-proxy', image: 'proxy' }] } };
+  await connection.send({ method: 'POST', path: `/api/v1/namespaces/${team}/pods`, body });
+  const set = await fairway('hold', ...access, '--revision', 'a-1', '--because', 'INC-1');
+  assert.equal(set.status, 0, set.stderr);
+  assert.deepEqual(await newPod(), ['a-1', 'a-1']);
+  const [listed, against, following, findings] = await Promise.all([
+    fairway('hold', 'list', ...access),
+    fairway('move', '-n', team, '--to', 'b-2'),
+    fairway('move', '-n', team, '--config', folder),
+    doctorFinds({ folder, namespace: team }, ['held', 'krispr-silent', 'order-broken']),
+  ]);
+  assert.match(listed.stdout, /^held +a-1 +\S+ +INC-1$/m);
+  assert.match(against.stdout, /web.*is held on a-1/);
+  assert.match(following.stdout, /web(?!.*is held)/, 'the pod stays for another reason: no node runs it');
+  assert.deepEqual(
+    findings.map(({ code }) => code),
+    ['held'],
+  );
+  assert.equal((await fairway('hold', 'release', ...access)).status, 0);
+  await until('the end of the hold', async () => (await newPod()).join() === 'b-2,b-2');
+  kubectl(['-n', team, 'delete', 'pod', 'web']);
+  await stopReplicas();
+});
+
 test('if Krispr comes after the injectors, pods get the sidecar of their old label', async () => {
   const team = await newNamespace('disorder');
   const krispr = installed.find((each) => isKind(each, 'MutatingWebhookConfiguration')) as {

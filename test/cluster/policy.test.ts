@@ -9,6 +9,7 @@ import * as fc from 'fast-check';
 import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { tableObject, tableResource } from '../../src/core/admission/install/index.ts';
 import { missingWrites, shards } from '../../src/core/admission/policy-table/index.ts';
+import { holdConfigMap } from '../../src/core/rollout/hold/index.ts';
 import type { FakeInjector } from './fake-injector.ts';
 import { install } from './install.ts';
 import { apply, fairway, kubectl, newNamespace, revisionOf, until } from './kube.ts';
@@ -124,6 +125,21 @@ test('pods get the revision in the tables, which follow the ConfigMap, namespace
   kubectl(['label', 'namespace', 'fresh', 'istio.io/dataplane-mode=ambient']);
   await becomes(pod('fresh', 'gone'), 'gone');
   assert.ok((await replica.metric('fairway_admission_policy_delay_seconds_count')) >= 7, 'one write per change');
+  await stopReplicas();
+});
+
+test('a hold wins over rollouts.yml and tags until it expires, unless no injector serves it', async () => {
+  await startController('--config-map', 'fairway-config');
+  const hold = (namespace: string, revision: string, forMs: number): void =>
+    apply(holdConfigMap({ namespace, revision, untilMs: Date.now() + forMs, because: 'test' }));
+  hold('opted', 'c-3', 3_600_000);
+  hold('shop', 'a-1', 3_600_000);
+  await becomes(pod('shop', 'b-2'), 'a-1');
+  assert.equal(await labelOf(pod('shop', 'stable')), 'a-1');
+  assert.equal(await labelOf(pod('opted', 'gone')), 'b-2');
+  hold('shop', 'a-1', 2000);
+  await becomes(pod('shop', 'a-1'), 'b-2');
+  kubectl(['-n', 'opted', 'delete', 'configmap', 'fairway-hold']);
   await stopReplicas();
 });
 
@@ -272,7 +288,7 @@ test('with 20,000 namespaces there are several tables below 1 MiB, and the polic
     `namespace-with-the-longest-name-that-there-can-be-anywhere-${String(i).padStart(5, '0')}`;
   const many = Object.fromEntries(Array.from({ length: 20_000 }, (_, i) => [name(i), 'b-2']));
   const revisions = { ...many, shop: 'b-2', opted: 'a-1', ahead: 'b-2', excluded: 'a-1' };
-  const parts = shards({ revisions, unlabelled: {}, tags: {}, selecting: {} });
+  const parts = shards({ revisions, unlabelled: {}, held: {}, tags: {}, selecting: {} });
   const holding = new Set(
     ['shop', 'opted', 'ahead', 'excluded'].map((each) => parts.findIndex((part) => each in part.revisions)),
   );

@@ -1,15 +1,17 @@
-// Copies of the cluster's owners, namespaces and webhook configurations, kept current by watches. Reviews read them
+// Copies of the cluster's owners, namespaces, holds and webhook configurations, kept current by watches. Reviews read them
 // from memory and never wait.
 import { matching } from '../../core/admission/injectors/index.ts';
 import { type ClusterFacts, selectingKeys } from '../../core/admission/policy-table/index.ts';
 import { type OwnerReference, ownerIndex, type ReviewContext, type Served } from '../../core/admission/review/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
+import { type Holds } from '../../core/rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../core/rollout/reach/index.ts';
 import type { Labels } from '../../core/workload/index.ts';
 import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { findServedType } from './find-served-type.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
+import { followHolds } from './follow-holds.ts';
 import { followConfigurations, followLabels } from './follow-mesh.ts';
 import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
@@ -25,6 +27,7 @@ export interface Caches {
    * A pod's owners. Unknown until the copies are complete, or a missing ReplicaSet would make its workload look old.
    */
   readonly ownersOf: ReviewContext['ownersOf'];
+  readonly holds: Holds;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   /** Whether an injector selects a pod with these labels; false until the copies are complete. */
   readonly injects: (namespace: string, pod: Labels) => boolean;
@@ -73,6 +76,7 @@ export function startCaches(options: Options): Caches {
   };
   const labels = followLabels(follow, meshChanged);
   const mesh = followConfigurations(follow, meshChanged);
+  const holds = followHolds(follow, changed, options.nowMs);
   // Without the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
@@ -85,6 +89,7 @@ export function startCaches(options: Options): Caches {
         ? index.ownersOf(controller, firstSeen.of({ namespace, remembers: isReal }))
         : unknownOwners(controller);
     },
+    holds,
     namespaceLabels: (namespace) => labels.get(namespace),
     injects: (namespace, pod) => {
       const of = labels.get(namespace);
@@ -100,8 +105,8 @@ export function startCaches(options: Options): Caches {
       }
     },
     tableFacts: () =>
-      synced() ? { namespaces: labels, served: mesh.served(), selecting: index.selecting() } : undefined,
-    version: () => [synced(), meshVersion, ...Array.from(index.selecting(), selectingKeys)].join(),
+      synced() ? { namespaces: labels, served: mesh.served(), holds, selecting: index.selecting() } : undefined,
+    version: () => [synced(), meshVersion, holds.version(), ...Array.from(index.selecting(), selectingKeys)].join(),
     onChange: (callback) => void (onChange = callback),
     synced,
     stop: async () => {
@@ -116,6 +121,7 @@ export function startCaches(options: Options): Caches {
 export const emptyCaches: Caches = {
   served: () => undefined,
   ownersOf: unknownOwners,
+  holds: new Map(),
   namespaceLabels: () => undefined,
   injects: () => false,
   injectorNames: () => [],

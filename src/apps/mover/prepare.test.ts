@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type Hold } from '../../core/rollout/hold/index.ts';
 import { movedMetadata, type Pod } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
@@ -19,6 +20,7 @@ const moved = injectedPod('a-1', {
 
 interface Wanted {
   readonly to?: string;
+  readonly hold?: Hold;
   readonly isBack: boolean;
   readonly isRetired?: (revision: string) => boolean;
   /** The only label that an injector serves. Without it, the namespace has a label, so that all new pods get `revision`. */
@@ -97,3 +99,13 @@ for (const [how, pod, wanted, retired] of toRetired)
     assert.ok(prepared.kind === 'refused');
     assert.equal(prepared.refusal.because, `fairway.yml marks the revision ${retired} as retired`);
   });
+
+test('a pod of a held namespace moves only to the revision of the hold', async () => {
+  const hold = { namespace: 'shop', revision: 'b-2', untilMs: 0, because: '' };
+  assert.equal((await prepare(old, 'b-2', { to: 'b-2', isBack: false, hold })).kind, 'moves');
+  for (const wanted of [{ to: 'a-1', isBack: false }, { isBack: true }])
+    assert.match(
+      JSON.stringify(await prepare(moved, 'a-1', { ...wanted, hold })),
+      /refused.*held on b-2.*hold release -n shop/,
+    );
+});

@@ -1,4 +1,6 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
+
+import { describeHold, type Hold, releaseCommand } from '../../core/rollout/hold/index.ts';
 import {
   asCreated,
   bridgeFor,
@@ -40,6 +42,8 @@ export interface Wanted {
   readonly namespace: string;
   /** Undefined: what a new pod would get. */
   readonly revision: string | undefined;
+  /** The hold of the namespace. Pods do not move to another revision. */
+  readonly hold?: Hold | undefined;
   /** Whether pods go back to the revision that they were created with. */
   readonly isBack: boolean;
   /** Whether fairway.yml marks a revision as retired. */
@@ -53,6 +57,7 @@ export interface Wanted {
 export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
+  if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
   const refusal = podRefusal(pod, wanted.metrics.get(pod.metadata.name));
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
@@ -115,6 +120,11 @@ function refused(refusal: Refusal): Prepared {
 function isCurrent(pod: Pod, { revision, image }: Destination): boolean {
   const isSame = proxyRevision(pod.metadata) === revision && proxyOf(pod)?.image === image;
   return isSame && !isDrained(pod) && !hasRunningBridge(pod);
+}
+
+function held(hold: Hold): Refusal {
+  const hint = `leave out --to and --back to follow the hold, or end it: ${releaseCommand(hold.namespace)}`;
+  return { because: describeHold(hold), hint };
 }
 
 function retired(revision: string): Refusal {

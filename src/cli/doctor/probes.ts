@@ -3,10 +3,7 @@
 import type { Probe } from '../../core/admission/injectors/index.ts';
 import { revisionKey } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { dryRunPod } from '../shared/dry-run-pod.ts';
-
-/** A revision that no injector serves. Krispr must replace it. */
-const unserved = 'fairway-doctor';
+import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
 
 export interface Trial {
   readonly cluster: Cluster;

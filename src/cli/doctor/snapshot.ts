@@ -11,11 +11,13 @@ import {
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import { type ReadRules, servedBy, servedByAll } from '../../core/admission/review/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
+import { activeHolds, holdFindings } from '../../core/rollout/hold/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { membershipOf, overridingLabel, type ProxyVersions } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import {
   configurationsOf,
+  holdConfigMapsOf,
   namespacesOf,
   replicaSetsOf,
   validatingConfigurationsOf,
@@ -50,19 +52,26 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     readIstiods(cluster),
   ]);
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
-  const facts = clusterFacts(configurations, namespaces, workloads);
+  const { facts, rules, held } = await withHolds(options, clusterFacts(configurations, namespaces, workloads));
   const [nodes, webhooks, policy, stuck, lost, described, probes] = await Promise.all([
     readNodes(cluster),
     readWebhooks(cluster, configurations),
     readPolicy(cluster, { read, facts, hasWebhook: krisprsOf(configurations).length > 0 }),
     readStuck(cluster, workloads),
-    readLost(cluster, { workloads, rules: ruleFacts(read), versions: versionsOf(read, istiods) }),
+    readLost(cluster, { workloads, rules, versions: versionsOf(read, istiods) }),
     factsOf(cluster, workloads),
-    probesOf(options, configurations, namespaces),
+    probesOf(options, configurations, namespaces, rules),
   ]);
   const looked = { configurations, namespaces, nodes, ...webhooks, policy, stuck, lost, probes, workloads: described };
   const ofPods = { ...podFacts({ pods, replicaSets, kinds }), ...istiodFacts(istiods, configurations) };
-  return { ...looked, ...ofPods, rules: ruleFacts(read), bundleExpiry, nowMs };
+  return { ...looked, ...ofPods, rules, held, bundleExpiry, nowMs };
+}
+
+async function withHolds({ cluster, read, nowMs }: DoctorOptions, known: Omit<ClusterFacts, 'rules'>) {
+  const configMaps = await holdConfigMapsOf(cluster);
+  const facts = { ...known, holds: activeHolds(configMaps, nowMs) };
+  const held = holdFindings(configMaps, { rules: read?.rules, served: known.served.revisions }, nowMs);
+  return { facts, rules: ruleFacts(read, facts), held };
 }
 
 async function readWebhooks(
@@ -99,16 +108,17 @@ function clusterFacts(
 }
 
 async function probesOf(
-  { cluster, namespace: requested, read }: DoctorOptions,
+  { cluster, namespace: requested }: DoctorOptions,
   configurations: readonly Configuration[],
   namespaces: Snapshot['namespaces'],
+  rules: Snapshot['rules'],
 ): Promise<Snapshot['probes']> {
   const tried = requested === undefined ? namespaceForPods(namespaces) : namedIn(namespaces, requested);
   if (tried === undefined) return [];
   const { name: namespace, labels } = tried;
   const served = namedRevisions(injectorsOf(configurations));
-  const assigned = ruleFacts(read)?.revisionOf(namespace);
-  const isUsable = assigned !== undefined && served.includes(assigned) && read?.rules.isRetired(assigned) !== true;
+  const assigned = rules?.revisionOf(namespace);
+  const isUsable = assigned !== undefined && served.includes(assigned) && rules?.isRetired(assigned) !== true;
   // If the namespace decides about the revision, all pods get the same.
   const revisions = overridingLabel(labels) === undefined ? served : served.slice(0, 1);
   return tryPods({ cluster, namespace, revisions, expectedRevision: isUsable ? assigned : undefined });

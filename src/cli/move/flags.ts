@@ -29,7 +29,7 @@ export function withMoveFlags(command: Command): Command {
 function withChoice(command: Command): Command {
   const to = new Option(
     '--to <revision>',
-    'revision (default: what rollouts.yml says; without that file, what a new pod would get)',
+    'revision (default: that of the hold or of rollouts.yml; without them, what a new pod would get)',
   );
   return command
     .argument('[workload...]', 'pods or workloads, as deployment/NAME or pod/NAME (default: all pods of the namespace)')

@@ -2,6 +2,7 @@
 
 import type { Configuration, LabelledNamespace } from '../../core/admission/injectors/index.ts';
 import { policyName } from '../../core/admission/install/index.ts';
+import { holdsPath } from '../../core/rollout/hold/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
 
@@ -38,4 +39,12 @@ export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[
 export async function isPolicyBound(cluster: ApiServer): Promise<boolean> {
   const bindings = await listIfServed(cluster, `${registration}/mutatingadmissionpolicybindings`);
   return ((bindings ?? []) as readonly Named[]).some(({ metadata }) => metadata.name === policyName);
+}
+
+/** The ConfigMaps of holds in one namespace, or in all. */
+export async function holdConfigMapsOf(cluster: ApiServer, namespace?: string): Promise<readonly unknown[]> {
+  return await list(
+    cluster,
+    namespace === undefined ? holdsPath : holdsPath.replace('/v1/', `/v1/namespaces/${namespace}/`),
+  );
 }

@@ -6,6 +6,9 @@ import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { notAnApiServer } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
+/** A revision that no injector serves. Krispr must replace it. */
+export const unserved = 'fairway-doctor';
+
 /** The Pod Security Standard `restricted` requires this securityContext, and quotas require resources. */
 const container = {
   name: 'probe',

@@ -1,18 +1,21 @@
 // The rules of a cluster, in the form that `doctor` and `adopt` use.
 import type { RuleFacts } from '../../core/admission/injectors/index.ts';
+import { type ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
+import { wantedRevision } from '../../core/rollout/hold/index.ts';
 import { isUnassigned } from '../../core/rollout/reach/index.ts';
 
 /** The part of the rules that findings need. */
-export function ruleFacts(read: ReadRules | undefined): RuleFacts | undefined {
+export function ruleFacts(
+  read: ReadRules | undefined,
+  cluster?: Pick<ClusterFacts, 'holds' | 'served'>,
+): RuleFacts | undefined {
   if (read === undefined) return undefined;
   const { rules } = read;
   return {
     isRetired: rules.isRetired,
-    revisionOf: (namespace) => {
-      const assignment = rules.assignmentOf(namespace);
-      return assignment.kind === 'assigned' ? assignment.revision : undefined;
-    },
+    revisionOf: (namespace) =>
+      wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,
     isUnassigned: (namespace) => isUnassigned(rules.assignmentOf(namespace)),
     ageLimitMs: (namespace, revision) => {
       const assignment = rules.assignmentOf(namespace);

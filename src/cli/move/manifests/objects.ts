@@ -1,5 +1,6 @@
 // The service account that may move pods: its rights, and the policy that limits them.
 import { accountWithRoles, type KubeObject, type Role } from '../../../core/admission/install/index.ts';
+import { holdName } from '../../../core/rollout/hold/index.ts';
 import { moverPolicy } from '../../../core/sidecar/handover/index.ts';
 import { configurationTypes } from '../../shared/selecting-objects.ts';
 
@@ -27,6 +28,7 @@ const podsRole: Role = {
     // Kubernetes 1.35 and newer also need `create` for a WebSocket.
     { apiGroups: [''], resources: ['pods/portforward'], verbs: ['get', 'create'] },
     { apiGroups: [''], resources: ['services'], verbs: ['list', 'patch'] },
+    { apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: ['list'] },
     // To restore a Service as soon as the control plane knows that its pod is ready.
     { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list'] },
     // To find the pods of a workload, and objects that select pods by their revision.

@@ -31,6 +31,8 @@ export interface Snapshot extends AgingFacts {
   readonly stuck: readonly Problem[];
   /** Objects that do not select pods with the current revision. */
   readonly lost: readonly Problem[];
+  /** Findings about holds. */
+  readonly held?: readonly Problem[];
   /** When the last certificate of a bundle expires, or why the bundle cannot be read. */
   readonly bundleExpiry: (caBundle: string) => number | string;
 }
@@ -64,6 +66,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
     ...snapshot.stuck,
     ...snapshot.lost,
+    ...(snapshot.held ?? []),
     ...stuckFindings(untagged),
     ...nativeFindings(snapshot.nodes, snapshot.nativeSettings),
     ...(policy === undefined ? agingFindings(untagged) : []),

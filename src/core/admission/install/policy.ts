@@ -56,10 +56,11 @@ const tableSchema: KubeObject = {
   properties: {
     spec: {
       type: 'object',
-      required: ['revisions', 'unlabelled', 'tags', 'selecting'],
+      required: ['revisions', 'unlabelled', 'held', 'tags', 'selecting'],
       properties: {
         revisions: texts('Current revision, by namespace.'),
         unlabelled: texts('Namespaces in which pods without the label get it too.'),
+        held: texts('Namespaces whose revision is that of a hold. It also replaces revision tags.'),
         tags: texts('Revision tags. Pods keep such a label.'),
         selecting: texts('Owners that select their pods by the revision label, as namespace/Kind/name.'),
       },
@@ -127,7 +128,7 @@ const conditions: readonly KubeObject[] = [
   { name: 'not-windows', expression: `${operatingSystem} != "windows" && ${selectedSystem} != "windows"` },
   { name: 'not-local', expression: `${annotation('config.kubernetes.io/local-config')} != "true"` },
   { name: 'labelled-or-opted-in', expression: `${label} != "" || request.namespace in params.spec.unlabelled` },
-  { name: 'no-tag', expression: `!(${label} in params.spec.tags)` },
+  { name: 'no-tag', expression: `!(${label} in params.spec.tags) || request.namespace in params.spec.held` },
   {
     name: 'not-selected-by-label',
     expression: `!${controllers}.exists(o, ${isSelecting('o.name')} || ${hashes}.exists(h, o.name.endsWith("-" + h) && ${isSelecting(workloadName)}))`,

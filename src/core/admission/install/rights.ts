@@ -1,6 +1,7 @@
 // The RBAC rights of the admission server. Each purpose has its own role, so that users see what a right is for and can
 // remove it.
 
+import { holdName } from '../../rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../rollout/reach/index.ts';
 import { controlPlaneNamespace } from '../../workload/index.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
@@ -61,6 +62,7 @@ function roles(options: InstallOptions): readonly Role[] {
   return [
     { purpose: 'owners', rules: ownerRules(options, watchedTypes) },
     { purpose: 'webhooks', rules: webhookRules(options) },
+    holdsRole,
     { purpose: 'events', rules: [{ apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] }] },
     ...(inject.length > 0 ? [nodesRole, proxyConfigsRole, injectorRole(inject.map(({ name }) => name))] : []),
     configRole(namespace),
@@ -76,6 +78,7 @@ function policyRoles(options: InstallOptions): readonly Role[] {
   return [
     { purpose: 'owners', rules: ownerRules(options, watchedTypes.filter(maySelectByRevision)) },
     { purpose: 'webhooks', rules: [{ ...configurationRules, verbs: watchVerbs }] },
+    holdsRole,
     // Not limited by name, because the names contain the number of tables.
     { purpose: 'tables', rules: [{ ...tables, verbs: [...watchVerbs, 'create', 'update', 'delete'] }] },
     configRole(options.namespace),
@@ -118,6 +121,11 @@ function webhookRules({ inject, tlsSecret }: InstallOptions): readonly Rule[] {
 const configurationRules = {
   apiGroups: ['admissionregistration.k8s.io'],
   resources: ['mutatingwebhookconfigurations'],
+};
+
+const holdsRole: Role = {
+  purpose: 'holds',
+  rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: watchVerbs }],
 };
 
 /** The oldest kubelet decides whether pods get native sidecars. */

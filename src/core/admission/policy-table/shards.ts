@@ -26,10 +26,11 @@ function split({ tags, ...maps }: PolicyTable, count: number, shardOf: (namespac
   const parts = Array.from({ length: count }, () => ({
     revisions: {} as Record<string, string>,
     unlabelled: {} as Record<string, string>,
+    held: {} as Record<string, string>,
     tags,
     selecting: {} as Record<string, string>,
   }));
-  for (const field of ['revisions', 'unlabelled', 'selecting'] as const)
+  for (const field of ['revisions', 'unlabelled', 'held', 'selecting'] as const)
     for (const [key, value] of Object.entries(maps[field])) {
       const part = parts[shardOf(key.split('/')[0] ?? key)];
       if (part !== undefined) part[field][key] = value;

@@ -38,6 +38,7 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
     revisions: { 'istio-system': 'b-2', opted: 'b-2', shop: 'b-2', tagged: 'stable' },
     // A label would inject the control plane itself.
     unlabelled: { opted: '' },
+    held: {},
     tags: { stable: '' },
     selecting: { 'opted/StatefulSet/web': '', 'shop/Deployment/web': '', 'shop/ReplicaSet/web': '' },
   });

@@ -1,5 +1,7 @@
 // The table of a cluster: Krispr's decisions about new pods as if every workload were old, in a form that an expression
 // of the API server can look up. Namespaces whose pods Krispr never changes have no entry.
+
+import { type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import { membershipOf } from '../../workload/index.ts';
 import { isServed, type OwnerRecord, type Rules, type Served } from '../review/index.ts';
 
@@ -12,6 +14,8 @@ export interface PolicyTable {
   readonly revisions: Readonly<Record<string, string>>;
   /** Namespaces in which pods without the label get it too. */
   readonly unlabelled: Readonly<Record<string, string>>;
+  /** Namespaces whose revision is that of a hold. It also replaces revision tags. */
+  readonly held: Readonly<Record<string, string>>;
   /** Revision tags. Pods keep such a label. */
   readonly tags: Readonly<Record<string, string>>;
   /**
@@ -24,20 +28,22 @@ export interface PolicyTable {
 export interface ClusterFacts {
   readonly rules: Rules;
   readonly served: Served;
+  readonly holds?: Holds;
   /** Labels by namespace. */
   readonly namespaces: Iterable<readonly [name: string, labels: Readonly<Record<string, string>>]>;
   readonly selecting: Iterable<OwnerRecord>;
 }
 
-export function policyTable({ rules, served, namespaces, selecting }: ClusterFacts): PolicyTable {
+export function policyTable({ rules, served, holds, namespaces, selecting }: ClusterFacts): PolicyTable {
   const revisions = new Map<string, string>();
-  const unlabelled = new Map<string, string>();
+  const [unlabelled, held] = [new Map<string, string>(), new Map<string, string>()];
   const selectingOwners = new Map<string, string>();
   for (const [name, labels] of namespaces) {
-    const assignment = rules.assignmentOf(name);
-    if (assignment.kind !== 'assigned' || membershipOf({ namespace: { name, labels } }).kind === 'out') continue;
-    if (!isServed(assignment.revision, { rules, served })) continue;
-    revisions.set(name, assignment.revision);
+    const wanted = wantedRevision(name, { rules, holds, served: served.revisions });
+    if (wanted === undefined || membershipOf({ namespace: { name, labels } }).kind === 'out') continue;
+    if (!isServed(wanted.revision, { rules, served })) continue;
+    revisions.set(name, wanted.revision);
+    if (wanted.hold !== undefined) held.set(name, '');
     const isPlainPodOut = membershipOf({ pod: { labels: {} }, namespace: { name, labels } }).kind === 'out';
     if (rules.unlabelled(name) === 'label' && !isPlainPodOut) unlabelled.set(name, '');
   }
@@ -47,6 +53,7 @@ export function policyTable({ rules, served, namespaces, selecting }: ClusterFac
   return {
     revisions: sorted(revisions),
     unlabelled: sorted(unlabelled),
+    held: sorted(held),
     tags: sorted(tags),
     selecting: sorted(selectingOwners),
   };

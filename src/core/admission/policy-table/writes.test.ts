@@ -7,6 +7,7 @@ import { missingWrites, type StoredTable, type Write } from './writes.ts';
 const table = (revisions: Readonly<Record<string, string>>): PolicyTable => ({
   revisions,
   unlabelled: {},
+  held: {},
   tags: { stable: '' },
   selecting: {},
 });

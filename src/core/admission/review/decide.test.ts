@@ -89,3 +89,37 @@ function summary(verdict: Verdict): string {
   const label = verdict.kind === 'label' ? ` ${verdict.revision}${verdict.movesBack ? ' back' : ''}` : '';
   return `${verdict.kind} ${verdict.because}${label}${verdict.note === undefined ? '' : ' !'}`;
 }
+
+const selecting = (): OwnerFacts => ({
+  ...deployed(0),
+  chain: deployed(0).chain.map((each) => ({ ...each, selectsRevision: true })),
+});
+const held: readonly (readonly [name: string, revision: string, pod: Partial<NewPod>, expected: string])[] = [
+  ['wins over a new deploy', '1-23-4', {}, 'label held 1-23-4 back !'],
+  ['wins over a tag', '1-23-4', { label: 'stable' }, 'label held 1-23-4 back !'],
+  ['wins over a tie', '1-23-4', { namespace: 'tied' }, 'label held 1-23-4 back !'],
+  ['keeps an old workload', '1-23-4', { label: '1-23-4', owners: () => deployed(90) }, 'leave current'],
+  ['adds no pod to the mesh', '1-23-4', { label: undefined }, 'leave unlabelled'],
+  ['takes no pod from its owner', '1-23-4', { owners: selecting }, 'leave selector !'],
+  ['on a retired revision is ignored', '1-20-0', {}, 'leave current'],
+  ['on a revision without an injector is ignored', '1-19-0', { label: '1-19-0' }, 'label unserved 1-24-5 !'],
+  ['on a tag is ignored', 'stable', {}, 'leave current'],
+];
+const holdsOn = (revision: string) => ({
+  get: (namespace: string) => ({ namespace, revision, untilMs: now + day, because: '' }),
+});
+const current: NewPod = { namespace: 'team-a', label: '1-24-5', isOutside: false, owners: () => deployed(0) };
+for (const [name, revision, pod, expected] of held)
+  test(`a hold ${name}`, () => {
+    assert.equal(
+      summary(decide({ ...current, ...pod }, { rules, served, holds: holdsOn(revision), nowMs: now })),
+      expected,
+    );
+  });
+
+test('a hold is ignored while the injectors are unknown', () => {
+  assert.equal(
+    summary(decide(current, { rules, served: undefined, holds: holdsOn('1-19-0'), nowMs: now })),
+    'leave current',
+  );
+});

@@ -3,6 +3,7 @@
 //
 //   the pod is not in the mesh                        keep
 //   it has no label                                   keep, or set if the namespace opted in
+//   a hold names a revision that is served            set, with a warning, unless an owner selects by the label
 //   two patterns tie                                  keep, with a warning
 //   the label is the current revision, and served     keep
 //   the label is a revision tag                       keep
@@ -13,6 +14,8 @@
 //   the last deploy is unknown                        keep, with a warning
 //   the last deploy was more than remutateAfter ago   set
 //   otherwise                                         keep: an owner who deploys an old build has rolled back
+
+import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned, Assignment } from '../../rollout/spec/index.ts';
 import { ageMs, lastDeploy, type OwnerFacts } from './deploy-age.ts';
 import type { Served } from './served.ts';
@@ -59,22 +62,26 @@ export type LeaveReason =
   | 'selector'
   | 'owner-unknown'
   | 'young';
-export type LabelReason = 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age';
+export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age';
 
 interface Context {
   readonly rules: Rules;
   /** Undefined while the cluster's webhook configurations are unknown. Then only fairway.yml decides which revisions are retired. */
   readonly served: Served | undefined;
+  readonly holds?: Holds | undefined;
   readonly nowMs: number;
 }
 
 /** Decides about one pod. `note` becomes a warning for the client that creates the pod. */
 export function decide(pod: NewPod, context: Context): Verdict {
-  const { rules, served } = context;
+  const { rules, served, holds } = context;
   const { namespace, label, isOutside } = pod;
   const assignment = rules.assignmentOf(namespace);
   if (isOutside || assignment.kind === 'outside') return leave('outside');
   if (label === undefined && rules.unlabelled(namespace) === 'leave') return leave('unlabelled');
+  // An owner can write any name into a hold, so it counts only when the injectors are known.
+  const hold = served && wantedRevision(namespace, { rules, holds, served: served.revisions })?.hold;
+  if (hold !== undefined) return decideHeld(pod, context, hold);
   if (assignment.kind === 'tie')
     return leave('unresolved', `label not changed: ${assignment.buckets.join(' and ')} tie`);
   const { revision } = assignment;
@@ -84,6 +91,11 @@ export function decide(pod: NewPod, context: Context): Verdict {
   if (!isUsable) return leave('wanted-unserved', `label not changed: no injector serves revision ${revision}`);
   if (label === undefined) return setLabel(pod, context, revision, { because: 'unlabelled' });
   return decideLabelled({ ...pod, label }, context, assignment);
+}
+
+function decideHeld(pod: NewPod, context: Context, hold: Hold): Verdict {
+  if (pod.label === hold.revision) return leave('current');
+  return setLabel(pod, context, hold.revision, { because: 'held', note: describeHold(hold) });
 }
 
 type LabelledPod = NewPod & { readonly label: string };

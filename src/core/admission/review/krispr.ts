@@ -1,4 +1,6 @@
 // Krispr's answer to an admission review, and the facts to log and count. Every review that can be answered is allowed.
+
+import { type Holds } from '../../rollout/hold/index.ts';
 import {
   type NamespaceLabels,
   outsideMesh,
@@ -21,6 +23,7 @@ import type { Served } from './served.ts';
 export interface ReviewContext {
   readonly rules: Rules;
   readonly served: Served | undefined;
+  readonly holds?: Holds;
   /** A dry run must not record when an owner was first seen. */
   readonly ownersOf: (
     controller: OwnerReference | undefined,
@@ -68,10 +71,10 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const owners = (): OwnerFacts => (found ??= context.ownersOf(controller, request));
   const subject = podSubject(namespace, pod);
   const isOutside = outsideMesh(subject, context.namespaceLabels) !== undefined;
-  const { rules, served } = context;
+  const { rules, served, holds } = context;
   const verdict = decide(
     { namespace, label: label === '' ? undefined : label, isOutside, owners },
-    { rules, served, nowMs },
+    { rules, served, holds, nowMs },
   );
   const revision = verdict.kind === 'label' ? verdict.revision : undefined;
   const { patch, remarks } = revision === undefined ? unchanged : labelPod(subject, revision, context);

@@ -2,3 +2,4 @@
 // there is a fairway.yml.
 export { parseFleet } from './parse.ts';
 export { fleetJsonSchema } from './schema.ts';
+export { spanMs } from './span.ts';

@@ -1,2 +1,18 @@
 // Public API of hold.
-export { activeHolds, type Hold, holdName, holdsPath } from './hold.ts';
+export { holdFindings } from './findings.ts';
+export {
+  activeHolds,
+  describeHold,
+  type Hold,
+  holdConfigMap,
+  holdName,
+  holdsPath,
+  isActive,
+  latestEndMs,
+  maxHoldDays,
+  maxReasonLength,
+  parseHold,
+  releaseCommand,
+  untilText,
+} from './hold.ts';
+export { type Holds, wantedRevision } from './wanted-revision.ts';

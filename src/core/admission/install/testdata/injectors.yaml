@@ -172,6 +172,40 @@ subjects:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: fairway-admission-holds
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - fairway-hold
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: fairway-admission-holds
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: fairway-admission-holds
+subjects:
+  - kind: ServiceAccount
+    name: fairway-admission
+    namespace: fairway-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: fairway-admission-events
   labels:
     app.kubernetes.io/name: fairway-admission

@@ -40,6 +40,7 @@ spec:
               required:
                 - revisions
                 - unlabelled
+                - held
                 - tags
                 - selecting
               properties:
@@ -52,6 +53,12 @@ spec:
                 unlabelled:
                   type: object
                   description: Namespaces in which pods without the label get it too.
+                  additionalProperties:
+                    type: string
+                  x-kubernetes-map-type: atomic
+                held:
+                  type: object
+                  description: Namespaces whose revision is that of a hold. It also replaces revision tags.
                   additionalProperties:
                     type: string
                   x-kubernetes-map-type: atomic
@@ -153,6 +160,40 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: fairway-admission-webhooks
+subjects:
+  - kind: ServiceAccount
+    name: fairway-admission
+    namespace: fairway-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: fairway-admission-holds
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - fairway-hold
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: fairway-admission-holds
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: fairway-admission-holds
 subjects:
   - kind: ServiceAccount
     name: fairway-admission
@@ -473,7 +514,7 @@ spec:
     - name: labelled-or-opted-in
       expression: object.metadata.?labels[?"istio.io/rev"].orValue("") != "" || request.namespace in params.spec.unlabelled
     - name: no-tag
-      expression: '!(object.metadata.?labels[?"istio.io/rev"].orValue("") in params.spec.tags)'
+      expression: '!(object.metadata.?labels[?"istio.io/rev"].orValue("") in params.spec.tags) || request.namespace in params.spec.held'
     - name: not-selected-by-label
       expression: '!object.metadata.?ownerReferences.orValue([]).filter(o, o.?controller.orValue(false)).exists(o, (request.namespace + "/" + o.kind + "/" + o.name) in params.spec.selecting || ["pod-template-hash", "rollouts-pod-template-hash"].map(k, object.metadata.?labels[?k].orValue("")).filter(h, h != "").exists(h, o.name.endsWith("-" + h) && (request.namespace + "/" + o.kind + "/" + o.name.substring(0, o.name.size() - h.size() - 1)) in params.spec.selecting))'
   mutations:

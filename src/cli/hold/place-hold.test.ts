@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { dayMs } from '../../core/std/duration.ts';
+import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
+import type { Named } from '../shared/list-objects.ts';
+import { capture } from '../testing/capture.ts';
+import { placeHold } from './place-hold.ts';
+
+interface Scene {
+  readonly revision?: string;
+  /** The label that Krispr sets before and after the write; absent without Krispr. */
+  readonly krispr?: readonly [string, string];
+  readonly namespaceLabel?: string;
+  readonly stored?: object;
+  readonly isQuotaFull?: true;
+}
+
+const injectors: Readonly<Record<string, string>> = { 'a-1': 'a-1', 'b-2': 'b-2', stable: 'a-1' };
+
+function created(label: string, { namespaceLabel, isQuotaFull }: Scene): ClusterResponse {
+  if (isQuotaFull) return { status: 403, body: { message: 'exceeded quota' } };
+  const revision = injectors[namespaceLabel ?? label];
+  const annotations = revision === undefined ? {} : { 'sidecar.istio.io/status': JSON.stringify({ revision }) };
+  return { status: 201, body: { metadata: { labels: { 'istio.io/rev': label }, annotations } } };
+}
+
+/** The methods of the writes, and the warning or error. */
+async function place(scene: Scene): Promise<string> {
+  const writes: string[] = [];
+  const send = async ({ method, path, body }: ClusterRequest): Promise<ClusterResponse> => {
+    if (path.includes('/pods'))
+      return created(
+        scene.krispr?.[Math.sign(writes.length)] ?? (body as Named).metadata.labels?.['istio.io/rev'] ?? '',
+        scene,
+      );
+    if (method !== 'GET') writes.push(method);
+    const metadata = { labels: { 'istio.io/rev': scene.namespaceLabel } };
+    return { status: 200, body: { metadata, items: [scene.stored ?? []].flat() } };
+  };
+  const hold = { namespace: 'shop', revision: scene.revision ?? 'a-1', untilMs: 7 * dayMs, because: 'x' };
+  const result = await placeHold({ send }, hold, { nowMs: 0, sleep: async () => {} }).catch(String);
+  return [...writes, result ?? 'held'].join(' ');
+}
+
+const stored = (day: string) => ({
+  metadata: { name: 'fairway-hold', namespace: 'shop', creationTimestamp: `${day}T00:00:00Z` },
+  data: { revision: 'a-1', until: '1970-01-02' },
+});
+const krispr = ['b-2', 'a-1'] as const;
+const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[] = [
+  ['is created', { krispr }, /^POST held$/],
+  ['is renewed without a gap', { krispr, stored: stored('1969-12-31') }, /^PUT held$/],
+  ['replaces an old ConfigMap', { krispr, stored: stored('1969-01-01') }, /^DELETE POST held$/],
+  [
+    'does not replace one on another revision',
+    { revision: 'c-3', stored: stored('1969-12-31') },
+    /^\w+: .*held on a-1/,
+  ],
+  ['that Krispr ignores is deleted', { krispr: ['b-2', 'b-2'] }, /^POST DELETE .*a-1 is retired, or no injector/],
+  ['without Krispr has a warning', {}, /^POST new pods do not follow/],
+  ['without an injector is not written', { revision: 'c-3' }, /^\w+: no injector serves revision c-3/],
+  ['on a tag is not written', { revision: 'stable' }, /^\w+: stable is a revision tag/],
+  ["against the namespace's label is not written", { namespaceLabel: 'b-2' }, /^\w+: .*rev=b-2 of namespace shop wins/],
+  ["that agrees with the namespace's label is created", { namespaceLabel: 'stable' }, /^POST held$/],
+  ['is created although the quota is full', { isQuotaFull: true }, /^POST the hold is not checked.*quota/],
+];
+for (const [what, scene, expected] of rows)
+  test(`a hold ${what}`, async () => assert.match(await place(scene), expected));
+
+for (const [flag, value, message] of [
+  ['--for', '31d', /from 1m to 30d/],
+  ['--for', 'ever', /from 1m to 30d/],
+  ['--because', ' ', /1 to 200 characters/],
+  ['--revision', '1.25.2', /did you mean 1-25-2/],
+] as const)
+  test(`fairway hold rejects ${flag} "${value}"`, async () => {
+    const { code, stderr } = await capture(['hold', '--revision', 'a-1', '--because', 'x', flag, value]);
+    assert.equal(code, 2);
+    assert.match(stderr, message);
+  });

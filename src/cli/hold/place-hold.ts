@@ -1,0 +1,113 @@
+// Writes a hold and checks that it takes effect. An owner cannot read webhook configurations or Krispr's rules, so the
+// checks create pods by dry run.
+import {
+  activeHolds,
+  describeHold,
+  type Hold,
+  holdConfigMap,
+  holdName,
+  latestEndMs,
+  releaseCommand,
+} from '../../core/rollout/hold/index.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { asObject, type JsonObject, objectAt, textAt, textsAt } from '../../core/std/json.ts';
+import {
+  overridingLabel,
+  relabelCommand,
+  requestedByNamespace,
+  revisionKey,
+  revisionName,
+} from '../../core/workload/index.ts';
+import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
+import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
+import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
+import { sendRequest } from '../shared/send-request.ts';
+
+interface Clock {
+  readonly nowMs: number;
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+/**
+ * Returns a warning if the hold is stored, but new pods may not follow it.
+ * @throws UsageError if it cannot take effect; a new hold is then not left in the cluster
+ */
+export async function placeHold(cluster: ApiServer, hold: Hold, clock: Clock): Promise<string | undefined> {
+  const { namespace, revision } = hold;
+  const stored = await holdConfigMapsOf(cluster, namespace);
+  const active = activeHolds(stored, clock.nowMs).get(namespace);
+  // Otherwise a misspelt revision would end a hold that works.
+  if (active !== undefined && active.revision !== revision)
+    throw new UsageError(describeHold(active), { hint: `end that hold first: ${releaseCommand(namespace)}` });
+  await checkInjection(cluster, hold);
+  await writeHold(cluster, hold, stored[0]);
+  const pod = await waitForEffect(cluster, hold, clock);
+  if (pod.kind === 'rejected') return `the hold is not checked, because a dry-run pod was rejected: ${pod.message}`;
+  if (pod.injected === revision) return undefined;
+  if (pod.label === unserved)
+    return `new pods do not follow the hold: Krispr is not installed, does not answer, or skips this namespace. Deploy the workloads with the label ${revisionKey}=${revision}`;
+  if (active === undefined) await deleteHold(cluster, namespace);
+  throw new UsageError(`Krispr does not accept the hold: ${revision} is retired, or no injector serves it`, {
+    hint: 'check the name; if it is right, ask the operators of the mesh to run `fairway doctor`',
+  });
+}
+
+/** Rejects what is known before the write. If Krispr replaces the label, that says nothing about the revision yet. */
+async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold): Promise<void> {
+  const pod = await tryPod(cluster, namespace, revision);
+  if (pod.kind === 'created' && pod.injected === revision) return;
+  const object = await send(cluster, { method: 'GET', path: `/api/v1/namespaces/${namespace}` });
+  const labels = textsAt(objectAt(object, 'metadata'), 'labels');
+  const { label, value } = overridingLabel(labels) ?? {};
+  if (label !== undefined && requestedByNamespace(labels) !== revision)
+    throw new UsageError(`a hold cannot take effect: the label ${label}=${value} of namespace ${namespace} wins`, {
+      hint: `ask an administrator to check that ${revision} is installed, and to run: ${relabelCommand(namespace, revision)}`,
+    });
+  if (pod.kind === 'rejected' || pod.label !== revision) return;
+  if (pod.injected !== undefined)
+    throw new UsageError(`${revision} is a revision tag, which can move`, { hint: `use --revision ${pod.injected}` });
+  throw new UsageError(`no injector serves revision ${revision} in namespace ${namespace}`, {
+    hint: 'check the name, or ask the operators of the mesh which revisions are installed',
+  });
+}
+
+/** A ConfigMap that is too old for the new end is recreated. */
+async function writeHold(cluster: ApiServer, hold: Hold, stored: unknown): Promise<void> {
+  const [path, body] = [configMapsPath(hold.namespace), holdConfigMap(hold)];
+  const isReused = stored !== undefined && hold.untilMs <= latestEndMs(stored);
+  if (stored !== undefined && !isReused) await deleteHold(cluster, hold.namespace);
+  await send(cluster, isReused ? { method: 'PUT', path: `${path}/${holdName}`, body } : { method: 'POST', path, body });
+}
+
+export async function deleteHold(cluster: ApiServer, namespace: string): Promise<void> {
+  await send(cluster, { method: 'DELETE', path: `${configMapsPath(namespace)}/${holdName}` });
+}
+
+const pauseMs = 250;
+const maxWaitMs = 10_000;
+
+/** Returns the first pod that follows the hold, or the last one that was tried. */
+async function waitForEffect(cluster: ApiServer, { namespace, revision }: Hold, { sleep }: Clock) {
+  for (let waitedMs = 0, nextMs = pauseMs; ; waitedMs += nextMs, nextMs += pauseMs) {
+    const pod = await tryPod(cluster, namespace, unserved);
+    if (pod.kind === 'rejected' || pod.injected === revision || waitedMs >= maxWaitMs) return pod;
+    await sleep(nextMs);
+  }
+}
+
+async function tryPod(cluster: ApiServer, namespace: string, label: string) {
+  const pod = await dryRunPod(cluster, namespace, { [revisionKey]: label });
+  return pod.kind === 'rejected' || pod.injected === undefined ? pod : { ...pod, injected: revisionName(pod.injected) };
+}
+
+function configMapsPath(namespace: string): string {
+  return `/api/v1/namespaces/${namespace}/configmaps`;
+}
+
+async function send(cluster: ApiServer, request: ClusterRequest): Promise<JsonObject> {
+  const { status, body } = await sendRequest(cluster, request);
+  if (status < 300) return asObject(body);
+  const message = `${request.method} ${request.path}: ${textAt(asObject(body), 'message') ?? `HTTP ${status}`}`;
+  if (status === 409 || status === 429 || status >= 500) throw new TransientError(message, { hint: 'try again' });
+  throw new UsageError(message, { hint: 'name a namespace in which you have the role `edit` with -n' });
+}

@@ -1,0 +1,127 @@
+// Creates, lists and releases holds.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { spanMs } from '../../core/rollout/fleet-file/index.ts';
+import {
+  activeHolds,
+  describeHold,
+  maxHoldDays,
+  maxReasonLength,
+  parseHold,
+  releaseCommand,
+  untilText,
+} from '../../core/rollout/hold/index.ts';
+import { dayMs } from '../../core/std/duration.ts';
+import { UsageError } from '../../core/std/errors.ts';
+import { revisionNameProblem } from '../../core/std/revision-name.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import type { ClusterAccess } from '../shared/cluster-flags.ts';
+import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
+import { connectCluster } from '../shared/connect-cluster.ts';
+import type { Io } from '../shared/io.ts';
+import { printData, table, writeLine } from '../shared/print.ts';
+import { loadFleetFile } from '../shared/rollout-files.ts';
+import { deleteHold, placeHold } from './place-hold.ts';
+
+export interface HoldFlags extends ClusterAccess {
+  readonly namespace?: string;
+}
+
+export interface SetFlags extends HoldFlags {
+  readonly revision: string;
+  readonly for: string;
+  readonly because: string;
+  readonly config: string;
+}
+
+export interface ListFlags extends HoldFlags {
+  readonly allNamespaces?: true;
+  readonly output: 'table' | 'json' | 'yaml';
+}
+
+export async function runSet(flags: SetFlags, io: Io): Promise<void> {
+  const [untilMs, because] = [io.nowMs() + durationOf(flags), reasonOf(flags)];
+  const revision = await revisionOf(flags, io);
+  await inNamespace(flags, io, async (cluster, namespace) => {
+    const hold = { namespace, revision, untilMs, because };
+    const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep });
+    writeLine(io.stdout, `The ${describeHold(hold)}.`);
+    if (warning === undefined) writeLine(io.stdout, `New pods get ${revision} from now on.`);
+    else {
+      writeLine(io.stderr, `warning: ${warning}`);
+      io.exitCode = 1;
+    }
+    writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');
+    writeLine(
+      io.stdout,
+      `Otherwise run \`fairway move -n ${namespace}\`${warning === undefined ? ', or restart them' : ''}.`,
+    );
+    writeLine(io.stdout, `To end the hold early: ${releaseCommand(namespace)}`);
+  });
+}
+
+function durationOf({ for: text }: SetFlags): number {
+  const ms = spanMs(text) ?? 0;
+  if (ms >= 60_000 && ms <= maxHoldDays * dayMs) return ms;
+  throw new UsageError(`--for ${text} is not a duration from 1m to ${maxHoldDays}d`, {
+    hint: 'write 12h or 7d; to stay longer, give the namespace a line in rollouts.yml',
+  });
+}
+
+function reasonOf({ because }: SetFlags): string {
+  if (because.trim() !== '' && because.length <= maxReasonLength) return because;
+  throw new UsageError(`--because must have 1 to ${maxReasonLength} characters`, {
+    hint: 'name the incident or the ticket',
+  });
+}
+
+async function revisionOf({ revision, config }: SetFlags, io: Io): Promise<string> {
+  const problem = revisionNameProblem(revision);
+  if (problem !== undefined) throw new UsageError(problem.message, { hint: problem.hint });
+  const { revisions } = await loadFleetFile({ config }, io);
+  if (revisions?.get(revision)?.retired !== true) return revision;
+  throw new UsageError(`fairway.yml marks the revision ${revision} as retired`, {
+    hint: 'choose another with --revision',
+  });
+}
+
+export async function runList(flags: ListFlags, io: Io): Promise<void> {
+  await inNamespace(flags, io, async (cluster, namespace) => {
+    const isAll = flags.allNamespaces === true;
+    const configMaps = await holdConfigMapsOf(cluster, isAll ? undefined : namespace);
+    for (const each of configMaps.map(parseHold))
+      if ('problem' in each)
+        writeLine(io.stderr, `warning: the hold of ${each.namespace} has no effect: ${each.problem}`);
+    const holds = Array.from(activeHolds(configMaps, io.nowMs()).values(), (hold) => ({
+      namespace: hold.namespace,
+      revision: hold.revision,
+      until: untilText(hold),
+      because: hold.because,
+    }));
+    const rows = [['NAMESPACE', 'REVISION', 'UNTIL', 'BECAUSE'], ...holds.map((hold) => Object.values(hold))];
+    if (flags.output !== 'table') await printData(io, flags.output, { holds });
+    else if (holds.length > 0) io.stdout.write(table(rows, io.columns));
+    else writeLine(io.stdout, isAll ? 'No namespace has a hold.' : `The namespace ${namespace} has no hold.`);
+  });
+}
+
+export async function runRelease(flags: HoldFlags, io: Io): Promise<void> {
+  await inNamespace(flags, io, async (cluster, namespace) => {
+    if ((await holdConfigMapsOf(cluster, namespace)).length === 0)
+      return writeLine(io.stdout, `The namespace ${namespace} has no hold.`);
+    await deleteHold(cluster, namespace);
+    writeLine(io.stdout, `The hold of ${namespace} is released: labels and rollouts.yml decide again.`);
+  });
+}
+
+async function inNamespace(
+  flags: HoldFlags,
+  io: Io,
+  use: (cluster: ApiServer, namespace: string) => Promise<void>,
+): Promise<void> {
+  const connection = await connectCluster(flags, io);
+  try {
+    await use(connection, flags.namespace ?? connection.namespace);
+  } finally {
+    connection.close();
+  }
+}
