@@ -63,7 +63,7 @@ function answer(path: string, lists: ReadonlyMap<string, readonly JsonObject[]>)
   if (resource === '') return { status: 404, body: {} };
   const name = /^metadata\.name=(.+)$/.exec(searchParams.get('fieldSelector') ?? '')?.[1];
   const items = (lists.get(`${group}/${resource}`) ?? []).filter((object) => {
-    const isNamed = name === undefined || nameOf(object) === name;
+    const isNamed = name === undefined || nameOf(asObject(object['metadata'])) === name;
     const isInNamespace = namespace === undefined || textAt(asObject(object['metadata']), 'namespace') === namespace;
     return isNamed && isInNamespace && !isFinished(textAt(object, 'kind') ?? '', object['status']);
   });
