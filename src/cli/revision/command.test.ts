@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { after, test } from 'node:test';
+import { readClusterStates } from '../status/read-clusters.ts';
 import { capture } from '../testing/capture.ts';
 import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { reportUses } from './run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-revision-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -121,4 +124,67 @@ test('revision check: a pod that was moved from the revision without a name stil
   moved.metadata.annotations['fairway.dev/moved-proxy'] = '{"revision":"1-25-2"}';
   const { stdout, stderr } = await check('default', ...injectors, namespace('shop'), moved);
   assert.match(stdout, /^shop\/Job\/moved +1 moved pod with certificates from it/m, stderr);
+});
+
+const unused = [injectors[0] ?? {}, namespace('shop'), pod('shop/a', 'Job/a', '1-26-0')];
+const hold = (revision: string, until: string): object => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'fairway-hold', namespace: 'shop' },
+  data: { revision, until },
+});
+
+test('revision check: a hold uses its revision until it expires', async () => {
+  assert.match(
+    (await check('1-25-2', ...unused, hold('1-25-2', '1970-01-02'))).stdout,
+    /^hold of shop +until 1970-01-02/m,
+  );
+  for (const other of [hold('1-25-2', '1969-12-31'), hold('1-26-0', '1970-01-02')])
+    assert.equal((await check('1-25-2', ...unused, other)).code, 0);
+});
+
+for (const kind of ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration'])
+  test(`revision check: a foreign ${kind} needs istiod, also after its injector is gone`, async () => {
+    const webhooks = [{ name: 'a', clientConfig: { service: { name: 'istiod-1-24-0', namespace: 'istio-system' } } }];
+    const foreign = { apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: 'copy' }, webhooks };
+    assert.match((await check('1-24-0', ...unused, foreign)).stdout, /^copy +a webhook calls its istiod/m);
+    assert.equal((await check('1-25-2', ...unused, foreign)).code, 0);
+  });
+
+function retiring() {
+  const cwd = mkdtempSync(join(folder, 'retire-'));
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
+  const retire = (...more: readonly object[]) =>
+    capture(['revision', 'retire', '1-25-2', '--manifests', '-'], { cwd, stdin: listText(...unused, ...more) });
+  return { cwd, retire, file: join(cwd, 'fairway.yml') };
+}
+
+test('revision retire writes a valid fairway.yml only when nothing uses the revision', async () => {
+  const { cwd, retire, file } = retiring();
+  assert.deepEqual([(await retire(hold('1-25-2', '1970-01-02'))).code, existsSync(file)], [1, false]);
+  const { stdout, stderr } = await retire();
+  assert.match(
+    stdout,
+    /1\. Merge.*revision check 1-25-2\n.*istioctl uninstall --revision 1-25-2\n.*doctor\n$/s,
+    stderr,
+  );
+  assert.equal((await retire()).stdout, stdout);
+  assert.equal(readFileSync(file, 'utf8'), 'revisions:\n  1-25-2:\n    retired: true\n  1-26-0: {}\n');
+  assert.equal((await capture(['validate'], { cwd })).code, 0);
+  const held = await capture(['hold', '--revision', '1-25-2', '--because', 'x'], { cwd });
+  assert.match(held.stderr, /marks the revision 1-25-2 as retired/);
+});
+
+test('revision retire needs all clusters of fairway.yml', async () => {
+  const { retire, file } = retiring();
+  writeFileSync(file, 'clusters: {eu: {}, us: {}}\n');
+  assert.match((await retire()).stderr, /error: fairway.yml lists 2 clusters, but the command read only 1/);
+});
+
+test('revision check: without the right to read holds, nothing is proved', async () => {
+  const [stdin, stdout] = [new PassThrough().end(listText(...unused)), new PassThrough()];
+  const io = { stdin, stdout, stderr: stdout, env: {}, cwd: folder, nowMs: () => 0, exitCode: 0 };
+  const states = await readClusterStates({ config: '.', manifests: ['-'] }, io);
+  const clusters = states.clusters.map(({ holds: _, ...rest }) => rest);
+  await assert.rejects(reportUses('1-25-2', { ...states, clusters }, 'table', io), /whether a hold names 1-25-2/);
 });

@@ -27,8 +27,8 @@ export interface ClusterState {
   readonly rollouts: Rollouts;
   readonly lock?: Lock | undefined;
   readonly fleet: Fleet;
-  /** Services that API servers ask about each change of Istio's resources, by their webhook configuration. */
-  readonly validators?: ReadonlyMap<string, string>;
+  /** The Service that each mutating or validating webhook calls. */
+  readonly webhooks?: readonly Readonly<Record<'configuration' | 'service' | 'namespace', string>>[];
   readonly selections?: readonly NamespaceSelection[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;

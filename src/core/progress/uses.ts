@@ -1,10 +1,11 @@
 // What still uses a revision, so that its control plane must stay.
 
+import { releaseCommand, untilText } from '../rollout/hold/index.ts';
 import { type ClusterInventory, type InventoryWorkload, labelledRevision } from '../rollout/inventory/index.ts';
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, overridingLabel } from '../workload/index.ts';
+import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
 import type { ClusterState } from './progress.ts';
 
 export interface Use {
@@ -31,7 +32,8 @@ function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['ro
   });
 }
 
-function usesIn(revision: string, { name, inventory, validators }: ClusterState): readonly Use[] {
+function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
+  const { name, inventory } = cluster;
   const place = name === '' ? {} : { cluster: name };
   const tags = (inventory.revisions.get(revision)?.tags ?? []).map((tag) => ({
     by: `revision tag ${tag}`,
@@ -42,11 +44,13 @@ function usesIn(revision: string, { name, inventory, validators }: ClusterState)
     const use = useOf(revision, workload);
     return use === undefined ? [] : [{ by: `${workload.namespace}/${workload.kind}/${workload.name}`, ...use }];
   });
-  const service = inventory.revisions.get(revision)?.discoveryAddress?.split('.')[0];
-  const validating = [...(validators ?? [])].flatMap(([configuration, asked]) =>
-    asked === service ? validatorUse(configuration) : [],
-  );
-  const uses = [...tags, ...validating, ...labelsOf(revision, inventory), ...workloads];
+  const uses = [
+    ...holdUses(revision, cluster),
+    ...tags,
+    ...webhookUses(revision, cluster),
+    ...labelsOf(revision, inventory),
+    ...workloads,
+  ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
 }
 
@@ -60,9 +64,39 @@ function machineUses(revision: string, { machines = [], revisions }: ClusterInve
   });
 }
 
-function validatorUse(configuration: string): Use {
+function holdUses(revision: string, { holds }: ClusterState): readonly Use[] {
+  return [...(holds?.values() ?? [])]
+    .filter((hold) => hold.revision === revision)
+    .map((hold) => ({
+      by: `hold of ${hold.namespace}`,
+      how: `until ${untilText(hold)}`,
+      remedy: `wait, or ask its owner to run: ${releaseCommand(hold.namespace)}`,
+    }));
+}
+
+/** Webhook configurations that call the revision's istiod and stay when its chart is uninstalled. Tags have their own line. */
+function webhookUses(revision: string, { inventory, fleet, webhooks = [] }: ClusterState): readonly Use[] {
+  const suffix = revision === defaultRevision ? '' : `-${revision}`;
+  const { discoveryAddress = fleet.revisions?.get(revision)?.discoveryAddress, tags = [] } =
+    inventory.revisions.get(revision) ?? {};
+  const services = [`istiod${suffix}`, discoveryAddress?.split('.')[0]];
+  const own = [
+    `istio-sidecar-injector${suffix}`,
+    `istio-validator${suffix}`,
+    ...tags.map((tag) => `istio-revision-tag-${tag}`),
+  ];
+  const foreign = webhooks.filter(
+    ({ configuration, service, namespace }) =>
+      services.includes(service) && !own.some((name) => [name, `${name}-${namespace}`].includes(configuration)),
+  );
+  return Array.from(new Set(foreign.map(({ configuration }) => configuration)), webhookUse);
+}
+
+function webhookUse(by: string): Use {
+  if (by !== 'istiod-default-validator')
+    return { by, how: 'a webhook calls its istiod', remedy: 'point the webhook to another revision, or delete it' };
   return {
-    by: configuration,
+    by,
     how: "validates Istio's resources; without it, API servers reject their changes",
     remedy: 'set defaultRevision of the chart istio/base to another revision',
   };

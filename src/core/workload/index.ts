@@ -9,6 +9,7 @@ export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualT
 export {
   controlPlaneNamespace,
   dataplaneModeKey,
+  defaultRevision,
   injectionKey,
   injectionStatusKey,
   injectKey,

@@ -1,0 +1,83 @@
+// Marks a revision that nothing uses as retired, and prints the commands that remove it. It changes no cluster.
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { injectConfigurationName } from '../../core/admission/install/index.ts';
+import type { ClusterState } from '../../core/progress/index.ts';
+import { UsageError } from '../../core/std/errors.ts';
+import { parseConfigPlace } from '../shared/config-place.ts';
+import type { Io } from '../shared/io.ts';
+import { writeLine } from '../shared/print.ts';
+import { replaceFile } from '../shared/replace-file.ts';
+import { type ClusterStates, readClusterStates, type StatesFlags } from '../status/read-clusters.ts';
+import { markRetired } from './mark-retired.ts';
+import { readWebhooks, reportUses, unreadClusters } from './run.ts';
+
+export async function runRetire(revision: string, flags: StatesFlags, io: Io): Promise<void> {
+  const place = parseConfigPlace(flags.config);
+  if (place.kind !== 'folder')
+    throw new UsageError(`cannot edit fairway.yml in ${place.shown}`, { hint: 'name a folder with --config' });
+  const states = await readClusterStates(flags, io, readWebhooks);
+  const path = join(place.path, states.shared.paths.fleet);
+  if (await reportUses(revision, states, 'table', io))
+    return writeLine(io.stderr, `${revision} is still in use, so ${path} is not changed.`);
+  if (states.shared.fleet.revisions?.get(revision)?.retired !== true) editFleet(path, revision, states, io);
+  writeLine(io.stdout, `Nothing uses ${revision}, and ${path} marks it as retired. To remove it:`);
+  for (const line of stepsOf(revision, states.clusters, flags)) writeLine(io.stdout, line);
+}
+
+function editFleet(path: string, revision: string, states: ClusterStates, io: Io): void {
+  const unread = unreadClusters(states);
+  if (unread !== undefined)
+    throw new UsageError(unread, { hint: `use --all-contexts, or check each cluster and edit ${path} by hand` });
+  // If fairway.yml lists one revision, it must list all.
+  const added = states.shared.fleet.revisions === undefined ? revisionsOf(states) : [];
+  const file = resolve(io.cwd, path);
+  const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  replaceFile(
+    path,
+    markRetired(
+      text,
+      revision,
+      added.filter((name) => name !== revision),
+    ),
+    io,
+  );
+}
+
+function revisionsOf({ shared, clusters }: ClusterStates): readonly string[] {
+  const buckets = [shared, ...clusters].flatMap(({ rollouts }) => [...rollouts.buckets, rollouts.defaultBucket]);
+  return [...new Set(buckets.flatMap(({ shares }) => [...shares.keys()]))].sort();
+}
+
+/** Injectors go before istiod, because a pod with their proxy could not start without it. */
+function stepsOf(revision: string, clusters: readonly ClusterState[], flags: StatesFlags): readonly string[] {
+  const injector = injectConfigurationName(revision);
+  const injecting = clusters.filter(({ webhooks = [] }) =>
+    webhooks.some(({ configuration }) => configuration === injector),
+  );
+  const line = (command: string, context: string): string =>
+    `  ${command}${flag('kubeconfig', flags.kubeconfig)}${flag('context', context || flags.context)}`;
+  const each = (command: string, among = clusters) => among.map(({ name }) => line(command, name));
+  const rules = flag('config', flags.config === '.' ? '' : flags.config) + flag('cluster', flags.cluster);
+  const withoutInjector = [
+    `Install Fairway without --inject ${revision}, after you have deleted that injector:`,
+    ...each(`kubectl delete mutatingwebhookconfiguration ${injector}`, injecting),
+  ];
+  const steps = [
+    ['Merge the edit, and wait until every cluster has it. Krispr then replaces this label on new pods.'],
+    ['Check that no pod got the revision meanwhile:', ...each(`fairway revision check ${revision}${rules}`)],
+    ...(injecting.length > 0 ? [withoutInjector] : []),
+    [
+      'Uninstall the control plane. If Helm installed it, use `helm uninstall` instead:',
+      ...each(`istioctl uninstall --revision ${revision}`),
+    ],
+    ['Check that new pods get their sidecars:', ...each(`fairway doctor${rules}`)],
+  ];
+  return steps.flatMap(([title, ...commands], index) => ['', `${index + 1}. ${title}`, ...commands]);
+}
+
+/** Quoted for a shell; empty without a value. */
+function flag(name: string, value = ''): string {
+  if (value === '') return '';
+  return ` --${name} ${/^[\w@:./-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`}`;
+}
