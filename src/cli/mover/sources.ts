@@ -15,7 +15,7 @@ import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
-import { workloadEntries } from '../shared/cluster-objects.ts';
+import { replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import type { MoverRules } from './rules.ts';
@@ -40,7 +40,8 @@ export function podSources({
     }),
     readProgress: async (mover) => {
       const { files } = readRules();
-      const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
+      const cached = { replicaSets: await replicaSetsOf(cluster), pods: caches.pods.pods() };
+      const inventory = await readInventory(cluster, files.fleet, cached);
       const state = { ...files, name: '', inventory, mover, holds: caches.holds(nowMs()) };
       const progress = progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
       return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };

@@ -18,8 +18,7 @@ export interface Caches {
 const resources = {
   pods: { group: '', version: 'v1', plural: 'pods', fields: notEnded },
   holds: { group: '', version: 'v1', plural: 'configmaps', name: holdName },
-  // A Deployment keeps ten old ReplicaSets without pods.
-  sets: { group: 'apps', version: 'v1', plural: 'replicasets', fields: 'status.replicas!=0' },
+  sets: { group: 'apps', version: 'v1', plural: 'replicasets' },
   webhooks: { group: 'admissionregistration.k8s.io', version: 'v1', plural: 'mutatingwebhookconfigurations' },
 };
 
