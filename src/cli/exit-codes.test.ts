@@ -71,12 +71,14 @@ const rows: readonly (readonly [line: string, code: number])[] = [
   ['mutate --revision 1-25-2 --strict --krm', 2],
   ['inject --revision 1-25-2 --proxy-image a pod.yaml', 0],
   ['admission manifests --image a', 0],
+  ['mover manifests --image a', 0],
   ['doctor --kubeconfig empty.yml', 1],
   ['adopt --kubeconfig empty.yml', 0],
   ['snapshot --kubeconfig empty.yml', 0],
   ['status --kubeconfig empty.yml', 0],
   ['revision check 1-25-2 --kubeconfig empty.yml', 1],
   ['bundle', 0],
+  ['hold list --kubeconfig empty.yml', 0],
   ['init --folder new --kubeconfig empty.yml', 2],
   ['move --kubeconfig empty.yml', 2],
   ['mover serve --machines folder:. --dry-run --kubeconfig empty.yml', 0],
@@ -105,7 +107,15 @@ test('every command has a row', () => {
   );
 });
 
-const access = ['doctor', 'move', 'admission serve', 'admission take-over 1-25-2', 'admission give-back 1-25-2'];
+const access = [
+  'doctor',
+  'move',
+  'hold list',
+  'hold release',
+  'admission serve',
+  'admission take-over 1-25-2',
+  'admission give-back 1-25-2',
+];
 for (const line of access)
   test(`fairway ${line} without a kubeconfig: 69`, async () => {
     const { code, stderr } = await capture(line.split(' '), { cwd: folder, env: { KUBECONFIG: '/no/kubeconfig' } });

@@ -9,6 +9,7 @@ export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualT
 export {
   controlPlaneNamespace,
   dataplaneModeKey,
+  defaultRevision,
   injectionKey,
   injectionStatusKey,
   injectKey,
@@ -50,7 +51,7 @@ export { losingNamespace, type NamespaceSelection, namespaceSelections, reselect
 export { firstNativeIstioMinor, firstNativeSidecarMinor, stableNativeSidecarMinor } from './native-sidecars.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
-export { selectorsByRevision } from './pod-selectors.ts';
+export { selectorsByLabel, selectorsByRevision } from './pod-selectors.ts';
 export {
   injectedRevision,
   managedGatewayKey,
@@ -59,5 +60,6 @@ export {
   proxyRevision,
   revisionName,
 } from './proxy-revision.ts';
+export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-types.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { type Controller, ownerOf, replacedKey, topControllers } from './top-controllers.ts';
