@@ -185,6 +185,11 @@ test('revision check: without the right to read holds, nothing is proved', async
   const [stdin, stdout] = [new PassThrough().end(listText(...unused)), new PassThrough()];
   const io = { stdin, stdout, stderr: stdout, env: {}, cwd: folder, nowMs: () => 0, exitCode: 0 };
   const states = await readClusterStates({ config: '.', manifests: ['-'] }, io);
-  const clusters = states.clusters.map(({ holds: _, ...rest }) => rest);
+  const clusters = states.clusters.map(({ name, inventory, rollouts, fleet }) => ({
+    name,
+    inventory,
+    rollouts,
+    fleet,
+  }));
   await assert.rejects(reportUses('1-25-2', { ...states, clusters }, 'table', io), /whether a hold names 1-25-2/);
 });

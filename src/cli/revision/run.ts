@@ -35,11 +35,10 @@ export function unreadClusters({ shared, clusters, unreachable }: ClusterStates)
  */
 export async function reportUses(
   revision: string,
-  states: ClusterStates,
+  { clusters, unreachable }: ClusterStates,
   output: CheckFlags['output'],
   io: Io,
 ): Promise<boolean> {
-  const { clusters, unreachable } = states;
   const isKnown = clusters.some(
     ({ inventory, fleet }) => inventory.revisions.has(revision) || fleet.revisions?.has(revision) === true,
   );
