@@ -91,6 +91,12 @@ before(async () => {
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace } },
     ...accountObjects({ namespace, image: ['example.test/proxyv2'] }),
     podWith('web'),
+    {
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: { name: 'cart', namespace },
+      addressType: 'IPv4',
+    },
     podWith('privileged', { ...proxy, securityContext: { privileged: true } }),
     podWith('large', proxy, manyContainers),
     { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web', namespace }, spec: service },
@@ -239,6 +245,47 @@ test('the account cannot create or delete a pod', async () => {
   assertRefused(created, /only by dry runs/);
   assertRefused(await mover.send({ method: 'DELETE', path: `${pods}/web` }), /cannot delete resource/);
 });
+
+interface Published {
+  readonly pod?: string;
+  readonly ageSeconds?: number;
+  readonly terminating?: boolean;
+}
+
+async function publish({
+  pod = 'cart-7876db795-nhtjz',
+  ageSeconds = 0,
+  terminating = false,
+}: Published): Promise<void> {
+  const labels = { 'fairway.dev/published-at': String(Math.floor(Date.now() / 1000) - ageSeconds) };
+  const endpoints = [{ addresses: ['10.0.0.1'], targetRef: { name: pod }, conditions: { terminating } }];
+  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices/cart`;
+  const response = await admin?.send({ method: 'PATCH', path, body: { metadata: { labels }, endpoints }, contentType });
+  assert.equal(response?.status, 200);
+}
+
+/** Creates a pod as a ReplicaSet of the Deployment `cart` does, and returns the status of the answer. */
+async function createReplica(query = ''): Promise<number | undefined> {
+  const metadata = { generateName: 'cart-7c4997b9d-', labels: { 'pod-template-hash': '7c4997b9d' } };
+  return (await admin?.send({ method: 'POST', path: pods + query, body: { ...podWith('cart'), metadata } }))?.status;
+}
+
+const endsOfDelay: readonly (readonly [when: string, published: Published, query?: string])[] = [
+  ['after a minute', { ageSeconds: 62 }],
+  ['with a time far in the future', { ageSeconds: -3600 }],
+  ['when it terminates', { terminating: true }],
+  ['if it belongs to another Deployment', { pod: 'cart-db-7876db795-nhtjz' }],
+  ['in a dry run', {}, '?dryRun=All'],
+];
+for (const [when, published, query] of endsOfDelay)
+  test(`a published pod delays new pods, but not ${when}`, async () => {
+    await publish({});
+    await until('new pods are rejected', async () => (await createReplica()) === 403);
+    await until('new pods are created', async () => {
+      await publish(published); // each time, so that the delay cannot expire meanwhile
+      return (await createReplica(query)) === 201;
+    });
+  });
 
 function assertRefused({ status, body }: ClusterResponse, message: RegExp): void {
   assert.equal(status, 403, JSON.stringify(body));

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Connection } from '../../src/adapters/kube/connect.ts';
-import { clusterDown, kubectl, newNamespace, runRig, runRigBeside, until } from '../cluster/kube.ts';
+import { rollOutPolicy } from '../../src/core/sidecar/handover/index.ts';
+import { apply, clusterDown, kubectl, newNamespace, runRig, runRigBeside, until } from '../cluster/kube.ts';
 import { envoys, forgetClient, podsOf, revisions, startMesh } from '../mesh/support/cluster.ts';
 import { podsIn, startLoads, startWorkloads, untilReady } from '../move/support/running-workloads.ts';
 import { type Workload } from '../move/support/workloads.ts';
@@ -28,10 +29,10 @@ const steps = {
   ending: { after: [ownStarts, 'handing over'], hasOther: true },
 } as const satisfies Record<string, Step>;
 
-const scenes: Scene[] = [];
-function scene(name: string): Scene {
+const workloads: Workload[] = [];
+function scene(name: string, changes: Partial<Workload> = {}): Scene {
   const created = new Scene(name);
-  scenes.push(created);
+  workloads.push({ ...workloadOf(created), ...changes });
   return created;
 }
 
@@ -42,7 +43,7 @@ function workloadOf({ name }: Scene): Workload {
 before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
-  const workloads = scenes.map(workloadOf);
+  apply(...rollOutPolicy('fairway-move-roll-outs', {}));
   await startWorkloads({ namespace, revision: older }, workloads);
   await startLoads(namespace, workloads, { pace: 0.2 });
 });
@@ -134,7 +135,7 @@ describe('a move', { concurrency: 6 }, () => {
     await restarted.expectNoLoss();
   });
 
-  const deployed = scene('deployed');
+  const deployed = scene('deployed', { startMs: 5000 });
   test('roll-outs during and after moves lose nothing, and new pods have the revision of their template', async () => {
     for (const step of [steps.proving, steps.restarting]) {
       const move = deployed.move('--to', newer);
@@ -148,6 +149,20 @@ describe('a move', { concurrency: 6 }, () => {
     await deployed.rollOut();
     deployed.expectRevision(older);
     await deployed.expectNoLoss();
+  });
+
+  const delayed = scene('delayed', { startMs: 5000, traffic: 'raw TCP' });
+  test('a roll-out waits while the Service publishes pods that are not ready: no TCP connection is lost', async () => {
+    const first = delayed.move('--to', newer);
+    await first.reaches(...steps.restarting.after);
+    await first.kill(); // the Service stays changed until the next call
+    const rollOut = delayed.rollOut();
+    await until('the roll-out waits', () => delayed.isDelayed(), 1000);
+    const { status, text } = await delayed.move('--to', newer).result();
+    assert.equal(status, 0, text);
+    await rollOut;
+    delayed.expectRevision(older);
+    await delayed.expectNoLoss();
   });
 
   const scaled = scene('scaled');

@@ -54,6 +54,11 @@ export class Scene {
     await this.#rolledOut();
   }
 
+  /** Whether the API server has rejected a new pod. */
+  isDelayed(): boolean {
+    return kubectl(['-n', namespace, 'get', 'deployment', this.name, '-o', 'json']).includes('FailedCreate');
+  }
+
   /** Does not block this process, because the other scenes have to act at the right moment. */
   async #rolledOut(): Promise<void> {
     const args = ['-n', namespace, 'rollout', 'status', `deployment/${this.name}`, '--timeout', '300s'];

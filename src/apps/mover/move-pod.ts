@@ -117,7 +117,7 @@ class Handover {
       await this.#undo(pod);
     }
     const hasSettled = own.isNew && own.readyMs >= clock.policy.settleMs && isPodReady(pod);
-    if (this.#began.has('restart') && hasSettled) await this.#context.gate.leave(this.#move.name);
+    if (hasSettled) await this.#context.gate.leave(this.#move.name);
     if (step.kind === 'done') return { kind: 'done', canGoBack: !(await this.#forgetIfBack(pod)) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
   }

@@ -97,6 +97,23 @@ test('a call that continues a move restores the Service that an interrupted call
   assert.deepEqual(sent, []);
   conditions = [{ type: 'Ready', status: 'True' }];
   await gate.finish('web-1');
-  const metadata = { annotations: { 'fairway.dev/published-for': null } };
+  const metadata = { labels: { 'fairway.dev/published-at': null }, annotations: { 'fairway.dev/published-for': null } };
   assert.deepEqual(sent, [{ metadata, spec: { publishNotReadyAddresses: false } }]);
+});
+
+test('a restart that begins long after the Service has published the pod delays roll-outs again', async () => {
+  const annotations = { 'fairway.dev/published-for': 'web-1' };
+  const service = {
+    metadata: { name: 'web', labels: { 'fairway.dev/published-at': '100' }, annotations },
+    spec: { selector: { app: 'web' }, publishNotReadyAddresses: true },
+  };
+  const sent: unknown[] = [];
+  const send = ({ method, path, body }: ClusterRequest) => {
+    if (method === 'PATCH') sent.push(body);
+    return Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [pod] : [service] } });
+  };
+  const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 155_000);
+  assert.equal((await gate.enter(pod)).kind, 'now');
+  const metadata = { labels: { 'fairway.dev/published-at': '155' }, annotations };
+  assert.deepEqual(sent, [{ metadata, spec: { publishNotReadyAddresses: true } }]);
 });

@@ -1,19 +1,22 @@
 // Limits how many pods of a Service restart their proxies at a time. If a pod is the only one of a Service, the Service publishes it
 // meanwhile although it is not ready. It then publishes all of its pods, also those that a roll-out starts and ends. So that takes only seconds,
-// and waits until no other pod starts or ends. An EndpointSlice of our own would publish only this pod, but Istio and kube-proxy choose by chance
+// and waits until no other pod starts or ends; `rollOutPolicy` delays later ones.
+// An EndpointSlice of our own would publish only this pod, but Istio and kube-proxy choose by chance
 // between it and the control plane's slice, which says that the pod is not ready.
 import {
   hasRunningBridge,
   isPodReady,
+  needsRenewal,
   type Pod,
   publishedForKey,
+  publishingPatch,
   type RestartPermission,
   restartObstacle,
   restartPermission,
+  restoringPatch,
   type Service,
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { withoutUndefined } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { type EndpointSlice, isServingIn } from './endpoints.ts';
 import { patchAt, sendTo } from './pod-client.ts';
@@ -80,6 +83,8 @@ export class RestartGate {
     }
     const published = this.#published.get(name);
     if (published !== undefined && this.#nowMs() - published.sinceMs < settleMs) return publishing(published.services);
+    for (const service of services.filter((each) => needsRenewal(each, name, this.#nowMs())))
+      await this.#change(service, publishingPatch(service, name, this.#nowMs()));
     this.#restarting.add(name);
     return permission;
   }
@@ -126,7 +131,7 @@ export class RestartGate {
       const name = publishedFor(service) ?? '';
       const pod = pods.find(({ metadata }) => metadata.name === name);
       if (pod === undefined || isDeleted(pod) || (isPodReady(pod) && !hasRunningBridge(pod)))
-        await this.#change(service, false, null);
+        await this.#change(service, restoringPatch);
       else {
         const { services = [] } = this.#published.get(name) ?? {};
         this.#published.set(name, { services: [...services, service], sinceMs: this.#nowMs() });
@@ -144,7 +149,7 @@ export class RestartGate {
     this.#published.set(pod, { services: changed, sinceMs: this.#nowMs() });
     try {
       for (const service of services) {
-        await this.#change(service, true, pod);
+        await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
         changed.push(service);
       }
       return publishing(services);
@@ -158,7 +163,7 @@ export class RestartGate {
 
   async #restore(pod: string): Promise<void> {
     const { services = [] } = this.#published.get(pod) ?? {};
-    for (const service of services) await this.#change(service, false, null);
+    for (const service of services) await this.#change(service, restoringPatch);
     this.#published.delete(pod);
   }
 
@@ -169,12 +174,8 @@ export class RestartGate {
     return isServingIn(slices, pod);
   }
 
-  async #change({ metadata }: Service, publishNotReadyAddresses: boolean, pod: string | null): Promise<void> {
-    const annotations = { [publishedForKey]: pod };
-    const path = `/api/v1/namespaces/${this.#namespace}/services/${metadata.name}`;
-    // Another call may have published the Service for its pod meanwhile.
-    const unchanged = pod === null ? {} : withoutUndefined({ resourceVersion: metadata.resourceVersion });
-    await patchAt(this.#cluster, path, { metadata: { annotations, ...unchanged }, spec: { publishNotReadyAddresses } });
+  async #change({ metadata }: Service, patch: object): Promise<void> {
+    await patchAt(this.#cluster, `/api/v1/namespaces/${this.#namespace}/services/${metadata.name}`, patch);
   }
 
   async #list<T>(plural: string, group = '/api/v1'): Promise<readonly T[]> {

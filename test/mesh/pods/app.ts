@@ -20,6 +20,8 @@ const {
   PROTOCOL = 'http1',
   ON_TERM = 'exit',
   PORT = '8080',
+  /** Time until the application listens. */
+  START_MS = '0',
   /** Time from SIGTERM until WebSockets are closed with code 1001. */
   GOODBYE_MS = '0',
   /** The number of calls of `call-out`, their URL, and the URL that receives the result without passing the proxy. */
@@ -40,6 +42,7 @@ const peers = new Set<Peer>();
 const sessions = new Set<{ close: () => void }>();
 
 const server = PROTOCOL === 'http2' ? http2() : http1();
+await setTimeout(Number(START_MS));
 server.listen(Number(PORT));
 
 process.on('SIGTERM', () => {

@@ -41,7 +41,7 @@ export function objectOf(workload: Workload, labels: Labels): KubeObject {
 type Labels = Readonly<Record<string, string>>;
 
 function podOf(workload: Workload, labels: Labels): PodTemplate {
-  const { name, sidecar, traffic, annotations, preStopSeconds = 0 } = workload;
+  const { name, sidecar, traffic, annotations, preStopSeconds = 0, startMs = 0 } = workload;
   const { env = {}, port }: Traffic = traffics[traffic];
   const probe = port === 'http' ? { httpGet: { path: '/ready', port: 8080 } } : { tcpSocket: { port: 8080 } };
   return {
@@ -55,7 +55,10 @@ function podOf(workload: Workload, labels: Labels): PodTemplate {
           name: 'app',
           image,
           args: ['/app.ts'],
-          env: Object.entries({ ...env, ON_TERM: 'close' }).map(([key, value]) => ({ name: key, value })),
+          env: Object.entries({ ...env, ON_TERM: 'close', START_MS: String(startMs) }).map(([key, value]) => ({
+            name: key,
+            value,
+          })),
           lifecycle: { preStop: { sleep: { seconds: preStopSeconds } } },
           readinessProbe: { ...probe, periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 30 },
           livenessProbe: { ...probe, timeoutSeconds: 10 },

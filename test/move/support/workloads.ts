@@ -38,6 +38,8 @@ export interface Workload {
   readonly annotations?: Readonly<Record<string, string>>;
   /** How long the application serves after Kubernetes has begun to delete its pod. Default: not at all. */
   readonly preStopSeconds?: number;
+  /** How long the application needs until it listens. */
+  readonly startMs?: number;
 }
 
 export const everyKind: readonly Workload[] = [

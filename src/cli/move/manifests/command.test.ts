@@ -16,6 +16,8 @@ test('move manifests prints the policy before the rights that it limits', async 
       'ServiceAccount',
       'ClusterRole',
       'ClusterRoleBinding',
+      'ValidatingAdmissionPolicy',
+      'ValidatingAdmissionPolicyBinding',
     ],
   );
   assert.match(stdout, /request\.userInfo\.username == "system:serviceaccount:fairway-system:fairway-move"/);

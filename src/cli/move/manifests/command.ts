@@ -15,7 +15,7 @@ export function build(io: Io): Command {
   return new Command('manifests')
     .summary('Print an account that may move pods')
     .description(
-      'Print the manifests of a service account that may move pods, for `kubectl apply`. A ValidatingAdmissionPolicy limits it to the changes of `fairway move`. It needs Kubernetes 1.30 or newer.',
+      'Print the manifests of a service account that may move pods, for `kubectl apply`. A ValidatingAdmissionPolicy limits it to the changes of `fairway move`. A second one delays the roll-out of a single replica while its proxy restarts. They need Kubernetes 1.30 or newer.',
     )
     .addOption(image.argParser(addImage).makeOptionMandatory())
     .addOption(namespaceOption('existing namespace for the account').default('fairway-system'))

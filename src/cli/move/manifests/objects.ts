@@ -1,6 +1,6 @@
-// The service account that may move pods: its rights, and the policy that limits them.
+// The service account that may move pods: its rights, the policy that limits them, and the policy that delays roll-outs.
 import { accountWithRoles, type KubeObject, type Role } from '../../../core/admission/install/index.ts';
-import { moverPolicy } from '../../../core/sidecar/handover/index.ts';
+import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
 import { configurationTypes } from '../../shared/selecting-objects.ts';
 
 export interface AccountOptions {
@@ -16,7 +16,11 @@ export function accountObjects({ namespace, image: images }: AccountOptions): re
   const user = `system:serviceaccount:${namespace}:${name}`;
   const policy = moverPolicy({ name, user, images, labels });
   // The policy comes first, so that the account never has rights without it.
-  return [...policy, ...accountWithRoles({ name, namespace, labels }, [podsRole])];
+  return [
+    ...policy,
+    ...accountWithRoles({ name, namespace, labels }, [podsRole]),
+    ...rollOutPolicy(`${name}-roll-outs`, labels),
+  ];
 }
 
 const podsRole: Role = {

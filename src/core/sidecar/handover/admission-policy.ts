@@ -1,9 +1,10 @@
-// Limits what an account that moves pods may write to the changes that bridge.ts, record.ts and restart.ts describe.
+// Limits what an account that moves pods may write to the changes that bridge.ts, record.ts and publication.ts describe.
 import { accountPolicy, isFieldSame, isMetadataSame, isSame, type PolicyRules } from '../../std/account-policy.ts';
 import { revisionKey } from '../../workload/index.ts';
 import { apiTokenPath, dataPath, startKey, startValue, writtenPaths } from './bridge.ts';
 import { hasSameEnvironment } from './bridge-environment.ts';
 import { bridgePrefix, proxyName } from './pod.ts';
+import { publishedAtKey } from './publication.ts';
 import { addressKey, recordKey } from './record.ts';
 import { publishedForKey } from './restart.ts';
 
@@ -128,8 +129,8 @@ function podRules(isAllowedImage: string): PolicyRules {
 
 function serviceRules(): PolicyRules {
   return {
-    [`of a Service's metadata, only ${publishedForKey} may change`]: onService(
-      isMetadataSame({ labels: [], annotations: [publishedForKey] }),
+    [`of a Service's metadata, only ${publishedForKey} and ${publishedAtKey} may change`]: onService(
+      isMetadataSame({ labels: [publishedAtKey], annotations: [publishedForKey] }),
     ),
     "of a Service's spec, only publishNotReadyAddresses may change": onService(
       isFieldSame('spec', ['publishNotReadyAddresses']),

@@ -44,6 +44,7 @@ export {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
+export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './publication.ts';
 export {
   type Destination,
   drainedMetadata,

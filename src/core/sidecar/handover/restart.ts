@@ -11,6 +11,7 @@ export interface Service {
   readonly metadata: {
     readonly name: string;
     readonly resourceVersion?: string;
+    readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec?: {
