@@ -119,6 +119,25 @@ test('doctor finds running proxies whose revision is gone, once for each workloa
   );
 });
 
+const onHost = { ...named('db'), spec: { template: { ...template('b-2'), spec: { hostNetwork: true } } } };
+const disabled = { metadata: { name: 'web', labels: { 'istio-injection': 'disabled' } } };
+const labelledPods: readonly (readonly [what: string, metadata: object, objects: Objects, isReported: boolean])[] = [
+  ['without a proxy', {}, {}, true],
+  ['with a proxy', injected('b-2'), {}, false],
+  ['that switch injection off', { annotations: { 'sidecar.istio.io/inject': 'false' } }, {}, false],
+  ["in the host's network", {}, { '/apis/apps/v1/statefulsets': [onHost] }, false],
+  ['in a namespace without injection', {}, { '/api/v1/namespaces': [disabled] }, false],
+];
+for (const [what, metadata, objects, isReported] of labelledPods)
+  test(`doctor ${isReported ? 'reports' : 'accepts'} labelled pods ${what}`, async () => {
+    const rest = { labels: revision('b-2'), ...owned('StatefulSet', 'db'), ...metadata };
+    const pods = [named('db-0', rest), named('db-1', rest), named('unlabelled')];
+    assert.deepEqual(
+      await findings({ ...objects, '/api/v1/pods': pods }, 'proxy-missing'),
+      isReported ? ['warning proxy-missing web/StatefulSet/db'] : [],
+    );
+  });
+
 test('doctor finds moved pods that renew their certificates at a control plane that is gone', async () => {
   const { annotations } = injected('a-1');
   const moved = { annotations: { ...annotations, 'fairway.dev/moved-proxy': '{"revision":"b-2"}' } };

@@ -1,14 +1,13 @@
 // Checks whether each webhook's caBundle matches the certificate that its server presents. Fairway's own webhooks are also compared with the Secret of
 // their certificate authority. A server that cannot be reached from here is not an error.
 import { X509Certificate } from 'node:crypto';
-import { type ConnectionOptions, connect } from 'node:tls';
 import type { Configuration, Trust } from '../../core/admission/injectors/index.ts';
 import { appName, caSecretName } from '../../core/admission/install/index.ts';
 import { asObject, textAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { list } from '../shared/list-objects.ts';
+import { type Address, handshake } from './handshake.ts';
 
-const handshakeMs = 3000;
 /** All replicas present the same certificate, so a few of them are enough. */
 const mostAddresses = 3;
 
@@ -85,11 +84,6 @@ function fingerprints(pem: string): readonly string[] {
   });
 }
 
-interface Address {
-  readonly host: string;
-  readonly port: number;
-}
-
 interface Slice {
   readonly ports?: readonly { readonly name?: string; readonly port?: number }[] | null;
   readonly endpoints?:
@@ -140,33 +134,4 @@ async function endpointsOf(cluster: Cluster, { namespace, name, port = 443 }: Se
     target === undefined ? [] : hosts.map((host) => ({ host, port: target })),
   );
   return { addresses, isSilent: ready.length === 0 };
-}
-
-type Shown =
-  | { readonly kind: 'trusted' }
-  | { readonly kind: 'refused'; readonly by: string; readonly reason: string }
-  | { readonly kind: 'unreached'; readonly by: string; readonly reason: string };
-
-/** Checks the chain up to the bundle, and the Service's name, as API servers do. */
-function handshake({
-  host,
-  port,
-  ca,
-  servername,
-}: Address & { readonly ca: string; readonly servername: string }): Promise<Shown> {
-  const by = `${host}:${port}`;
-  const { promise, resolve } = Promise.withResolvers<Shown>();
-  const options: ConnectionOptions = { host, port, ca, servername, rejectUnauthorized: false, timeout: handshakeMs };
-  const socket = connect(options, () => {
-    const { authorized, authorizationError: error } = socket;
-    resolve(authorized ? { kind: 'trusted' } : { kind: 'refused', by: `what ${by} serves`, reason: String(error) });
-    socket.destroy();
-  });
-  const giveUp = (reason: string): void => {
-    resolve({ kind: 'unreached', by, reason });
-    socket.destroy();
-  };
-  socket.on('timeout', () => giveUp('no answer'));
-  socket.on('error', (error: NodeJS.ErrnoException) => giveUp(error.code ?? error.message));
-  return promise;
 }

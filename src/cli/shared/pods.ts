@@ -24,7 +24,7 @@ export function podFacts({
   pods,
   replicaSets,
   kinds,
-}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies'> {
+}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies' | 'uninjected'> {
   const controllerOf = topControllers(replicaSets);
   const owned = pods.map(({ metadata }) => ({ metadata, owner: controllerOf({ metadata }) }));
   // A node owns the mirror pods of its static pods.
@@ -34,6 +34,9 @@ export function podFacts({
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
+    uninjected: owned
+      .filter(lacksProxy)
+      .map((pod) => ({ workload: keyOf(pod), namespace: pod.metadata.namespace ?? '' })),
   };
 }
 
@@ -65,6 +68,10 @@ function keyOf({ metadata, owner }: OwnedPod): string {
 
 function isInMesh(metadata: Named['metadata']): boolean {
   return metadata.labels?.[revisionKey] !== undefined && membershipOf({ pod: metadata }).kind !== 'out';
+}
+
+function lacksProxy({ metadata }: OwnedPod): boolean {
+  return isInMesh(metadata) && proxyRevision(metadata) === undefined;
 }
 
 /** One for each workload and revision. A moved pod needs the control planes of two revisions. */

@@ -55,6 +55,7 @@ const healthy: Snapshot = {
   workloads: [{ key: 'shop/Deployment/web', namespace: 'shop', revision: 'a-1', selectsRevision: false }],
   unwatched: [],
   barePods: [],
+  uninjected: [],
   nodes: [{ name: 'n-1', minor: 36 }],
   nativeSettings: [{ injector: 'istiod', mode: 'auto' }],
   trust: [{ kind: 'trusted', webhook: 'k' }],

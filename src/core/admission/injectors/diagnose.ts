@@ -9,7 +9,7 @@ import { namespaceFindings } from './namespace-findings.ts';
 import { type NativeSidecarSetting, type NodeFacts, nativeFindings } from './native.ts';
 import { type PolicyFacts, policyFindings } from './policy-findings.ts';
 import { type Probe, probeFindings } from './probe-findings.ts';
-import { proxyFindings, type RunningProxies } from './proxy-findings.ts';
+import { missingProxyFindings, proxyFindings, type RunningProxies, type UninjectedPod } from './proxy-findings.ts';
 import { isDeactivated } from './switched-off.ts';
 import { templateFindings } from './template-findings.ts';
 import { type Trust, trustFindings } from './trust.ts';
@@ -25,6 +25,7 @@ export interface Snapshot extends AgingFacts {
   /** Revisions of the istiods that run in this cluster. */
   readonly istiods: readonly string[];
   readonly proxies: readonly RunningProxies[];
+  readonly uninjected: readonly UninjectedPod[];
   /** Undefined unless Krispr runs as a policy of the API server. */
   readonly policy: PolicyFacts | undefined;
   /** Updates of StatefulSets that cannot finish by themselves. */
@@ -62,6 +63,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...assignmentFindings(namespaces, injectors, rules),
     ...snapshot.workloads.flatMap((workload) => templateFindings(workload, injection)),
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
+    ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf),
     ...snapshot.stuck,
     ...snapshot.lost,
     ...stuckFindings(untagged),

@@ -1,6 +1,8 @@
 // Findings about running proxies whose control plane is removed, or will be. A change of the template does not reach them if nothing restarts
-// their workload.
+// their workload. Also finds running pods that lack their proxy.
 import type { Problem } from '../../std/errors.ts';
+import { injectKey, type Labels, membershipOf, revisionKey } from '../../workload/index.ts';
+import type { WorkloadFacts } from './aging.ts';
 import { type Injector, injectConfigurationName } from './configuration.ts';
 
 /** The pods of one workload whose proxies have the same revision. */
@@ -50,4 +52,31 @@ function withoutIstiod(
   const message = `running pods need the control plane of ${revision}, but no istiod of it runs in this cluster`;
   const hint = 'start it again, unless it runs in another cluster: without it, certificates expire within 24 h';
   return [{ code: 'proxy-left-behind', severity: 'warning', path, message, hint }];
+}
+
+/** A running pod with a revision label, but without a proxy. */
+export interface UninjectedPod {
+  /** namespace/Kind/name */
+  readonly workload: string;
+  readonly namespace: string;
+}
+
+/** One for each workload. Only the metadata of pods is read, so the workload's template shows the host's network and Windows. */
+export function missingProxyFindings(
+  pods: readonly UninjectedPod[],
+  workloads: readonly WorkloadFacts[],
+  labelsOf: (namespace: string) => Labels,
+): readonly Problem[] {
+  const outside = new Set(workloads.filter(({ isOutside }) => isOutside === true).map(({ key }) => key));
+  const inMesh = pods.filter(
+    ({ workload, namespace: name }) =>
+      !outside.has(workload) && membershipOf({ namespace: { name, labels: labelsOf(name) } }).kind !== 'out',
+  );
+  return Array.from(new Set(inMesh.map(({ workload }) => workload)), (path) => ({
+    code: 'proxy-missing',
+    severity: 'warning',
+    path,
+    message: `running pods have the label ${revisionKey}, but no proxy: mutual TLS and the mesh's policies do not apply to them`,
+    hint: `recreate the pods while an injector serves their revision; if they need no proxy, label them ${injectKey}=false`,
+  }));
 }
