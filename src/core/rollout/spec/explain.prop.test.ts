@@ -13,12 +13,13 @@ function read(shares: readonly (readonly [string, number])[]): Rollouts {
   return rollouts.value;
 }
 
-test('explain: a namespace moves at exactly the share that is shown', () => {
+test('explain: a namespace moves at exactly the share that is shown, with any lock', () => {
   const cuts = fc
     .tuple(fc.integer({ min: 1, max: 9_998 }), fc.integer({ min: 1, max: 9_998 }))
     .filter(([a, b]) => a !== b);
+  const ages = fc.constantFrom('none', 'old', 'current');
   fc.assert(
-    fc.property(cuts, cuts, fc.string({ maxLength: 9 }), (first, second, name) => {
+    fc.property(cuts, cuts, fc.string({ maxLength: 9 }), ages, (first, second, name, age) => {
       const split = (cut: readonly [number, number]): [string, number][] => {
         const [low, high] = [Math.min(...cut), Math.max(...cut)];
         return [
@@ -33,12 +34,17 @@ test('explain: a namespace moves at exactly the share that is shown', () => {
       assert.ok(lock.kind === 'valid');
       const shares = new Map(split(second));
       const now = read([...shares]);
-      const resolver: Resolver = createResolver({ rollouts: now, lock: lock.value });
-      const memory = new Map([
-        ['production', { runs: resolver.ownership(now.defaultBucket).runs, names: new Map<string, string>() }],
-      ]);
+      const memory = {
+        none: undefined,
+        old: lock.value,
+        current: new Map([
+          ['production', createResolver({ rollouts: now, lock: lock.value }).ownership(now.defaultBucket)],
+        ]),
+      }[age];
+      const resolver: Resolver = createResolver({ rollouts: now, lock: memory });
       const { assignment, changes } = explain(resolver, now, name);
       assert.ok(assignment.kind === 'assigned');
+      assert.notEqual(changes.length, 0);
       for (const { to, slots } of changes) {
         const after = (moved: number): string | undefined => {
           const edited = new Map(shares);
@@ -47,7 +53,9 @@ test('explain: a namespace moves at exactly the share that is shown', () => {
           const result = createResolver({ rollouts: read([...edited]), lock: memory }).resolve(name);
           return result.kind === 'assigned' ? result.revision : undefined;
         };
-        assert.deepEqual([after(slots - 1), after(slots)], [assignment.revision, to]);
+        assert.equal(after(slots), to);
+        assert.notEqual(after(slots - 1), to);
+        if (age === 'current') assert.equal(after(slots - 1), assignment.revision);
       }
     }),
     { numRuns: 60 },

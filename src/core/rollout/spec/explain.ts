@@ -1,5 +1,5 @@
 // Explains why a namespace uses its revision, and which changes of the shares would move it, for `fairway explain`.
-import type { Run } from './hand-over.ts';
+import { ownerOf, type Run } from './hand-over.ts';
 import type { Assigned, Assignment, Resolver } from './resolver.ts';
 import type { Bucket, Rollouts } from './rollouts.ts';
 import { compareRevisions } from './version-order.ts';
@@ -44,20 +44,31 @@ export function explain(resolver: Resolver, rollouts: Rollouts, namespace: strin
   const bucket =
     [...rollouts.buckets, rollouts.defaultBucket].find(({ name }) => name === won) ?? rollouts.defaultBucket;
   const { runs } = resolver.ownership(bucket);
-  return { assignment, matches, owners: runs, changes: changesOf(assignment, bucket, runs) };
+  return { assignment, matches, owners: runs, changes: changesOf(assignment, bucket, resolver) };
 }
 
-/** A revision hands over its highest slots first to newer revisions, and its lowest slots first to older ones (see hand-over.ts). */
-function changesOf({ revision, slot, reason }: Assigned, { shares }: Bucket, runs: readonly Run[]): readonly Change[] {
+/** Tries other shares with the resolver, because a hand-over starts at the lock, which may be older than the current shares. */
+function changesOf({ revision, slot, reason }: Assigned, bucket: Bucket, resolver: Resolver): readonly Change[] {
   if (reason === 'name') return [];
-  const ownedRuns = runs.filter((run) => run.revision === revision);
-  const above = ownedRuns.reduce((sum, { from, to }) => sum + Math.max(0, to - Math.max(from, slot)), 0);
-  const below = ownedRuns.reduce((sum, { from, to }) => sum + Math.max(0, Math.min(to, slot + 1) - from), 0);
-  return [...shares.keys()]
-    .filter((other) => other !== revision)
-    .sort(compareRevisions)
-    .map((to) => {
-      const slots = compareRevisions(to, revision) > 0 ? above : below;
-      return { to, slots, shareFrom: (shares.get(revision) ?? 0) - slots, shareTo: (shares.get(to) ?? 0) + slots };
+  const shareOf = (name: string): number => bucket.shares.get(name) ?? 0;
+  const others = [...bucket.shares.keys()].filter((other) => other !== revision).sort(compareRevisions);
+  return others.flatMap((to) => {
+    const slots = findThreshold(shareOf(revision), (given) => {
+      const shares = new Map(bucket.shares).set(revision, shareOf(revision) - given).set(to, shareOf(to) + given);
+      return ownerOf(resolver.ownership({ ...bucket, shares }).runs, slot) === to;
     });
+    return slots === undefined ? [] : { to, slots, shareFrom: shareOf(revision) - slots, shareTo: shareOf(to) + slots };
+  });
+}
+
+/** The number from 1 to `most` at which `isEnough` becomes true, by bisection. */
+function findThreshold(most: number, isEnough: (count: number) => boolean): number | undefined {
+  if (!isEnough(most)) return undefined;
+  let [tooFew, enough] = [0, most];
+  while (enough - tooFew > 1) {
+    const middle = Math.floor((tooFew + enough) / 2);
+    if (isEnough(middle)) enough = middle;
+    else tooFew = middle;
+  }
+  return enough;
 }
