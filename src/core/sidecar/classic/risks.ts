@@ -1,7 +1,8 @@
 // What can go wrong at the start or end of a pod whose proxy is a classic sidecar.
 
 import type { Problem } from '../../std/errors.ts';
-import { asObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { preStopSeconds } from '../proxy/index.ts';
 
 const hint = 'use a native sidecar: sidecar.istio.io/nativeSidecar: "true" (Kubernetes 1.29 or newer)';
 
@@ -75,15 +76,3 @@ function shortDrainRisk(proxy: JsonObject, { apps, at }: Place): readonly Proble
   const way = `${hint}, or set terminationDrainDuration to at least ${longest}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint: way, path: at }];
 }
-
-/** How long the hook sleeps at least. */
-function preStopSeconds(container: JsonObject): number {
-  const { sleep, exec } = objectAt(objectAt(container, 'lifecycle'), 'preStop');
-  const seconds = asObject(sleep)['seconds'];
-  if (typeof seconds === 'number') return seconds;
-  const command = JSON.stringify(asObject(exec)['command'] ?? '');
-  const sleeps = command.matchAll(/\bsleep[",\s]+(\d{1,6}(?:\.\d+)?)([smhd]?)\b/g);
-  return [...sleeps].reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
-}
-
-const unitSeconds: Readonly<Record<string, number>> = { m: 60, h: 3600, d: 86_400 };

@@ -1,14 +1,14 @@
 // How long a pod's proxy may drain: the agent's drain deadline, and a warning if it is too short.
 import { formatDuration, parseDurationMs } from '../../std/duration.ts';
-import { type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { drainBudget, drainDeadlineMs } from '../proxy/index.ts';
+import { type JsonObject, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { drainBudget, drainDeadlineMs, preStopSeconds } from '../proxy/index.ts';
 import { addEnv, findProxy } from './container.ts';
 
 /** Sets the agent's drain deadline: the grace period minus the proxy's preStop hook and a margin. */
 export function setDrainDeadline(pod: JsonObject): void {
   const proxy = findProxy(pod);
   if (proxy === undefined || objectsAt(proxy, 'env').some((each) => each['name'] === 'FAIRWAY_DRAIN_DEADLINE')) return;
-  const deadline = drainDeadlineMs({ graceMs: 1000 * graceSeconds(pod), preStopMs: 1000 * preStopSeconds(proxy) });
+  const deadline = drainDeadlineMs({ graceMs: 1000 * graceSeconds(pod), preStopMs: preStopMs(proxy) });
   addEnv(proxy, 'FAIRWAY_DRAIN_DEADLINE', formatDuration(deadline));
 }
 
@@ -20,7 +20,7 @@ export function drainWarnings(pod: JsonObject, proxyConfig: JsonObject): readonl
   const grace = graceSeconds(pod);
   const { fits, lengthenGraceToMs } = drainBudget({
     graceMs: 1000 * grace,
-    preStopMs: 1000 * preStopSeconds(proxy),
+    preStopMs: preStopMs(proxy),
     drainMs: duration('terminationDrainDuration'),
     envoyDrainMs: duration('drainDuration'),
   });
@@ -31,19 +31,8 @@ export function drainWarnings(pod: JsonObject, proxyConfig: JsonObject): readonl
   ];
 }
 
-/** The known duration of a container's preStop hook: the seconds of a sleep, 0 for other hooks. */
-function preStopSeconds(container: JsonObject): number {
-  const hook = objectAt(objectAt(container, 'lifecycle'), 'preStop');
-  const seconds = objectAt(hook, 'sleep')['seconds'];
-  if (typeof seconds === 'number') return seconds;
-  const command = objectAt(hook, 'exec')['command'];
-  const [, slept = '0'] =
-    (Array.isArray(command) && /(?:^|\s)sleep (\d+)$/.exec(command.filter(isText).join(' '))) || [];
-  return Number(slept);
-}
-
-function isText(value: JsonValue): value is string {
-  return typeof value === 'string';
+function preStopMs(proxy: JsonObject): number {
+  return Math.round(1000 * preStopSeconds(proxy));
 }
 
 export function graceSeconds(pod: JsonObject): number {

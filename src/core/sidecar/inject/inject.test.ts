@@ -222,6 +222,12 @@ const deadlines: readonly (readonly [name: string, pod: PodOptions, native: bool
     true,
     '8s',
   ],
+  [
+    'minus a sleep with a unit',
+    { proxy: { lifecycle: { preStop: { exec: { command: ['sleep', '20s'] } } } } },
+    true,
+    '8s',
+  ],
   ['never negative', { spec: { terminationGracePeriodSeconds: 1 } }, true, '0s'],
 ];
 for (const [name, pod, native, deadline] of deadlines) {

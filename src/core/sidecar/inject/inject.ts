@@ -10,6 +10,7 @@ import {
   nameOf,
   objectAt,
   objectsAt,
+  sameJson,
   textAt,
   valueAt,
 } from '../../std/json.ts';
@@ -206,7 +207,7 @@ function finish(context: Context, stage: Stage): readonly string[] {
   addSecurePort(pod);
   const warnings = [...rewrite(context, pod, original)];
   if (context.isFairway) warnings.push(...applyFixes(context, stage));
-  setMetadata(request, pod, template);
+  setMetadata(request, pod, context.isFairway ? withoutUserVolumes(stage) : template);
   orderContainers(pod, context.holdsApplication);
   return warnings;
 }
@@ -259,6 +260,16 @@ function overwriteEnv(pod: JsonObject, env: Readonly<Record<string, string>>): v
   if (proxy === undefined || names.length === 0) return;
   proxy['env'] = objectsAt(proxy, 'env').filter((each) => !names.includes(nameOf(each)));
   for (const name of names) addEnv(proxy, name, env[name] ?? '');
+}
+
+/** The template without the volumes that have fields of the user, because the next injection removes all that the status lists. */
+function withoutUserVolumes({ pod, original, template }: Stage): JsonObject {
+  const volumesOf = (each: JsonObject) => objectsAt(objectAt(each, 'spec'), 'volumes');
+  const own = new Set(volumesOf(original).map(nameOf));
+  const volumes = volumesOf(template).filter(
+    (volume) => !own.has(nameOf(volume)) || volumesOf(pod).some((merged) => sameJson(merged, volume)),
+  );
+  return { spec: { ...objectAt(template, 'spec'), volumes } };
 }
 
 function setMetadata(request: InjectRequest, pod: JsonObject, template: JsonObject): void {

@@ -68,6 +68,22 @@ test('injection with another revision or sidecar type replaces the first one com
   );
 });
 
+const userVolumes: readonly JsonObject[] = [
+  { name: 'istio-data', emptyDir: { sizeLimit: '1Gi' } },
+  { name: 'istio-envoy', emptyDir: { medium: 'Memory', sizeLimit: '8Mi' } },
+  { name: 'workload-socket', csi: { driver: 'csi.spiffe.io' } },
+];
+for (const volume of userVolumes)
+  test(`later injections keep the user's volume ${JSON.stringify(volume)}`, () => {
+    const spec = { containers: [{ name: 'app', image: 'app' }], volumes: [volume] };
+    const once = run({ metadata: { name: 'web', namespace: 'team-a' }, spec }, true);
+    assert.deepEqual(run(once, true), once);
+    assert.deepEqual(
+      listOf(run(once, false, two), 'volumes').find(({ name }) => name === volume['name']),
+      volume,
+    );
+  });
+
 test('the result is in canonical form', () => {
   fc.assert(
     fc.property(injectable, ([pod, native]) => {

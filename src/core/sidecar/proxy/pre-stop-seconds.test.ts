@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { preStopSeconds } from './pre-stop-seconds.ts';
+
+const rows: readonly (readonly [command: string[], seconds: number])[] = [
+  [['/bin/sleep', '20'], 20],
+  [['sh', '-c', 'sleep 1.5m'], 90],
+  [['sh', '-c', 'sleep "20s" && stop'], 20],
+  [['sh', '-c', 'sleep 2\nsleep 3\n'], 5],
+  [['stop', '--sleep', '500'], 0],
+  [['usleep', '500'], 0],
+];
+for (const [command, seconds] of rows)
+  test(`the hook ${JSON.stringify(command)} counts as ${seconds} s`, () =>
+    assert.equal(preStopSeconds({ lifecycle: { preStop: { exec: { command } } } }), seconds));
