@@ -25,6 +25,12 @@ test('a mount that cannot have an overlay is read-only', () => {
   assert.deepEqual(output, ['original', '127.0.0.1 localhost', 'original']);
 });
 
+test("the kernel's settings are read-only in the container, and only there", () => {
+  const script = 'for f in /sys /sys/fs/cgroup /proc/sys/kernel/hostname; do [ -w $f ] && echo rw || echo ro; done';
+  const output = outputOf({ before: 'mount -t tmpfs tmpfs /sys/fs/cgroup', script, after: script });
+  assert.deepEqual(output, ['ro', 'ro', 'ro', 'rw', 'rw', 'rw']);
+});
+
 test('links in a mount path and a working directory are resolved inside the container', () => {
   const output = outputOf({
     before: `mkdir real; ln -s /srv/real absolute; ln -s ${'../'.repeat(20)}srv/absolute relative`,

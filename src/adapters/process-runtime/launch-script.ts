@@ -57,6 +57,7 @@ export function launchScript(plan: LaunchPlan, sandbox: SandboxSettings): string
     resolveFunction,
     overlayFunction,
     ...rootOverlay(plan),
+    ...kernelFiles(),
     ...devices(),
     ...(plan.root === undefined ? sandbox.visibleMounts.map(mountFromMachine) : []),
     ...hostFiles(plan.folder, sandbox),
@@ -118,12 +119,22 @@ function lowerOption(folder: string): string {
   return quote(`lowerdir=${folder.replace(/[\\:,]/g, '\\$&')}`);
 }
 
+/** The kernel's settings are read-only. A remount is not recursive, and fails for a mount that another one hides. */
+function kernelFiles(): readonly string[] {
+  return [
+    `${createFolder('/proc')}; mount -t proc proc "$path"`,
+    'mount --bind -o ro "$path/sys" "$path/sys"',
+    `${createFolder('/sys')}; mount --rbind /sys "$path"; mount -o remount,bind,ro "$path"`,
+    `for below in $(sed -n 's|^[^ ]* /sys/\\([^ ]*\\) .*|\\1|p' /proc/self/mounts); do`,
+    '  mount -o remount,bind,ro "$path/$below" 2>/dev/null || true',
+    'done',
+  ];
+}
+
 function devices(): readonly string[] {
   const nodes = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
   return [
     createFolder('/tmp'),
-    `${createFolder('/proc')}; mount -t proc proc "$path"`,
-    `${createFolder('/sys')}; mount --rbind /sys "$path"`,
     `${createFolder('/dev')}; mount -t tmpfs -o mode=755 tmpfs "$path"`,
     'mkdir -m 1777 "$path/shm"',
     'ln -s /proc/self/fd "$path/fd"',
