@@ -248,3 +248,24 @@ test('a tick is skipped while the probe before has no answer', () => {
   const probes = simulation.log.filter(({ effect }) => effect.kind === 'probe').map(({ atMs }) => atMs);
   for (const [index, at] of probes.entries()) if (index > 0) assert.ok(at - probes[index - 1]! >= 2500);
 });
+
+const flagsAfterRestart = [
+  ['1.34', [false, false, true]],
+  ['1.37', [true, false, true]],
+] as const;
+for (const { what, spec } of subjects)
+  for (const [version, expected] of flagsAfterRestart)
+    test(`kubelet ${version}, ${what}: a killed and restarted container is ${expected[0] ? '' : 'not '}started until the tick of its startup probe`, () => {
+      const livenessProbe = { ...exec, periodSeconds: 1, failureThreshold: 1 };
+      const runs: readonly Run[] = [
+        { probes: { liveness: (up) => (up < 12 ? 'success' : 'failure') } },
+        { probes: { startup: (up) => (up < 15 ? 'failure' : 'success') } },
+      ];
+      const pod = spec({ startupProbe: exec, livenessProbe });
+      const simulation = simulate(policyOf({ version }), pod, { runs: { a: runs } }, 40);
+      const statuses = [19, 21, 31].map((seconds) => statusOf(podAt(simulation, seconds), 'a'));
+      assert.deepEqual(
+        statuses.map((status) => [status?.restartCount, status?.started, status?.ready]),
+        expected.map((flag) => [1, flag, flag]),
+      );
+    });

@@ -76,6 +76,8 @@ function updateWorker(
   status: ContainerStatus | undefined,
 ): ProbeWorker {
   const adopted = adopt(context, worker, status);
+  if (awaitsFirstTick(context, adopted))
+    return adopted.nextMs === never ? { ...adopted, nextMs: nextTickMs(worker, context.nowMs, 0) } : adopted;
   const startedAt = status?.state.running?.startedAt;
   const idle = startedAt === undefined || adopted.onHold || status!.started === (worker.kind === 'startup');
   if (idle) return adopted.nextMs === never ? adopted : { ...adopted, nextMs: never };
@@ -90,7 +92,7 @@ function adopt(context: TransitionContext, worker: ProbeWorker, status: Containe
   const run = newestRun(context.state.runtime, worker.container);
   if (run === undefined || (run.containerID ?? run.id) !== status.containerID || run.id === worker.instance)
     return worker;
-  return { ...adoptRun(worker, run.id, firstResult(context, worker, run.id)), call: undefined, nextMs: never };
+  return { ...adoptRun(worker, run.id, firstResult(context, worker, run.id, status)), call: undefined, nextMs: never };
 }
 
 /** A container from before the kubelet's restart has no initial result, so that it keeps its flags. A sidecar that had started counts as started. */
@@ -98,11 +100,30 @@ function firstResult(
   context: TransitionContext,
   { kind, container }: ProbeWorker,
   run: string,
+  { started }: ContainerStatus,
 ): ProbeResult | undefined {
   const flags = context.state.flagsBeforeRestart[run];
-  if (flags === undefined) return initialResult[kind];
+  const keepsStarted = kind === 'startup' && started && !context.policy.gates.ChangeContainerStatusOnKubeletRestart;
+  if (flags === undefined) return keepsStarted ? undefined : initialResult[kind];
   const seeded = kind === 'startup' && flags.started && containers(context).byName.get(container)?.role === 'sidecar';
   return seeded ? 'success' : undefined;
+}
+
+/** The new run still has `started` of the run before (kubelet_pods.go, convertToAPIContainerStatuses). */
+function awaitsFirstTick({ state }: TransitionContext, { kind, instance, published }: ProbeWorker): boolean {
+  if (kind !== 'startup' || instance === undefined) return false;
+  return published === undefined && state.flagsBeforeRestart[instance] === undefined;
+}
+
+/** At that tick the worker publishes its initial result, and sends no probe (prober/worker.go, doProbe). Returns whether a worker did. */
+export function resetKeptStarted(context: TransitionContext): boolean {
+  const { state, nowMs } = context;
+  const isDue = (worker: ProbeWorker): boolean => worker.nextMs <= nowMs && awaitsFirstTick(context, worker);
+  if (!state.probes.some(isDue)) return false;
+  state.probes = state.probes.map((worker) =>
+    isDue(worker) ? { ...worker, published: initialResult.startup, nextMs: never } : worker,
+  );
+  return true;
 }
 
 /**

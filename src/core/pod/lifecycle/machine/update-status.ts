@@ -88,7 +88,11 @@ export function probeResultOf(
   return ofRun(probes, run).find((worker) => worker.instance === run && worker.kind === kind)?.published;
 }
 
-export function probeResultsOf({ state }: TransitionContext, entry: ContainerEntry, run: InstanceId): RunProbeResults {
+export function probeResultsOf(
+  { state, policy }: TransitionContext,
+  entry: ContainerEntry,
+  run: InstanceId,
+): RunProbeResults {
   let startup: RunProbeResults['startup'];
   let readiness: RunProbeResults['readiness'];
   for (const worker of ofRun(state.probes, run)) {
@@ -96,7 +100,8 @@ export function probeResultsOf({ state }: TransitionContext, entry: ContainerEnt
     if (worker.kind === 'startup') startup = worker.published;
     else if (worker.kind === 'readiness') readiness = worker.published;
   }
-  return { startup, readiness, beforeRestart: state.flagsBeforeRestart[run] };
+  const keepsStarted = !policy.gates.ChangeContainerStatusOnKubeletRestart;
+  return { startup, readiness, keepsStarted, beforeRestart: state.flagsBeforeRestart[run] };
 }
 
 /** Caches the status and writes it, unless it shows an ended container as running that must not restart. */

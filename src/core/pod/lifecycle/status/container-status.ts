@@ -124,7 +124,10 @@ function withRecord(
       previous === undefined ? 0 : previous.restartCount + (endedBefore === undefined ? 0 : 1),
     ),
     ready: false,
-    started: state.running !== undefined && previous?.started === true && !isNewRun,
+    started:
+      state.running !== undefined &&
+      previous?.started === true &&
+      (!isNewRun || !context.gates.ChangeContainerStatusOnKubeletRestart),
     stopSignal: context.gates.ContainerStopSignals ? entry.container.lifecycle?.stopSignal : undefined,
     allocatedResources: previous?.allocatedResources,
     resources: newest.state === 'running' ? newest.resources : previous?.resources,

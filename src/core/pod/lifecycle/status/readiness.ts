@@ -10,6 +10,8 @@ export interface RunProbeResults {
   readonly readiness: ProbeResult | undefined;
   /** The flags of a container that ran before the kubelet restarted. They count until a probe has a result. */
   readonly beforeRestart: { readonly started: boolean; readonly ready: boolean } | undefined;
+  /** `started` of the previous status counts until the startup probe has a result, even if that status is of the run before. */
+  readonly keepsStarted?: boolean;
 }
 
 /** The status with both flags; the same object if nothing changes. */
@@ -27,11 +29,11 @@ export function withReadiness(
 function isStarted(
   { container }: ContainerEntry,
   status: ContainerStatus,
-  { startup, beforeRestart }: RunProbeResults,
+  { startup, beforeRestart, keepsStarted = false }: RunProbeResults,
 ): boolean {
   if (!status.state.running) return false;
   if (container.startupProbe === undefined || startup === 'success') return true;
-  return startup === undefined && beforeRestart?.started === true;
+  return startup === undefined && (beforeRestart?.started ?? (keepsStarted && status.started));
 }
 
 function isReady(
