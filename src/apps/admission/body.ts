@@ -39,16 +39,16 @@ function collect(request: IncomingMessage, memory: MemoryBudget): Promise<Body> 
   const take = (piece: Buffer): void => {
     length += piece.length;
     pieces.push(piece);
-    memory.add(request, piece.length + pieceBytes);
+    memory.add(share, piece.length + pieceBytes);
     if (length > maxBodyBytes) end(tooLong);
   };
   const end = (body: Body): void => {
     request.off('data', take);
     pieces.length = 0;
-    memory.release(request);
+    memory.release(share);
     resolve(body);
   };
-  memory.open(request, () => {
+  const share = memory.open(() => {
     // Frees the pieces at once, because the socket emits `close` only after other connections were read.
     end({ kind: 'aborted' });
     request.socket.destroy();

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryBudget } from './memory-budget.ts';
+import { memoryBudget, type Share } from './memory-budget.ts';
 
 /** Runs requests in a budget of 100 bytes, and returns the names of those that it ended. */
 function cutIn(steps: readonly (readonly [request: string, bytes: number | 'release'])[]): string[] {
   const budget = memoryBudget(100);
   const cut: string[] = [];
-  const requests = new Map<string, object>();
+  const requests = new Map<string, Share>();
   for (const [name, bytes] of steps) {
-    const request = requests.get(name) ?? {};
-    if (!requests.has(name)) budget.open(request, () => cut.push(name));
+    const request = requests.get(name) ?? budget.open(() => cut.push(name));
     requests.set(name, request);
     if (bytes === 'release') budget.release(request);
     else budget.add(request, bytes);
@@ -75,3 +74,10 @@ const cases: readonly (readonly [what: string, steps: Parameters<typeof cutIn>[0
   ],
 ];
 for (const [what, steps, cut] of cases) test(what, () => assert.deepEqual(cutIn(steps), cut));
+
+test('a finished share does not refer to its request', () => {
+  const budget = memoryBudget(100);
+  const share = budget.open(() => {});
+  budget.release(share);
+  assert.equal(share.cut, undefined);
+});

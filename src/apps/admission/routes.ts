@@ -83,9 +83,9 @@ async function answer(request: IncomingMessage, response: ServerResponse, contex
 /** Counts an answer that the client does not read. */
 function limitUnread(response: ServerResponse, memory: MemoryBudget): void {
   if (response.writableLength === 0) return;
-  memory.open(response, () => response.destroy());
-  response.on('close', () => memory.release(response));
-  memory.add(response, response.writableLength);
+  const share = memory.open(() => response.destroy());
+  response.on('close', () => memory.release(share));
+  memory.add(share, response.writableLength);
 }
 
 /** Returns the decoded path, as Istio's injector does; undefined if the encoding is invalid. */
