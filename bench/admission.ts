@@ -3,23 +3,19 @@
 // owners of 150,000 pods: memory, `/krispr`, and latencies at 500 reviews per second. Each server has its own process;
 // this process generates the load.
 
-import { memoryOptions } from '../src/core/admission/install/index.ts';
-import { chartTexts, istioSource } from '../test/istio/chart.ts';
 import type { Row } from './measure.ts';
-import { type Bodies, connect, type Load, type Target } from './parts/load.ts';
+import { inject, krisprBody, owners, pacedRow, revision, withLargeCluster } from './parts/large-cluster.ts';
+import { connect, type Load, type Target } from './parts/load.ts';
 import { startMesh } from './parts/mesh.ts';
-import { paced } from './parts/paced.ts';
 import { cpuSeconds, memoryOf } from './parts/process-stat.ts';
 import { reviewOf } from './parts/reviews.ts';
 import { type Fairway, startFairway, waitUntil } from './parts/server.ts';
 
 export const title = 'admission over TLS, HTTP/1.1 keep-alive';
 
-const revision = 'b-2';
 const rounds = 3;
 const reviewsPerRound = 500;
 const podsOfWorkload = 20;
-const pace = { perSecond: 500, seconds: 60, connections: 8 };
 
 export async function run(): Promise<Row[]> {
   const rows = await besideIstiod();
@@ -120,34 +116,17 @@ async function cpuPerThousand(pid: number, load: Load, bodies: readonly Buffer[]
   return ((cpuSeconds(pid) - before) * 1e6) / bodies.length;
 }
 
-const [deployments, replicaSetsEach] = [15_000, 10];
-
 async function withOwners(istiodMs: number): Promise<Row[]> {
-  const goMod = new URL('../test/agree/istio-inject/go.mod', import.meta.url).pathname;
-  const { config, values, mesh } = chartTexts(istioSource(goMod), { revision });
-  const configMaps = { [`istio-sidecar-injector-${revision}`]: { config, values }, [`istio-${revision}`]: { mesh } };
-  const fairway = await startFairway({
-    cluster: { deployments, replicaSetsEach, configMaps },
-    flags: ['--inject', revision],
-    // The flags of the Deployment from `fairway admission manifests`.
-    nodeFlags: memoryOptions.split(' '),
-  });
-  try {
-    const owners = deployments * (replicaSetsEach + 1);
-    await waitUntil(async () => (await fairway.metric('fairway_admission_owners')) === owners, 'all owners');
-    await waitUntil(fairway.isReady, 'readiness');
+  return withLargeCluster(async (fairway) => {
     const synced = memoryRow(`fairway, ${owners.toLocaleString('en')} owners known`, fairway.pid);
     const krispr = await krisprRows(fairway, istiodMs);
-    const inject = { path: `/inject/${revision}`, goalMs: 10 };
     const latencies = [
       await pacedRow(fairway, { path: '/krispr', goalMs: 5, pods: 1 }),
       await pacedRow(fairway, { ...inject, pods: podsOfWorkload }),
       await pacedRow(fairway, { ...inject, pods: 1 }),
     ];
     return [...krispr, ...latencies, synced, { ...memoryRow('the same, after it', fairway.pid), goalMs: 512 }];
-  } finally {
-    await fairway.stop();
-  }
+  });
 }
 
 async function krisprRows(fairway: Fairway, istiodMs: number): Promise<Row[]> {
@@ -163,36 +142,6 @@ async function krisprRows(fairway: Fairway, istiodMs: number): Promise<Row[]> {
     rows.push(kilobytes === 10 ? { ...row, goalMs: istiodMs / 8 } : row);
   }
   return rows;
-}
-
-/** One label in ten is outdated, which requires a patch and a log line. */
-function krisprBody({ first = 0, kilobytes = 10, pods = 1 }): Bodies {
-  return (i) => {
-    const workload = Math.floor((first + i) / pods);
-    return reviewOf({ kilobytes, revision: workload % 10 === 0 ? 'a-1' : revision, workload, uid: first + i });
-  };
-}
-
-interface Paced {
-  readonly path: string;
-  readonly goalMs: number;
-  /** The number of consecutive pods from the same workload. */
-  readonly pods: number;
-}
-
-/**
- * All reviews differ. The first ones are not measured, because the server is still compiling its code; their responses
- * are checked.
- */
-async function pacedRow(fairway: Fairway, { path, goalMs, pods }: Paced): Promise<Row> {
-  const warmUpReviews = 2 * reviewsPerRound;
-  const load = connect(fairway.target(path), pace.connections);
-  await load.run(krisprBody({ pods }), warmUpReviews);
-  load.close();
-  const { p50, p99, longest } = await paced(fairway.target(path), krisprBody({ first: warmUpReviews, pods }), pace);
-  const what = `${path}: p50 and p99 of ${pace.seconds} s at ${pace.perSecond}/s, 10 kB, ${pods} pod${pods === 1 ? '' : 's'} a workload`;
-  process.stderr.write(`${what}: ${p50.toFixed(1)}, ${p99.toFixed(1)}, longest ${longest.toFixed(1)} ms\n`);
-  return { name: what, coldMs: p50, medianMs: p99, goalMs };
 }
 
 function memoryRow(what: string, pid: number): Row {

@@ -1,4 +1,4 @@
-// Starts the programs to measure: `fairway admission serve`, and the simulated API server for it.
+// Starts the programs to measure: the built `fairway admission serve` (`npm run build` first), and the simulated API server for it.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,7 @@ export interface Setting {
   readonly nodeFlags?: readonly string[];
 }
 
-const cli = new URL('../../src/cli/main.ts', import.meta.url).pathname;
+const cli = new URL('../../dist/fairway.js', import.meta.url).pathname;
 const fakeApi = new URL('fake-api.ts', import.meta.url).pathname;
 /** Long enough to copy the objects of a large cluster. */
 const startMs = 300_000;
