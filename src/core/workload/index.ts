@@ -59,6 +59,6 @@ export {
   proxyRevision,
   revisionName,
 } from './proxy-revision.ts';
-export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-types.ts';
+export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { type Controller, ownerOf, replacedKey, topControllers } from './top-controllers.ts';
