@@ -49,7 +49,8 @@ export class FakeWorkload {
     const pace = { progressDeadlineSeconds: 60, strategy: { rollingUpdate: { maxUnavailable: 0 } } };
     if (budget !== undefined) await this.create('apis/policy/v1', 'poddisruptionbudgets', { selector, ...budget });
     await this.create('apis/apps/v1', 'deployments', { replicas, selector, template, ...pace, ...spec });
-    await until(`the pods of ${namespace}`, () => this.#countReady() === replicas);
+    // Under load, a ReplicaSet may first create too many pods, and then delete a ready one.
+    await until(`the pods of ${namespace}`, () => this.#watched.size === replicas && this.#countReady() === replicas);
     this.fewestReady = replicas;
     await this.patch(`/api/v1/namespaces/${namespace}`, { metadata: { labels: { 'istio.io/rev': 'b' } } });
   }

@@ -32,7 +32,7 @@ describe('replace', { concurrency: 12 }, () => {
     test(`the only pod is replaced under the budget ${JSON.stringify(budget)}`, async (t) => {
       const [workload, pod] = await started(t, { budget });
       assert.deepEqual(await replace(workload, pod), { kind: 'done' });
-      assert.ok(await workload.hasConverged('b'));
+      await until('only the new pod', () => workload.hasConverged('b'));
       assert.equal(workload.fewestReady, 1);
     });
 
@@ -114,7 +114,7 @@ async function replace(workload: FakeWorkload, pod: Pod, between?: () => Promise
   let [nowMs, pending] = [Date.now(), between];
   const sleep = async (): Promise<void> => {
     if (pending === undefined) return await delay(100);
-    await until('the new pod', async () => (await workload.pods()).length === 2);
+    await until('the new pod', async () => (await workload.pods()).length >= 2);
     if ((await pending()) === 'late') nowMs += 60_000;
     pending = undefined;
   };

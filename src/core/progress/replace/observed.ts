@@ -51,13 +51,15 @@ export function podsOf(set: ReplicaSet, { pods }: Replicas): readonly Pod[] {
 }
 
 /**
- * Available pods of the Deployment without this one. Each of three counts can be too high: the status lags, ready pods
- * may not have reached minReadySeconds, and a ReplicaSet is about to delete pods above its replicas.
+ * Available pods of the Deployment without this one. The status lags, and ready pods may not have reached minReadySeconds.
+ * A ReplicaSet with too many pods chooses from its cache, so it may delete one that has just become ready.
  */
 export function countOthers(pod: Pod, replicas: Replicas): number {
   return setsOf(replicas).reduce((sum, set) => {
-    const ready = podsOf(set, replicas).filter((each) => isPodReady(each) && each.metadata.uid !== pod.metadata.uid);
-    return sum + Math.min(ready.length, set.status?.availableReplicas ?? 0, set.spec.replicas);
+    const pods = podsOf(set, replicas);
+    const surplus = Math.max(0, pods.length - set.spec.replicas);
+    const ready = pods.filter((each) => isPodReady(each) && each.metadata.uid !== pod.metadata.uid);
+    return sum + Math.min(Math.max(0, ready.length - surplus), set.status?.availableReplicas ?? 0);
   }, 0);
 }
 
