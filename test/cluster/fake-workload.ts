@@ -27,6 +27,8 @@ export class FakeWorkload {
   fewestReady = 0;
   /** While it is set, new pods do not become ready. */
   isStalled = false;
+  /** The events of the watch, to show which deletion left too few pods. */
+  readonly trace: string[] = [];
   readonly #watched = new Map<string | undefined, Pod>();
   #follower: Follower | undefined;
 
@@ -109,8 +111,10 @@ export class FakeWorkload {
         const pod = object as Pod;
         if (!this.#watched.has(pod.metadata.uid)) void this.#startPod(pod);
         this.#watched.set(pod.metadata.uid, pod);
+        this.trace.push(`${pod.metadata.name} ready=${isPodReady(pod)} record=${hasRecord(pod)}`);
       },
       remove: (uid) => {
+        this.trace.push(`${this.#watched.get(uid)?.metadata.name} deleted, of ${this.#countReady()} ready`);
         this.#watched.delete(uid);
         this.fewestReady = Math.min(this.fewestReady, this.#countReady());
       },

@@ -47,7 +47,8 @@ export class Schedule {
     const spec = { revisionHistoryLimit: this.#pick([0, 10]) };
     await workload.start({ replicas: this.#pick([1, 2, 3]), budget: this.#pick(budgets), spec });
     await until(`${workload.namespace} converges`, () => this.#round(drive), 200);
-    if (!this.history.some((each) => lowering.includes(each))) assert.equal(workload.fewestReady, workload.desired);
+    if (!this.history.some((each) => lowering.includes(each)))
+      assert.equal(workload.fewestReady, workload.desired, workload.trace.join('\n'));
   }
 
   async #round(drive: Driver): Promise<boolean> {
