@@ -27,6 +27,8 @@ export class FakeWorkload {
   fewestReady = 0;
   /** While it is set, new pods do not become ready. */
   isStalled = false;
+  /** The events of the watch, to show which deletion left too few pods. */
+  readonly trace: string[] = [];
   readonly #watched = new Map<string | undefined, Pod>();
   #follower: Follower | undefined;
 
@@ -49,7 +51,8 @@ export class FakeWorkload {
     const pace = { progressDeadlineSeconds: 60, strategy: { rollingUpdate: { maxUnavailable: 0 } } };
     if (budget !== undefined) await this.create('apis/policy/v1', 'poddisruptionbudgets', { selector, ...budget });
     await this.create('apis/apps/v1', 'deployments', { replicas, selector, template, ...pace, ...spec });
-    await until(`the pods of ${namespace}`, () => this.#countReady() === replicas);
+    // Under load, a ReplicaSet may first create too many pods, and then delete a ready one.
+    await until(`the pods of ${namespace}`, () => this.#watched.size === replicas && this.#countReady() === replicas);
     this.fewestReady = replicas;
     await this.patch(`/api/v1/namespaces/${namespace}`, { metadata: { labels: { 'istio.io/rev': 'b' } } });
   }
@@ -108,8 +111,10 @@ export class FakeWorkload {
         const pod = object as Pod;
         if (!this.#watched.has(pod.metadata.uid)) void this.#startPod(pod);
         this.#watched.set(pod.metadata.uid, pod);
+        this.trace.push(`${pod.metadata.name} ready=${isPodReady(pod)} record=${hasRecord(pod)}`);
       },
       remove: (uid) => {
+        this.trace.push(`${this.#watched.get(uid)?.metadata.name} deleted, of ${this.#countReady()} ready`);
         this.#watched.delete(uid);
         this.fewestReady = Math.min(this.fewestReady, this.#countReady());
       },
