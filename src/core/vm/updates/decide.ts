@@ -35,7 +35,7 @@ interface Pass extends UpdateRules {
 
 export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, nowMs: number): Decision {
   const pass = { ...rules, nowMs, mayBegin: mayBeginUpdates(rules.mover, nowMs) };
-  const sorted = machines.toSorted((a, b) => rules.slotOf(a.id) - rules.slotOf(b.id) || compareCodePoints(a.id, b.id));
+  const sorted = sortMachines(machines, rules);
   const decisions = Array.from(Map.groupBy(sorted, namespaceOf), ([namespace, some]): Decision => {
     if (namespace === undefined) return { changes: [], problems: some.map(invalidGroup) };
     const target = rules.targetOf(namespace);
@@ -49,23 +49,27 @@ export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, 
   };
 }
 
+export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRules): readonly Machine[] {
+  return machines.toSorted((a, b) => slotOf(a.id) - slotOf(b.id) || compareCodePoints(a.id, b.id));
+}
+
 /** The rest of the time is for updates that have to wait. */
 const scheduledShare = 0.8;
 
-function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
-  const { nowMs, slotOf, mover } = pass;
+/** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
+export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
+  const { nowMs, mover } = pass;
   const limits = mover.machines;
   const recordedMs = rolloutStartMs(machines, target);
   const startMs = recordedMs ?? nowMs;
-  const isDue = ({ id }: Machine): boolean =>
-    pass.mayBegin && nowMs >= startMs + (slotOf(id) / slotCount) * limits.spreadMs * scheduledShare;
+  const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
     chooseMachines({ name, machines: some, target, limits, isDue, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
   const first = recordedMs === undefined ? machines.find((each) => revisionOf(each) !== target) : undefined;
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
-  const rollout = { [tagKeys.rollout]: `${target}@${new Date(startMs).toISOString()}` };
+  const rollout = rolloutTag(target, startMs);
   const changes = machines.flatMap((machine): TagChange | [] => {
     const to = chosen.get(machine);
     if (to !== undefined) return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs) } };
@@ -74,8 +78,17 @@ function decideNamespace(machines: readonly Machine[], target: string, pass: Pas
   return { changes, problems: choices.flatMap(({ problems }) => problems) };
 }
 
+/** The time from the start of a roll-out until the machine's upgrade is due. */
+export function delayMsOf({ id }: Machine, { slotOf, mover }: UpdateRules): number {
+  return (slotOf(id) / slotCount) * mover.machines.spreadMs * scheduledShare;
+}
+
+export function rolloutTag(target: string, startMs: number): Tags {
+  return { [tagKeys.rollout]: `${target}@${new Date(startMs).toISOString()}` };
+}
+
 /** The latest recorded time, because a machine that was stopped may have that of an earlier attempt. */
-function rolloutStartMs(machines: readonly Machine[], target: string): number | undefined {
+export function rolloutStartMs(machines: readonly Machine[], target: string): number | undefined {
   const texts = new Set(machines.map(({ tags }) => tags[tagKeys.rollout] ?? ''));
   const times = [...texts]
     .filter((text) => text.startsWith(`${target}@`))
@@ -87,8 +100,8 @@ function rolloutStartMs(machines: readonly Machine[], target: string): number | 
 function cleanUp(machine: Machine, target: string): TagChange | undefined {
   if (updateOf(machine) === 'arrived' && machine.isHealthy)
     return { kind: 'finish', machine, tags: { [tagKeys.updating]: '' } };
-  const [scheduled = ''] = (machine.tags[tagKeys.rollout] ?? '').split('@');
-  if (['', target, revisionOf(machine)].includes(scheduled)) return undefined;
+  const text = machine.tags[tagKeys.rollout] ?? '';
+  if (text === '' || text.startsWith(`${target}@`) || text.startsWith(`${revisionOf(machine)}@`)) return undefined;
   return { kind: 'schedule', machine, tags: { [tagKeys.rollout]: '' } };
 }
 

@@ -1,8 +1,8 @@
 // The updates of the next days: the decisions of mxrc in virtual time. Each update succeeds within one step, and health does not change.
 import { mayBeginUpdates } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
-import { decideUpdates, type UpdateRules } from './decide.ts';
-import { groupOf, type Machine, namespaceOf, revisionOf, updateOf } from './machine.ts';
+import { decideNamespace, delayMsOf, rolloutStartMs, rolloutTag, sortMachines, type UpdateRules } from './decide.ts';
+import { groupOf, type Machine, namespaceOf, revisionOf, type Tags, updateOf } from './machine.ts';
 
 export interface Forecast {
   /** Sorted by time. */
@@ -20,28 +20,53 @@ export interface Forecast {
 const stepMs = 30 * 60_000;
 const horizonMs = 60 * dayMs;
 
+interface Rollout {
+  readonly target: string;
+  readonly startMs: number;
+  readonly rules: UpdateRules;
+  readonly steps: readonly { readonly nowMs: number; readonly mayBegin: boolean }[];
+}
+
+/** Each group is simulated alone, because the groups of a namespace share only the start of the roll-out. */
 export function forecastUpdates(observed: readonly Machine[], rules: UpdateRules, nowMs: number): Forecast {
-  const machines = new Map(observed.map((each) => [each.id, each]));
-  const left = new Set(observed.filter((each) => needsUpdate(each, rules)).map(({ id }) => id));
+  const times = Array.from({ length: horizonMs / stepMs }, (_, i) => nowMs + i * stepMs);
+  const steps = times.map((atMs) => ({ nowMs: atMs, mayBegin: mayBeginUpdates(rules.mover, atMs) }));
+  const updates = [...Map.groupBy(sortMachines(observed, rules), namespaceOf)].flatMap(([namespace, machines]) => {
+    const target = namespace === undefined ? undefined : rules.targetOf(namespace);
+    if (target === undefined) return [];
+    const rollout = { target, startMs: rolloutStartMs(machines, target) ?? nowMs, rules, steps };
+    return [...Map.groupBy(machines, groupOf).values()].flatMap((group) => forecastGroup(group, rollout));
+  });
+  const begun = new Set(updates.map(({ id }) => id));
+  const left = observed.filter((each) => needsUpdate(each, rules) && !begun.has(each.id));
+  return { updates: updates.sort((a, b) => a.atMs - b.atMs), left: left.map(({ id }) => id) };
+}
+
+/** After a step without changes, the next one that can have any is when a further machine is due. */
+function forecastGroup(observed: readonly Machine[], { target, startMs, rules, steps }: Rollout): Forecast['updates'] {
+  const machines = new Map(observed.map((each) => [each.id, withTags(each, rolloutTag(target, startMs))]));
+  const dueTimes = observed.map((each) => startMs + delayMsOf(each, rules));
   const updates: Forecast['updates'][number][] = [];
-  let isBusy = true;
-  for (let atMs = nowMs; left.size > 0 && atMs < nowMs + horizonMs; atMs += stepMs) {
-    const mayBegin = mayBeginUpdates(rules.mover, atMs);
-    if (!isBusy && !mayBegin) continue;
-    const { changes } = decideUpdates([...machines.values()], rules, atMs);
-    isBusy = changes.length > 0 || atMs === nowMs;
-    if (!isBusy && mayBegin && atMs > nowMs + rules.mover.machines.spreadMs) break;
+  let [isBusy, nextDueMs] = [true, startMs];
+  for (const step of steps) {
+    const { nowMs: atMs, mayBegin } = step;
+    if (!isBusy && (!mayBegin || atMs < nextDueMs)) continue;
+    const { changes } = decideNamespace([...machines.values()], target, { ...rules, ...step });
+    isBusy = changes.length > 0 || step === steps[0];
+    nextDueMs = mayBegin ? (dueTimes.find((dueMs) => dueMs > atMs) ?? Number.POSITIVE_INFINITY) : atMs;
     for (const { kind, machine, tags } of changes) {
-      const changed = { ...machine, tags: { ...machine.tags, ...tags } };
+      const changed = withTags(machine, tags);
       machines.set(machine.id, kind === 'begin' ? arrived(changed) : changed);
-      if (kind !== 'begin') continue;
-      left.delete(machine.id);
       const [from, to] = [revisionOf(machine), revisionOf(changed)];
-      updates.push({ atMs, id: machine.id, group: groupOf(machine), from, to });
+      if (kind === 'begin') updates.push({ atMs, id: machine.id, group: groupOf(machine), from, to });
     }
     for (const each of machines.values()) if (updateOf(each) === 'running') machines.set(each.id, arrived(each));
   }
-  return { updates, left: [...left] };
+  return updates;
+}
+
+function withTags(machine: Machine, tags: Tags): Machine {
+  return { ...machine, tags: { ...machine.tags, ...tags } };
 }
 
 function needsUpdate(machine: Machine, { targetOf }: UpdateRules): boolean {

@@ -3,10 +3,10 @@ import type { FleetMover } from '../../rollout/fleet/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
-  isRollback,
   isUpdating,
   type Machine,
   revisionOf,
+  rollbackTest,
   tagKeys,
   type UpdateState,
   updateOf,
@@ -35,7 +35,7 @@ export function chooseMachines(group: Group): Choice {
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
   const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
-  const back = pending.filter((each) => isRollback(each, target));
+  const back = pending.filter(rollbackTest(target));
   const due = isStopped || back.length > 0 ? [] : pending.filter(isDue);
   const firstRevision = (isStopped && failed[0]?.tags[tagKeys.previous]) || target;
   return {

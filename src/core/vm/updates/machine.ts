@@ -42,18 +42,27 @@ export const revisionOf = ({ tags }: CloudMachine): string => tags[tagKeys.revis
 export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?? '';
 export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.updating] ?? '') !== '';
 
-/** Whether the machine had the revision before, or its version is lower. Other parts of a name, such as `stable` or `rc1`, have no order. */
-export function isRollback(machine: CloudMachine, target: string): boolean {
-  if (machine.tags[tagKeys.previous] === target) return true;
-  const [from, to] = [revisionOf(machine), target].map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]);
-  return from !== undefined && to !== undefined && compareRevisions(to, from) < 0;
+/**
+ * Returns a test of whether a machine had the target before, or has a higher version. A rollback ignores windows and freezes. So
+ * this is narrower than `compareRevisions`, which gives all names an order, also `canary` and `stable`, or `1-2` and `1-2-rc1`.
+ */
+export function rollbackTest(target: string): (machine: CloudMachine) => boolean {
+  const known = new Map<string, boolean>();
+  return (machine) => {
+    const revision = revisionOf(machine);
+    if (!known.has(revision)) {
+      const [from, to] = [revision, target].map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]);
+      known.set(revision, from !== undefined && to !== undefined && compareRevisions(to, from) < 0);
+    }
+    return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
+  };
 }
 
 /** The tags that begin an update. The revision is last, for clouds that write one after the other. */
 export function updateTags(machine: Machine, revision: string, nowMs: number): Tags {
   return {
     [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}`,
-    [tagKeys.previous]: isRollback(machine, revision) ? '' : revisionOf(machine),
+    [tagKeys.previous]: rollbackTest(revision)(machine) ? '' : revisionOf(machine),
     [tagKeys.revision]: revision,
   };
 }
