@@ -14,6 +14,8 @@ export interface ArtifactRequest {
   readonly revision: string;
   /** An absolute path. Its parent is created. */
   readonly folder: string;
+  /** Called when all bytes have arrived, before they are verified. */
+  readonly onDownloaded?: () => void;
 }
 
 export type ArtifactResult =

@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { TargetFile } from '@tufjs/models';
-import { type ArtifactIdentity, artifactPath, type Platform } from '../../core/vm/artifact/index.ts';
+import { artifactPath, type Platform } from '../../core/vm/artifact/index.ts';
 import type { ArtifactRequest, ArtifactResult, ArtifactSource } from '../../ports/artifacts.ts';
 import { downloadFile } from './download.ts';
 import { targetFile } from './layout.ts';
@@ -26,9 +26,10 @@ export interface SourceSettings {
 export function artifactSource(settings: SourceSettings): ArtifactSource {
   return {
     keep,
-    install: async ({ revision, folder }: ArtifactRequest): Promise<ArtifactResult> => {
+    install: async (request): Promise<ArtifactResult> => {
+      const { folder } = request;
       try {
-        if (!existsSync(folder)) await install(settings, { revision, platform: settings.platform }, folder);
+        if (!existsSync(folder)) await install(settings, request);
         return { kind: 'installed', folder };
       } catch (error) {
         if (existsSync(folder)) return { kind: 'installed', folder }; // by another process
@@ -52,7 +53,8 @@ async function removeVersion(folder: string, name: string): Promise<void> {
   await rm(hidden, { recursive: true });
 }
 
-async function install(settings: SourceSettings, artifact: ArtifactIdentity, folder: string): Promise<void> {
+async function install(settings: SourceSettings, { revision, folder, onDownloaded }: ArtifactRequest): Promise<void> {
+  const artifact = { revision, platform: settings.platform };
   const { store, rootFile, cacheFolder, idleMs } = settings;
   const place = typeof store === 'string' ? placeAt(store, idleMs) : store;
   const targets = await currentTargets(place, { rootFile, folder: join(cacheFolder, 'metadata') });
@@ -62,6 +64,8 @@ async function install(settings: SourceSettings, artifact: ArtifactIdentity, fol
   const unpackedBytes = Number(target.custom['unpackedBytes']);
   await requireSpace(dirname(folder), unpackedBytes + target.length);
   const file = await downloadTarget(place, target, cacheFolder);
+  onDownloaded?.();
+  await verifyTarget(place, target, file);
   try {
     await unpack(file, folder, { ...artifact, unpackedBytes });
   } catch (error) {
@@ -82,19 +86,22 @@ async function requireSpace(folder: string, bytes: number): Promise<void> {
 
 const unfinished = '.part';
 
-/** Returns the path of the verified file. */
+/** Returns the path of the file. */
 async function downloadTarget(place: Place, target: TargetFile, folder: string): Promise<string> {
   const { path, length, hashes } = target;
   const sha256 = hashes['sha256'] ?? '';
   const file = join(folder, `${sha256}${unfinished}`);
   await downloadFile(place, targetFile(path, sha256), { file, length });
+  return file;
+}
+
+async function verifyTarget(place: Place, target: TargetFile, file: string): Promise<void> {
   try {
     await target.verify(createReadStream(file));
   } catch (error) {
     await rm(file, { force: true });
-    throw new Error(`${place.name} sent a wrong ${path}: ${(error as Error).message}`, { cause: error });
+    throw new Error(`${place.name} sent a wrong ${target.path}: ${(error as Error).message}`, { cause: error });
   }
-  return file;
 }
 
 /** Also removes unfinished downloads of other revisions. */

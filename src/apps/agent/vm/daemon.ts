@@ -141,10 +141,12 @@ export class Daemon {
   async #fetch(revision: string): Promise<void> {
     if (revision !== this.#state.requested) return;
     const { versions, folders } = this.#options;
-    const result = await versions.install({ revision, folder: versionPath(folders, revision) });
+    const onDownloaded = (): void => this.#feed({ kind: 'downloaded', revision });
+    const result = await versions.install({ revision, folder: versionPath(folders, revision), onDownloaded });
     this.#feed(
       result.kind === 'installed' ? { kind: 'fetched', revision } : { ...result, kind: 'fetch-failed', revision },
     );
+    this.#feed({ kind: 'tick' }); // a staged version need not wait for the next poll
   }
 
   /** Proxies that still drain need their versions too. */

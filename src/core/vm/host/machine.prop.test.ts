@@ -48,6 +48,8 @@ function newMachine() {
     download: (isGood: boolean) => {
       const [revision] = downloads;
       if (revision === undefined) return;
+      if (isGood && state.phase.at === 'downloading' && state.phase.revision === revision)
+        return feed({ kind: 'downloaded', revision });
       downloads.delete(revision);
       feed(
         isGood
@@ -107,20 +109,20 @@ function perform(machine: ReturnType<typeof newMachine>, next: Event): void {
 
 test('from its first proxy on, the machine always has one that accepts connections', () => {
   fc.assert(
-    fc.property(fc.array(event, { maxLength: 60 }), (events) => {
+    fc.property(fc.array(event, { maxLength: 120, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) {
         perform(machine, each);
         assert.ok(machine.state().serving === undefined || machine.isServed(), JSON.stringify(machine.state()));
       }
     }),
-    { numRuns: 3000 },
+    { numRuns: 1000 },
   );
 });
 
 test('without further faults, the machine gets the requested revision', () => {
   fc.assert(
-    fc.property(fc.array(event, { maxLength: 40 }), (events) => {
+    fc.property(fc.array(event, { maxLength: 80, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) perform(machine, each);
       machine.request('1-27-1');
@@ -128,7 +130,7 @@ test('without further faults, the machine gets the requested revision', () => {
         machine.download(true);
         machine.getReady();
         machine.endDrained();
-        if (machine.state().phase.at === 'fetching') machine.wait();
+        if (['downloading', 'staged'].includes(machine.state().phase.at)) machine.wait();
       }
       assert.equal(machine.state().serving, '1-27-1');
     }),

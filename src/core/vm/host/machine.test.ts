@@ -24,12 +24,14 @@ const fetched = (revision: string): HostInput => ({ kind: 'fetched', revision })
 const ready = (revision: string): HostInput => ({ kind: 'ready', revision });
 const exited = (revision: string, because = 'exit code 1'): HostInput => ({ kind: 'exited', revision, because });
 const drained = (revision: string): HostInput => ({ kind: 'drained', revision });
+const tick: HostInput = { kind: 'tick' };
+const downloaded: HostInput = { kind: 'downloaded', revision: '1-26-0' };
 const onOld: HostState = { ...newHost, serving: '1-25-2', requested: '1-25-2' };
-const toNew = [tag('1-26-0'), fetched('1-26-0'), ready('1-26-0'), ready('1-26-0')];
+const toNew = [tag('1-26-0'), fetched('1-26-0'), tick, ready('1-26-0'), ready('1-26-0')];
 
 test('a new machine starts its first proxy, and takes over connections only when it is ready', () => {
-  const [state, effects] = run(newHost, tag('1-25-2'), fetched('1-25-2'), ready('1-25-2'));
-  assert.deepEqual(effects, ['fetch 1-25-2', 'start 1-25-2', 'intercept 1-25-2, keep 1-25-2']);
+  const [state, effects] = run(newHost, tag('1-25-2'), fetched('1-25-2'), tick, ready('1-25-2'));
+  assert.deepEqual(effects, ['fetch 1-25-2', '', 'start 1-25-2', 'intercept 1-25-2, keep 1-25-2']);
   assert.deepEqual([state.serving, state.phase.at], ['1-25-2', 'idle']);
 });
 
@@ -37,6 +39,7 @@ test('a new revision is tested apart, then serves beside the old one, which drai
   const [state, effects] = run(onOld, ...toNew, drained('1-25-2'));
   assert.deepEqual(effects, [
     'fetch 1-26-0',
+    '',
     'test 1-26-0',
     'stop 1-26-0, start 1-26-0',
     'intercept 1-26-0, drain 1-25-2',
@@ -45,14 +48,24 @@ test('a new revision is tested apart, then serves beside the old one, which drai
   assert.equal(state.serving, '1-26-0');
 });
 
+test('a version is downloaded, verified and staged; until then a restart or another tag stops no proxy', () => {
+  const inputs = [tag('1-26-0'), downloaded, fetched('1-26-0')];
+  for (const [index, at] of ['downloading', 'verifying', 'staged'].entries()) {
+    const [state] = run(onOld, ...inputs.slice(0, index + 1));
+    assert.equal(state.phase.at, at);
+    assert.deepEqual(run(state, { kind: 'resume' })[1], ['start 1-25-2, fetch 1-26-0']);
+    assert.deepEqual(run(state, tag('1-25-2'), fetched('1-26-0'), tick)[1], ['', '', '']);
+  }
+});
+
 test('missing, empty and invalid tags change nothing', () => {
   const texts = [undefined, '', '  1-25-2\n', '<html>proxy error</html>', '../../etc', '1-24-5; rm -rf /', 'LATEST'];
   assert.deepEqual(run(onOld, ...texts.map(tag)), [onOld, texts.map(() => '')]);
 });
 
 const failures: readonly (readonly [when: string, inputs: readonly HostInput[], effects: string])[] = [
-  ['in its test', [...toNew.slice(0, 2), exited('1-26-0')], 'stop 1-26-0'],
-  ['beside the old one', [...toNew.slice(0, 3), exited('1-26-0')], 'stop 1-26-0, start 1-25-2'],
+  ['in its test', [...toNew.slice(0, 3), exited('1-26-0')], 'stop 1-26-0'],
+  ['beside the old one', [...toNew.slice(0, 4), exited('1-26-0')], 'stop 1-26-0, start 1-25-2'],
   ['while the old one drains', [...toNew, exited('1-26-0')], 'stop 1-26-0, start 1-25-2'],
   [
     'because its signature is wrong',
@@ -70,9 +83,9 @@ for (const [when, inputs, expected] of failures)
   });
 
 test('a proxy that does not get ready is given up after two minutes', () => {
-  const [state] = run(onOld, ...toNew.slice(0, 2));
-  assert.equal(dueAtMs(usualHostPolicy, state), 121_000);
-  const [next, effects] = transition(usualHostPolicy, state, { kind: 'tick' }, 121_000);
+  const [state] = run(onOld, ...toNew.slice(0, 3));
+  assert.equal(dueAtMs(usualHostPolicy, state), 122_000);
+  const [next, effects] = transition(usualHostPolicy, state, { kind: 'tick' }, 122_000);
   assert.deepEqual([next.failed?.because, effects[0]?.kind], ['it was not ready after 120 s', 'stop']);
 });
 
@@ -81,6 +94,7 @@ test('a download is tried again, with longer pauses', () => {
   const pauses: number[] = [];
   for (let i = 0; i < 9; i++) {
     const failure = { kind: 'fetch-failed', revision: '1-26-0', because: 'disk full', isFinal: false } as const;
+    if (i % 2 === 0) [state] = run(state, downloaded);
     [state] = transition(usualHostPolicy, state, failure, 0);
     pauses.push((dueAtMs(usualHostPolicy, state) ?? 0) / 1000);
     [state] = transition(usualHostPolicy, state, { kind: 'tick' }, 600_000);
@@ -91,11 +105,11 @@ test('a download is tried again, with longer pauses', () => {
 test('a tag that changes back during the drain is followed at once', () => {
   const [state, effects] = run(onOld, ...toNew, tag('1-25-2'), drained('1-25-2'));
   assert.deepEqual(effects.slice(-2), ['keep 1-26-0+1-25-2, fetch 1-25-2', '']);
-  assert.deepEqual([state.serving, state.phase.at], ['1-26-0', 'fetching']);
+  assert.deepEqual([state.serving, state.phase.at], ['1-26-0', 'downloading']);
 });
 
 test('a tag that changes back while the new proxy joins is followed when that proxy is ready', () => {
-  const [, effects] = run(onOld, ...toNew.slice(0, 3), tag('1-25-2'), ready('1-26-0'));
+  const [, effects] = run(onOld, ...toNew.slice(0, 4), tag('1-25-2'), ready('1-26-0'));
   assert.deepEqual(effects.slice(-2), ['', 'intercept 1-26-0, drain 1-25-2, keep 1-26-0+1-25-2, fetch 1-25-2']);
 });
 

@@ -1,10 +1,12 @@
 // How a virtual machine changes its proxy:
 //
-//   idle ──▶ fetching ──▶ testing ──▶ joining ──▶ draining ──▶ idle, with the new revision
-//              │ ▲ │         │           │            │
-//              └─┘ └─────────┴───────────┴────────────┴──────▶ idle, with the old revision; the new one has failed
+//   idle ──▶ downloading ──▶ verifying ──▶ staged ──▶ testing ──▶ joining ──▶ draining ──▶ idle, with the new revision
+//              │ ▲             │ │                      │           │            │
+//              └─┴─────────────┘ └──────────────────────┴───────────┴────────────┴───────▶ idle; the new one has failed
 //
-// - fetching: the artifact is downloaded, verified and unpacked; other problems than a wrong artifact are tried again
+// - downloading: the signed metadata and the archive arrive; a version that is on the disk is staged at once
+// - verifying: the archive is checked and unpacked; other problems than a wrong artifact are tried again
+// - staged: the version is complete on the disk, and nothing of it runs
 // - testing: the new proxy loads its configuration where no connection of a client reaches it
 // - joining: the new proxy listens on the same ports as the old one
 // - draining: the old proxy has closed its ports and waits for its connections
@@ -15,15 +17,16 @@ import { revisionNameProblem } from '../../std/revision-name.ts';
 import type { HostEffect, HostInput, HostPolicy, HostState, Phase } from './state.ts';
 
 export type Step = readonly [HostState, readonly HostEffect[]];
+type FetchInput = Extract<HostInput, { kind: 'downloaded' | 'fetched' | 'fetch-failed' }>;
 
 export function transition(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {
   switch (input.kind) {
     case 'tag':
       return onTag(state, input.text);
+    case 'downloaded':
     case 'fetched':
-      return onFetched(state, input.revision, nowMs);
     case 'fetch-failed':
-      return onFetchFailed(policy, state, input, nowMs);
+      return onFetch(policy, state, input, nowMs);
     case 'ready':
       return onReady(state, input.revision, nowMs);
     case 'drained':
@@ -39,7 +42,8 @@ export function transition(policy: HostPolicy, state: HostState, input: HostInpu
 
 /** When the next `tick` is due; undefined if none is. */
 export function dueAtMs(policy: HostPolicy, { phase }: HostState): number | undefined {
-  if (phase.at === 'fetching') return phase.retryAtMs;
+  if (phase.at === 'downloading') return phase.retryAtMs;
+  if (phase.at === 'staged') return phase.sinceMs;
   return phase.at === 'testing' || phase.at === 'joining' ? phase.sinceMs + policy.startMs : undefined;
 }
 
@@ -55,7 +59,7 @@ function onTag(state: HostState, text = ''): Step {
   if (state.phase.at === 'draining') return finish(requested, state.phase.revision);
   // An Envoy that is still starting cannot drain, but it may get connections. So the next change begins when it is ready.
   if (state.phase.at === 'joining' && state.serving !== undefined) return [requested, []];
-  const unfinished = 'revision' in state.phase && state.phase.at !== 'fetching' ? [stop(state.phase.revision)] : [];
+  const unfinished = hasNewProxy(state.phase) ? [stop(state.phase.revision)] : [];
   return after(begin({ ...requested, phase: idle }), unfinished);
 }
 
@@ -64,32 +68,30 @@ function begin(state: HostState): Step {
   const { requested, serving, failed } = state;
   if (requested === undefined || requested === serving || requested === failed?.revision) return [state, []];
   return [
-    { ...state, phase: { at: 'fetching', revision: requested, attempts: 1 } },
+    { ...state, phase: { at: 'downloading', revision: requested, attempts: 1 } },
     [{ kind: 'fetch', revision: requested }],
   ];
 }
 
-function onFetched(state: HostState, revision: string, nowMs: number): Step {
-  if (!isAt(state, 'fetching', revision)) return [state, []];
+function onFetch(policy: HostPolicy, state: HostState, input: FetchInput, nowMs: number): Step {
+  const { phase } = state;
+  const { revision } = input;
+  if ((phase.at !== 'downloading' && phase.at !== 'verifying') || phase.revision !== revision) return [state, []];
+  const { attempts } = phase;
+  if (input.kind === 'downloaded') return [{ ...state, phase: { at: 'verifying', revision, attempts } }, []];
+  if (input.kind === 'fetched') return [{ ...state, phase: { at: 'staged', revision, sinceMs: nowMs } }, []];
+  if (input.isFinal) return fail(state, input.because);
+  const pauseMs = Math.min(policy.longestRetryMs, policy.retryMs * 2 ** (attempts - 1));
+  const message = `cannot download ${revision}: ${input.because}; next attempt in ${pauseMs / 1000} s`;
+  const retry = { at: 'downloading', revision, attempts: attempts + 1, retryAtMs: nowMs + pauseMs } as const;
+  return [{ ...state, phase: retry }, [{ kind: 'log', level: 'warn', message }]];
+}
+
+function startStaged(state: HostState, revision: string, nowMs: number): Step {
   // Without a proxy that serves, there is nothing to protect from a test.
   const isFirst = state.serving === undefined;
   const phase = { at: isFirst ? 'joining' : 'testing', revision, sinceMs: nowMs } as const;
   return [{ ...state, phase }, [{ kind: isFirst ? 'start' : 'test', revision }]];
-}
-
-function onFetchFailed(
-  policy: HostPolicy,
-  state: HostState,
-  { revision, because, isFinal }: Extract<HostInput, { kind: 'fetch-failed' }>,
-  nowMs: number,
-): Step {
-  const { phase } = state;
-  if (phase.at !== 'fetching' || phase.revision !== revision) return [state, []];
-  if (isFinal) return fail(state, because);
-  const pauseMs = Math.min(policy.longestRetryMs, policy.retryMs * 2 ** (phase.attempts - 1));
-  const message = `cannot download ${revision}: ${because}; next attempt in ${pauseMs / 1000} s`;
-  const retry = { ...phase, attempts: phase.attempts + 1, retryAtMs: nowMs + pauseMs };
-  return [{ ...state, phase: retry }, [{ kind: 'log', level: 'warn', message }]];
 }
 
 function onReady(state: HostState, revision: string, nowMs: number): Step {
@@ -125,7 +127,7 @@ function onDrained(state: HostState, revision: string): Step {
 
 function onExit(state: HostState, { revision, because }: Extract<HostInput, { kind: 'exited' }>): Step {
   const { phase, serving } = state;
-  if ('revision' in phase && phase.at !== 'fetching' && phase.revision === revision) return fail(state, because);
+  if (hasNewProxy(phase) && phase.revision === revision) return fail(state, because);
   if (revision !== serving) return [state, []];
   return [
     state,
@@ -153,7 +155,8 @@ function fail(state: HostState, because: string): Step {
 function onTick(policy: HostPolicy, state: HostState, nowMs: number): Step {
   const { phase } = state;
   if (nowMs < (dueAtMs(policy, state) ?? Number.POSITIVE_INFINITY)) return [state, []];
-  if (phase.at !== 'fetching') return fail(state, `it was not ready after ${policy.startMs / 1000} s`);
+  if (phase.at === 'staged') return startStaged(state, phase.revision, nowMs);
+  if (phase.at !== 'downloading') return fail(state, `it was not ready after ${policy.startMs / 1000} s`);
   return [{ ...state, phase: { ...phase, retryAtMs: undefined } }, [{ kind: 'fetch', revision: phase.revision }]];
 }
 
@@ -164,7 +167,7 @@ function onTick(policy: HostPolicy, state: HostState, nowMs: number): Step {
 function onResume(state: HostState, nowMs: number): Step {
   const { phase, serving } = state;
   const start: readonly HostEffect[] = serving === undefined ? [] : [{ kind: 'start', revision: serving }];
-  if (phase.at === 'idle' || phase.at === 'fetching') return after(begin({ ...state, phase: idle }), start);
+  if (!hasNewProxy(phase)) return after(begin({ ...state, phase: idle }), start);
   const { revision } = phase;
   const isTest = phase.at === 'testing';
   return [
@@ -174,6 +177,10 @@ function onResume(state: HostState, nowMs: number): Step {
 }
 
 const idle: Phase = { at: 'idle' };
+
+function hasNewProxy(phase: Phase): phase is Phase & { at: 'testing' | 'joining' | 'draining' } {
+  return phase.at === 'testing' || phase.at === 'joining' || phase.at === 'draining';
+}
 
 function isAt({ phase }: HostState, at: Phase['at'], revision: string): boolean {
   return phase.at === at && phase.at !== 'idle' && phase.revision === revision;

@@ -20,16 +20,18 @@ export type Phase =
   | { readonly at: 'idle' }
   /** With `retryAtMs`, the last attempt failed, for example because the disk is full. */
   | {
-      readonly at: 'fetching';
+      readonly at: 'downloading' | 'verifying';
       readonly revision: string;
       readonly attempts: number;
       readonly retryAtMs?: number | undefined;
     }
-  | { readonly at: 'testing' | 'joining' | 'draining'; readonly revision: string; readonly sinceMs: number };
+  | { readonly at: 'staged' | 'testing' | 'joining' | 'draining'; readonly revision: string; readonly sinceMs: number };
 
 export type HostInput =
   /** The text of the tag; undefined if it is missing or cannot be read. */
   | { readonly kind: 'tag'; readonly text: string | undefined }
+  /** All bytes have arrived. `fetched` or `fetch-failed` follows. */
+  | { readonly kind: 'downloaded'; readonly revision: string }
   | { readonly kind: 'fetched'; readonly revision: string }
   /** `isFinal`: the artifact itself is wrong, for example its signature, so another attempt cannot help. */
   | { readonly kind: 'fetch-failed'; readonly revision: string; readonly because: string; readonly isFinal: boolean }
