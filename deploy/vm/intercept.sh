@@ -5,4 +5,4 @@ set -eu
 sysctl -q -w net.ipv4.tcp_migrate_req=1
 # mxrc must reach the report of mxagent also while no proxy works.
 export ISTIO_LOCAL_EXCLUDE_PORTS="${ISTIO_LOCAL_EXCLUDE_PORTS:+$ISTIO_LOCAL_EXCLUDE_PORTS,}$PROXY_REPORT_PORT"
-exec "$(dirname "$0")/agent" istio-iptables --reconcile -g "$(id -g "${ENVOY_USER:-istio-proxy}")" --dns-port "$PROXY_DNS_PORT"
+exec "$(dirname "$0")/agent" istio-iptables --reconcile -g "$(id -g "${ENVOY_USER:-istio-proxy}")"

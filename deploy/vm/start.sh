@@ -16,8 +16,9 @@ export GRPC_XDS_BOOTSTRAP="$PWD/grpc-bootstrap.json"
 address=$(cat "$version/discovery-address")
 export CA_ADDR="$address" CA_ROOT_CA="$version/root-cert.pem" XDS_ROOT_CA="$version/root-cert.pem"
 export ISTIO_BOOTSTRAP="$version/bootstrap.json"
-export DNS_PROXY_ADDR="localhost:$PROXY_DNS_PORT"
-export PROXY_CONFIG="{discoveryAddress: '$address', binaryPath: '$version/envoy', configPath: '$PWD/config', drainDuration: ${PROXY_DRAIN:-10s}, proxyAdminPort: $PROXY_ADMIN_PORT, statusPort: $PROXY_STATUS_PORT}"
+# The old and the new agent share the status port and the DNS port. mxagent checks each agent on a port of its own.
+export FAIRWAY_PRIVATE_STATUS_PORT="$PROXY_STATUS_PORT"
+export PROXY_CONFIG="{discoveryAddress: '$address', binaryPath: '$version/envoy', configPath: '$PWD/config', drainDuration: ${PROXY_DRAIN:-10s}, proxyAdminPort: $PROXY_ADMIN_PORT}"
 
 # While it starts, another proxy serves. So the machine must not become unhealthy, which would remove it from its Services.
 export FAIRWAY_HEALTH_AFTER_READY=true

@@ -51,8 +51,8 @@ export interface HostNet {
   readonly dial: (target: DialTarget) => Promise<DialResult>;
   /** Calls grpc.health.v1.Health/Check over HTTP/2 without TLS. */
   readonly grpcHealth: (target: DialTarget, service: string) => Promise<DialResult | { readonly kind: 'not-serving' }>;
-  /** Listens on all addresses of the machine. Rejects if the port is in use. */
-  readonly serve: (port: number, answer: RequestHandler) => Promise<Server>;
+  /** Listens on all addresses of the machine. Rejects if the port is in use, unless both servers share it (SO_REUSEPORT). */
+  readonly serve: (port: number, answer: RequestHandler, options?: { readonly isShared: boolean }) => Promise<Server>;
   /** Listens on one address and reports the text that each connection sent. */
   readonly listen: (
     at: { readonly host: string; readonly port: number },

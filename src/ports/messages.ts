@@ -9,6 +9,11 @@ export interface SocketAddress {
   readonly port: number;
 }
 
+export interface ListenAddress extends SocketAddress {
+  /** Other processes of the same user may listen there too (SO_REUSEPORT). */
+  readonly isShared?: boolean;
+}
+
 /** Returns the response to a message; undefined means no response. */
 export type MessageHandler = (message: Uint8Array) => Promise<Uint8Array | undefined>;
 
@@ -31,7 +36,7 @@ export interface Listener {
 
 export interface HostMessages {
   /** Responds to each message that arrives at an address; rejects if the address is in use. */
-  readonly serve: (transport: Transport, at: SocketAddress, reply: MessageHandler) => Promise<Listener>;
+  readonly serve: (transport: Transport, at: ListenAddress, reply: MessageHandler) => Promise<Listener>;
   /** Sends one message from a new port and waits for the response. */
   readonly ask: (transport: Transport, to: SocketAddress, question: MessageRequest) => Promise<MessageResult>;
 }

@@ -4,6 +4,7 @@ import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type {
   HostMessages,
+  ListenAddress,
   Listener,
   MessageHandler,
   MessageRequest,
@@ -22,12 +23,12 @@ export const nodeMessages: HostMessages = {
   ask: (transport, to, question) => (transport === 'udp' ? askUdp(to, question) : askTcp(to, question)),
 };
 
-function udpSocket(host: string): UdpSocket {
-  return createSocket(host.includes(':') ? { type: 'udp6', ipv6Only: true } : { type: 'udp4' });
+function udpSocket(host: string, reusePort = false): UdpSocket {
+  return createSocket(host.includes(':') ? { type: 'udp6', ipv6Only: true, reusePort } : { type: 'udp4', reusePort });
 }
 
-async function serveUdp({ host, port }: SocketAddress, reply: MessageHandler): Promise<Listener> {
-  const socket = udpSocket(host);
+async function serveUdp({ host, port, isShared = false }: ListenAddress, reply: MessageHandler): Promise<Listener> {
+  const socket = udpSocket(host, isShared);
   socket.on('message', (message, { address, port: from }) => {
     void reply(message).then((bytes) => {
       if (bytes !== undefined && isOpen) socket.send(bytes, from, address, () => undefined);
@@ -55,7 +56,7 @@ function started(what: UdpSocket | ReturnType<typeof createServer>, event: strin
   return promise;
 }
 
-async function serveTcp({ host, port }: SocketAddress, reply: MessageHandler): Promise<Listener> {
+async function serveTcp({ host, port, isShared = false }: ListenAddress, reply: MessageHandler): Promise<Listener> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
@@ -63,7 +64,7 @@ async function serveTcp({ host, port }: SocketAddress, reply: MessageHandler): P
     answerAll(socket, reply);
   });
   server.maxConnections = maxConnections;
-  await started(server, 'listening', () => server.listen({ host, port }));
+  await started(server, 'listening', () => server.listen({ host, port, reusePort: isShared }));
   server.on('error', () => undefined);
   const end = (): void => {
     server.close();

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { serve } from './serve.ts';
 
 test('idle connections do not block other clients', async () => {
-  const server = await serve(0, () => Promise.resolve({ status: 200, body: 'ready' }), 2);
+  const server = await serve(0, () => Promise.resolve({ status: 200, body: 'ready' }), { mostConnections: 2 });
   const open = async (): Promise<Socket> => {
     const socket = connect(server.port, '127.0.0.1').on('error', () => {});
     await once(socket, 'connect');

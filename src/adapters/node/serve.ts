@@ -6,7 +6,12 @@ import {
   type RequestListener,
   type ServerResponse,
 } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import {
+  type AddressInfo,
+  createServer as createTcpServer,
+  type ListenOptions,
+  type Server as TcpServer,
+} from 'node:net';
 import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGzip, createZstdCompress } from 'node:zlib';
@@ -28,27 +33,50 @@ const longestAnswerMs = 60_000;
 const maxConnections = 4000;
 
 /** Listens on a port of all addresses; port 0 selects a free one. Rejects if the port is in use. */
-export async function serve(port: number, answer: RequestHandler, mostConnections = maxConnections): Promise<Server> {
-  const listener: RequestListener = (request, response) => {
-    reply(answer, request, response).catch(() => response.destroy());
-  };
-  const server = createServer(limits, limitPipelining(listener));
+export async function serve(
+  port: number,
+  answer: RequestHandler,
+  { isShared = false, mostConnections = maxConnections } = {},
+): Promise<Server> {
+  const server = createServer(limits, limitPipelining(handlerOf(answer, isShared)));
   // Leaves half of the file descriptors for the responses.
   limitConnections(server, Math.min(mostConnections, Math.floor(processUsage().maxOpenFiles / 2)));
-  await listen(server, port, '::').catch((error: NodeJS.ErrnoException) => {
+  server.on('clientError', (_, socket) => rejectMalformed(socket));
+  const listener = isShared ? acceptFor(server) : server;
+  await listenEverywhere(listener, { port, reusePort: isShared });
+  return {
+    port: (listener.address() as AddressInfo).port,
+    close: () => listener.close(),
+    end: () => {
+      listener.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+/** Bun's HTTP server ignores `reusePort`. A TCP server also keeps connections whose request has not arrived when it closes. */
+function acceptFor(server: NodeServer): TcpServer {
+  return createTcpServer({ allowHalfOpen: true }, (socket) => {
+    const limit = setTimeout(() => socket.destroy(), longestAnswerMs).unref();
+    socket.once('close', () => clearTimeout(limit));
+    server.emit('connection', socket);
+  });
+}
+
+async function listenEverywhere(server: TcpServer, at: ListenOptions): Promise<void> {
+  await listen(server, { ...at, host: '::' }).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EAFNOSUPPORT' && error.code !== 'EADDRNOTAVAIL') throw error;
-    return listen(server, port, '0.0.0.0');
+    return listen(server, { ...at, host: '0.0.0.0' });
   });
   // Without free file descriptors a connection is lost, but the server continues.
   server.on('error', () => undefined);
-  server.on('clientError', (_, socket) => rejectMalformed(socket));
-  return {
-    port: (server.address() as AddressInfo).port,
-    close: () => server.close(),
-    end: () => {
-      server.close();
-      server.closeAllConnections();
-    },
+}
+
+function handlerOf(answer: RequestHandler, isShared: boolean): RequestListener {
+  return (request, response) => {
+    // A kept connection could not move to the other server.
+    if (isShared) response.setHeader('connection', 'close');
+    reply(answer, request, response).catch(() => response.destroy());
   };
 }
 
@@ -58,10 +86,10 @@ function rejectMalformed(socket: Duplex): void {
   else socket.destroy();
 }
 
-function listen(server: NodeServer, port: number, host: string): Promise<void> {
+function listen(server: TcpServer, at: ListenOptions): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   server.once('error', reject);
-  server.listen({ port, host }, () => {
+  server.listen(at, () => {
     server.off('error', reject);
     resolve();
   });

@@ -11,10 +11,10 @@ import { withTlsLimits } from './grpc-tls.ts';
 import { createIdentity, type Identity } from './identity/identity.ts';
 import { logTo } from './log.ts';
 import type { Context } from './part.ts';
+import { createPorts } from './ports.ts';
 import { proxyTable } from './settings/proxy.ts';
 import { readTable } from './settings/table.ts';
 import type { Env } from './sources.ts';
-import { createStatusServer } from './status/status.ts';
 import type { OwnTypes } from './xds/server.ts';
 import { createXdsProxy } from './xds/xds.ts';
 
@@ -50,14 +50,17 @@ async function run(config: AgentConfig, context: Context): Promise<number> {
     config.envoy === undefined
       ? withoutEnvoy(agentFacts, config.policy)
       : createEnvoy(config.envoy, context, { agentFacts, closeStatusPort: () => status.close() });
-  const status = createStatusServer(config.status, context, { proxy, dns, identity, xds });
+  const { status, early, handOver } = createPorts(config.status, context, { proxy, dns, identity, xds });
 
-  host.processes.onTerminate(() => proxy.feed({ kind: 'terminate' }));
+  host.processes.onTerminate(() => {
+    handOver();
+    proxy.feed({ kind: 'terminate' });
+  });
   // The status server starts first, so that probes get a response during the start. Envoy starts last, because it needs all other parts.
   const problem =
     (await status.start()) ??
     (await proxy.stopOld()) ??
-    (await dns?.start()) ??
+    (await early?.start()) ??
     (await identity.start()) ??
     (await xds.start()) ??
     writeGrpcBootstrap(config.grpcBootstrap, host) ??

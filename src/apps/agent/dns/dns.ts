@@ -3,13 +3,16 @@
 import { parseResolvConf, podDomains } from '../../../core/sidecar/dns/index.ts';
 import { prng } from '../../../core/std/prng.ts';
 import type { Host } from '../../../ports/host.ts';
-import type { Listener, SocketAddress, Transport } from '../../../ports/messages.ts';
+import type { ListenAddress, Listener, SocketAddress, Transport } from '../../../ports/messages.ts';
 import type { Context, Part } from '../part.ts';
 import type { Forwarding } from './forward.ts';
 import type { DnsOptions } from './options.ts';
 import { type Responder, responder } from './responder.ts';
 
-export type DnsProxy = Part & Omit<Responder, 'respond'>;
+export interface DnsProxy extends Part, Omit<Responder, 'respond'> {
+  /** Stops as soon as no query waits for its answer. */
+  readonly close: () => void;
+}
 
 const defaultAddress = 'localhost:15053';
 const resolvConf = '/etc/resolv.conf';
@@ -30,19 +33,43 @@ export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy 
     forwarding: forwardingTo(servers, options, context),
     nowMs: host.clock.nowMs,
   });
+  const queries = trackQueries(respond, host);
   let listeners: readonly Listener[] = [];
   const start = async (): Promise<string | undefined> => {
     if (text === undefined) return `DNS proxy: cannot read ${path}`;
     try {
       const places = listenPlaces(listenAddress(options, context), servers);
-      listeners = await listenAll(host, places, respond);
+      listeners = await listenAll(
+        host,
+        places.map((place) => ({ ...place, isShared: options.isShared === true })),
+        queries.respond,
+      );
       log('info', 'DNS proxy started', { addresses: places.map((place) => `${place.host} ${place.port}`), servers });
       return undefined;
     } catch (error) {
       return `DNS proxy: ${String(error)}`;
     }
   };
-  return { ...table, start, stop: () => listeners.forEach((listener) => listener.end()) };
+  const stop = (): void => listeners.forEach((listener) => listener.end());
+  return { ...table, start, stop, close: () => queries.whenIdle(stop) };
+}
+
+const checkIdleEveryMs = 10;
+
+function trackQueries(
+  respond: Responder['respond'],
+  { clock }: Host,
+): Pick<Responder, 'respond'> & { readonly whenIdle: (run: () => void) => void } {
+  let unanswered = 0;
+  const whenIdle = (run: () => void): void =>
+    void clock.after(checkIdleEveryMs, () => (unanswered === 0 ? run() : whenIdle(run)));
+  return {
+    whenIdle,
+    respond: (transport, bytes) => {
+      unanswered++;
+      return respond(transport, bytes).finally(() => unanswered--);
+    },
+  };
 }
 
 function readResolvConf(
@@ -85,7 +112,7 @@ export function listenPlaces(address: string, servers: readonly string[]): reado
 /** Listens by UDP and TCP at each place. Rejects, and listens nowhere, if one of them is taken. */
 async function listenAll(
   host: Host,
-  places: readonly SocketAddress[],
+  places: readonly ListenAddress[],
   respond: Responder['respond'],
 ): Promise<readonly Listener[]> {
   const listeners: Listener[] = [];

@@ -4,6 +4,8 @@ import type { Sources } from '../sources.ts';
 export interface DnsOptions {
   /** HOST:PORT. `localhost` means loopback in each IP family that the servers of resolv.conf have. */
   readonly address: string;
+  /** Other agents may listen there too. */
+  readonly isShared?: boolean;
   readonly namespace: string;
   /** The proxy's domain, of the form `NAMESPACE.svc.cluster.local`. */
   readonly domain: string;
@@ -21,6 +23,7 @@ export function dnsOptions({ role, settings }: Pick<Sources, 'role' | 'settings'
   const { podNamespace: namespace, domain } = settings;
   return {
     address: settings.dnsProxyAddress,
+    isShared: settings.privateStatusPort !== 0,
     namespace,
     domain: domain === '' ? `${namespace}.svc.cluster.local` : domain,
     forwardParallel: settings.dnsForwardParallel,

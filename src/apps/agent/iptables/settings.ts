@@ -81,7 +81,6 @@ export const iptablesTable = {
     'false',
     flag('redirect-dns', 'redirect DNS queries to the agent', { alsoEnv: 'ISTIO_META_DNS_CAPTURE' }),
   ),
-  dnsPort: port('15053', flag('dns-port', 'port of the agent for DNS queries')),
   captureAllDns: bool(
     'false',
     flag('capture-all-dns', 'redirect all DNS queries, not only those to the servers of resolv.conf'),

@@ -136,6 +136,10 @@ export const proxyTable = {
     env: 'FAIRWAY_DRAIN_OUTBOUND',
     doc: 'the drain of a sidecar includes its outbound listeners, because another proxy on the same ports serves the application. `mxagent` needs it',
   }),
+  privateStatusPort: port('0', {
+    env: 'FAIRWAY_PRIVATE_STATUS_PORT',
+    doc: 'a second status port, of this agent alone. If it is not 0, the agent shares the status port and the DNS port with other agents, from the first successful readiness check on this port until SIGTERM. `mxagent` needs it',
+  }),
   appRunning: text('', {
     env: 'FAIRWAY_APP_RUNNING',
     doc: 'files, separated by `:`, that exist as long as the containers of the application run. `wait-for-app` waits until none exists. `fairway pod run` sets it; elsewhere an application can keep such a file in a shared volume',

@@ -6,6 +6,8 @@ import type { Sources } from '../sources.ts';
 export interface StatusOptions {
   /** 0: there is no status port. */
   readonly port: number;
+  /** If it is not 0, other agents may listen on every port but this one. */
+  readonly privatePort: number;
   readonly probes: ProbeOptions;
   readonly metrics: MetricsOptions;
 }
@@ -35,6 +37,7 @@ export function statusOptions({ role, settings, proxyConfig, addresses, ...app }
   const loopback = loopbackOf(addresses);
   return {
     port: statusPort,
+    privatePort: settings.privateStatusPort,
     probes: {
       probes: app.probes,
       appHost: settings.probeLocalhost ? loopback : (addresses[0] ?? loopback),

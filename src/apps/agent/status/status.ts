@@ -27,13 +27,14 @@ export interface ReportedParts {
 }
 
 export function createStatusServer(options: StatusOptions, context: Context, parts: ReportedParts): StatusServer {
-  const { port } = options;
+  const { port, privatePort } = options;
+  const isShared = privatePort !== 0 && port !== privatePort;
   let server: Server | undefined;
   return {
     start: async () => {
       if (port === 0) return undefined;
       try {
-        server = await context.host.net.serve(port, createHandler(options, context, parts));
+        server = await context.host.net.serve(port, createHandler(options, context, parts), { isShared });
         return undefined;
       } catch (error) {
         return `status port ${port}: ${String(error)}`;

@@ -21,7 +21,7 @@ export function slotPath({ run }: Folders, slot: number): string {
 export const slots: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7];
 
 /** Ports on loopback that proxies cannot share. */
-export function portsOf(slot: number): { readonly admin: number; readonly status: number; readonly dns: number } {
-  const admin = 15_200 + 3 * slot;
-  return { admin, status: admin + 1, dns: admin + 2 };
+export function portsOf(slot: number): { readonly admin: number; readonly status: number } {
+  const admin = 15_200 + 2 * slot;
+  return { admin, status: admin + 1 };
 }

@@ -76,7 +76,6 @@ export function proxyEnvironment(folders: Folders, revision: string, slot: numbe
     PROXY_FOLDER: slotPath(folders, slot),
     PROXY_ADMIN_PORT: String(ports.admin),
     PROXY_STATUS_PORT: String(ports.status),
-    PROXY_DNS_PORT: String(ports.dns),
     PROXY_REPORT_PORT: String(reportPort),
   };
 }

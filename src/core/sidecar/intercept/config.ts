@@ -38,7 +38,6 @@ export interface InterceptFlags {
   readonly outboundPort: number;
   readonly inboundPort: number;
   readonly tunnelPort: number;
-  readonly dnsPort: number;
   readonly uid: string;
   readonly gid: string;
   readonly mode: string;
@@ -68,6 +67,8 @@ export interface HostNetwork {
   readonly nameservers: readonly string[];
 }
 
+const dnsPort = 15_053;
+
 /** The configuration is only valid if there are no problems. */
 export function interceptConfig(
   flags: InterceptFlags,
@@ -83,7 +84,7 @@ export function interceptConfig(
     outboundPort: flags.outboundPort,
     inboundPort: flags.inboundPort,
     tunnelPort: flags.tunnelPort,
-    dnsPort: flags.dnsPort,
+    dnsPort,
     uids,
     gids: flags.gid === '' ? uids : list.words('proxy-gid', flags.gid, /^[\w.-]+$/),
     mode: flags.mode === 'TPROXY' ? 'TPROXY' : 'REDIRECT',

@@ -5,7 +5,6 @@ export const defaultFlags: InterceptFlags = {
   outboundPort: 15_001,
   inboundPort: 15_006,
   tunnelPort: 15_008,
-  dnsPort: 15_053,
   uid: '1337',
   gid: '1337',
   mode: '',

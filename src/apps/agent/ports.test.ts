@@ -1,0 +1,43 @@
+// When an agent listens on shared ports. test/vm hands them over between real agents.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Host, RequestHandler, ServerRequest } from '../../ports/host.ts';
+import { createPorts } from './ports.ts';
+import { fakeHost } from './testing/fake-host.ts';
+
+function startAgent(dnsProblem?: string) {
+  const fake = fakeHost();
+  const handlers = new Map<number, RequestHandler>();
+  const open = new Set<number>();
+  const serve: Host['net']['serve'] = (port, handler) => {
+    handlers.set(port, handler);
+    open.add(port);
+    return Promise.resolve({ port, close: () => open.delete(port), end: () => open.delete(port) });
+  };
+  const proxy = { isReady: false, readiness: () => Promise.resolve({ ready: proxy.isReady, reason: 'not ready' }) };
+  const dns = { start: () => Promise.resolve(dnsProblem ?? void open.add(15_053)), close: () => open.delete(15_053) };
+  const options = { port: 15_020, privatePort: 15_201, probes: { probes: new Map() }, metrics: { targets: [] } };
+  const context = { host: { ...fake, net: { ...fake.net, serve } }, log: () => undefined };
+  const ports = createPorts(options as never, context, { proxy, dns, xds: {} } as never);
+  void ports.status.start();
+  const check = async (port: number) =>
+    (await handlers.get(port)?.({ path: '/healthz/ready' } as ServerRequest))?.status;
+  return { ports, proxy, open, check };
+}
+
+test('shared ports are open from the first successful check until the handover', async () => {
+  const { ports, proxy, open, check } = startAgent();
+  assert.deepEqual([await check(15_201), ports.early, ...open], [503, undefined, 15_201]);
+  proxy.isReady = true;
+  assert.deepEqual([await check(15_201), ...open], [200, 15_201, 15_020, 15_053]);
+  ports.handOver();
+  proxy.isReady = false;
+  assert.deepEqual([await check(15_201), ...open], [503, 15_201]);
+  assert.equal(await check(15_020), 200, 'a request that was accepted before');
+});
+
+test('an agent that cannot share a port does not get ready', async () => {
+  const { proxy, check } = startAgent('the port is in use');
+  proxy.isReady = true;
+  assert.equal(await check(15_201), 503);
+});
