@@ -120,7 +120,7 @@ function startIstiod({ revision, environment }: Mesh, address: string): void {
   const listen = Object.entries(ports).flatMap(([flag, port]) => [`--${flag}`, `${address}:${port}`]);
   const env = {
     REVISION: revision,
-    POD_NAME: nameOf(revision),
+    POD_NAME: `${nameOf(revision)}-7c9d5b6f4-x2k8p`, // as in a Deployment; WorkloadEntries name their istiod by it
     POD_NAMESPACE: namespace,
     CLUSTER_ID: 'Kubernetes',
     JWT_POLICY: 'third-party-jwt',

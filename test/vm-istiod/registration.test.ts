@@ -1,6 +1,6 @@
 // The WorkloadEntry of a machine, while its proxy and its control plane change.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -12,7 +12,7 @@ import { eventually, type Istiod, type Mesh, startMeshOnBridge } from '../istiod
 import { goSource } from '../rig/build.ts';
 import type { Machine, MachineOptions } from '../vm/machine.ts';
 import { ports } from '../vm/ports.ts';
-import { assertNothingLost } from '../vm/scripts.ts';
+import { assertNothingLost, startScript } from '../vm/scripts.ts';
 import { Site } from '../vm/site.ts';
 
 /** istiod removes an entry 10 s after its proxy has disconnected. */
@@ -50,6 +50,7 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   const curl = ['curl', '-sf', '--noproxy', '*', `http://${machine.address}:${ports.app}`];
   await eventually('the proxy forwards HTTP', () => site.outside.run(...curl).status === 0);
   const client = await site.startClient(100);
+  const checks = await startScript(machine.inside, 'agent-client.ts', ports.envoyStatus, 'vm.shop.svc.cluster.local');
   for (const [revision, result, controllers] of changes) {
     const before = list();
     machine.setTag(revision);
@@ -60,13 +61,27 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
       controllers.map((each) => `MODIFIED ${healthyAt(each)}`),
     );
   }
+  assertPlanned(site, mesh);
   await moveByRollouts(t, { site, mesh, machine });
   await sleep(removalMs);
   assert.equal(list().items.map(summarize).join(), healthyAt('1-32-0'));
   await assertNothingLost(t, client);
+  await assertNothingLost(t, checks);
   machine.app?.kill();
   await eventually('the entry is not healthy', () => list().items.map(summarize).join().endsWith(' False'));
 });
+
+/** `snapshot` and `plan` find the machine by the entry that istiod has written. */
+function assertPlanned({ folder }: Site, { kubeconfig }: Mesh): void {
+  const input = execFileSync(process.execPath, [cli, 'snapshot', '--kubeconfig', kubeconfig], { encoding: 'utf8' });
+  const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: '1-31-0', count: 1 }];
+  assert.partialDeepStrictEqual(JSON.parse(input), { machines }, input);
+  put(folder, 'old.yml', 'production: {1-31-0: 100}');
+  put(folder, 'new.yml', 'production: {1-32-0: 100}');
+  const plan = [cli, 'plan', '--from', 'old.yml', '--to', 'new.yml', '--snapshot', '-'];
+  const { stdout, stderr } = spawnSync(process.execPath, plan, { cwd: folder, input, encoding: 'utf8' });
+  assert.match(stdout, /\b1 VM\b/, `${stdout}${stderr}`);
+}
 
 /** The mover sets the tag. The old proxy connects again during its drain, as it does when istiod closes an old connection. */
 async function moveByRollouts(
@@ -129,6 +144,8 @@ function configureMachine(site: Site, mesh: Mesh, istiods: readonly Istiod[]): M
     ISTIO_META_AUTO_REGISTER_GROUP: 'vm',
     ISTIO_META_CLUSTER_ID: 'Kubernetes',
     ISTIO_METAJSON_LABELS: '{"app":"vm"}',
+    ISTIO_META_DNS_CAPTURE: 'true',
+    CAPTURE_ALL_DNS: 'true',
     POD_NAMESPACE: 'shop',
     SERVICE_ACCOUNT: 'cart',
   };
@@ -164,7 +181,7 @@ interface EntryList {
 /** The name, the istiod that controls it, and the health. */
 function summarize({ metadata: { name, annotations }, status }: Entry): string {
   const health = status?.conditions?.find(({ type }) => type === 'Healthy')?.status;
-  return `${name} ${annotations['istio.io/workloadController']} ${health}`;
+  return `${name} ${annotations['istio.io/workloadController']?.replace(/-\w+-\w+$/, '')} ${health}`;
 }
 
 /** A watch also shows states that lasted only a moment. */

@@ -1,13 +1,16 @@
 // One machine has one fault after the other, while it receives and sends requests.
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawnSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { artifact, signing } from '../../src/cli/artifact/testing/published.ts';
+import { dayMs } from '../../src/core/std/duration.ts';
 import { until } from '../envoy/scene.ts';
 import type { Machine } from './machine.ts';
-import { assertNothingLost } from './scripts.ts';
+import { ports } from './ports.ts';
+import { assertNothingLost, startScript } from './scripts.ts';
 import { failsAfterTrial, Site } from './site.ts';
 
 interface Scene {
@@ -15,6 +18,8 @@ interface Scene {
   readonly machine: Machine;
   /** The state folder. */
   readonly disk: string;
+  /** None of them may lose a request. */
+  readonly clients: ChildProcess[];
 }
 
 /** Each step continues where the one before has ended. */
@@ -27,6 +32,13 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     await machine.logs(/connecting to the control plane/);
     await machine.killAgent();
   },
+  'from here on, the status port and DNS always answer': async ({ machine, clients }) => {
+    await until(
+      'the status port',
+      () => machine.inside.run('curl', '-sf', '--noproxy', '*', `127.0.0.1:${ports.status}/healthz/ready`).status === 0,
+    );
+    clients.push(await startScript(machine.inside, 'agent-client.ts', ports.status, 'cart.test'));
+  },
   'a full disk changes nothing': async ({ machine, disk }) => {
     assert.throws(() => writeFileSync(join(disk, 'full'), Buffer.alloc(diskBytes)), /ENOSPC/);
     machine.setTag('1-26-0');
@@ -37,20 +49,49 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     const file = join(site.folder, 'store/metadata/timestamp.json');
     const signed = readFileSync(file, 'utf8');
     writeFileSync(file, signed.replace(/"expires": ?"2/, '"expires":"3'));
-    writeFileSync(join(site.folder, 'store/hang'), '');
+    site.setStoreFault('short');
     rmSync(join(disk, 'full'));
     await machine.logs(/cannot download 1-26-0: .*signed/);
     writeFileSync(file, signed);
   },
-  'a daemon that was killed while the server hangs continues the download': async ({ site, machine, disk }) => {
+  'a server that lies about the length gets nothing installed': async ({ site, machine, disk }) => {
+    await machine.killDaemon(); // the next one does not wait
+    await machine.logs(/cannot download 1-26-0: .*sent only/);
+    site.setStoreFault('endless');
     await machine.killDaemon();
+    await machine.logs(/now verifying[^]*cannot download 1-26-0: .*sent a wrong/);
+    site.setStoreFault('hang');
+    assert.deepEqual(globSync(['versions/*', 'cache/*.part'], { cwd: disk }), ['versions/1-25-2']);
+  },
+  'a machine whose clock is two years behind the store downloads, but does not accept older metadata': async ({
+    site,
+    machine,
+  }) => {
+    const file = join(site.folder, 'store/metadata/timestamp.json');
+    const old = readFileSync(file);
+    await artifact(`publish ${signing}`, site.folder, Date.now() + 730 * dayMs);
+    const current = readFileSync(file);
+    site.storeLog = '';
+    await machine.killDaemon();
+    await until('a download', () => site.storeLog !== '');
+    writeFileSync(file, old);
+    await machine.killDaemon();
+    await machine.logs(/cannot download 1-26-0: .*less than current version/);
+    writeFileSync(file, current);
+  },
+  'a daemon that was killed while the server hangs continues the download': async ({ site, machine, disk }) => {
+    site.storeLog = '';
+    await machine.killDaemon();
+    await until('a download', () => site.storeLog !== '');
     await until('half a download', () => globSync(`${disk}/cache/*.part`).some((file) => statSync(file).size > 0));
-    rmSync(join(site.folder, 'store/hang'));
+    site.setStoreFault('');
+    site.storeLog = '';
     await machine.killDaemon();
     await until('the second half', () => /from byte [1-9]/.test(site.storeLog));
   },
   'a daemon that is killed in each further state finishes the change': async ({ machine }) => {
-    for (const state of ['testing', 'joining', 'draining']) {
+    // `staged` is too short for a signal; core/vm/host tests the restart in it.
+    for (const state of ['verifying', 'testing', 'joining', 'draining']) {
       await machine.logs(new RegExp(`now ${state}`));
       await machine.killDaemon();
     }
@@ -85,13 +126,15 @@ test('a single machine loses no request during faults', async (t) => {
   await site.publish('1-26-0', '1.40.0');
   await site.publish('1-27-0', '1.40.0', failsAfterTrial);
   const disk = mountDisk(t);
-  const machine = await site.addMachine({ env: { MXAGENT_STATE_FOLDER: disk } });
+  const machine = await site.addMachine({
+    env: { MXAGENT_STATE_FOLDER: disk, ISTIO_META_DNS_CAPTURE: 'true', CAPTURE_ALL_DNS: 'true' },
+  });
   machine.setTag('1-25-2');
   await machine.serves('1-25-2');
   const clients = await Promise.all([site.startClient(100), machine.startClient(100)]);
   for (const [title, step] of Object.entries(steps)) {
     t.diagnostic(`${Math.round(process.uptime())} s: ${title}`);
-    await step({ site, machine, disk });
+    await step({ site, machine, disk, clients });
   }
   await Promise.all(clients.map((client) => assertNothingLost(t, client)));
 });

@@ -2,6 +2,8 @@
 export const ports = {
   inbound: 15_006,
   outbound: 15_001,
+  status: 15_020,
+  envoyStatus: 15_021,
   app: 8080,
   elsewhere: 9090,
   controlPlane: 15_012,

@@ -106,6 +106,11 @@ export class Site {
     await publishRevision(revision, this.folder);
   }
 
+  /** `store.ts` describes the faults. */
+  setStoreFault(fault: 'hang' | 'short' | 'endless' | ''): void {
+    writeFileSync(join(this.folder, 'store/fault'), fault);
+  }
+
   /** Starts a machine with its application and mxagent, but without a tag. The names are `vm-1`, `vm-2`, and so on. */
   async addMachine(options: MachineOptions = {}): Promise<Machine> {
     const number = this.#machines.length + 1;
