@@ -49,11 +49,11 @@ export function planMarkdown(plan: Plan): string {
 }
 
 function pairTable(plan: Plan): string {
-  const body = revisionPairs(plan).map(({ from, to, namespaces, pods }) => [
+  const body = revisionPairs(plan).map(({ from, to, namespaces, pods, machines }) => [
     code(from),
     code(to),
     String(namespaces),
-    scaleCell(plan, pods),
+    scaleCell(plan, pods, machines),
   ]);
   return rows(['from', 'to', 'namespaces', 'pods'], body);
 }
@@ -63,7 +63,7 @@ function moveTable(plan: Plan): string {
     code(move.namespace),
     code(move.from ?? '-'),
     code(move.to ?? '-'),
-    scaleCell(plan, move.pods),
+    scaleCell(plan, move.pods, move.machines),
     escape(moveReason(move)),
   ]);
   return rows(['namespace', 'from', 'to', 'pods', 'why'], body);

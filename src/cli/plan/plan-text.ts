@@ -29,7 +29,7 @@ export function planText(plan: Plan, columns?: number): string {
     move.from ?? '-',
     move.to ?? '-',
     scaleCell(plan, move.workloads),
-    scaleCell(plan, move.pods),
+    scaleCell(plan, move.pods, move.machines),
     moveReason(move),
   ]);
   const sections = [

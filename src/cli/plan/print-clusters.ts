@@ -52,7 +52,7 @@ function row([name, plan]: readonly [string, Plan]): string[] {
     name,
     `${moves.length} of ${totals.namespaces}`,
     scaleCell(plan, totals.moving.workloads),
-    scaleCell(plan, totals.moving.pods),
+    scaleCell(plan, totals.moving.pods, totals.moving.machines),
     hasDate(plan) ? new Date(doneByMs).toISOString().slice(0, 'YYYY-MM-DD'.length) : '-',
     pairs.length === 0 ? 'nothing' : pairs.join(', '),
   ];

@@ -28,7 +28,8 @@ function stay(namespaces: number): string {
 }
 
 /** Formats a number of workloads or pods; `-` if the inventory has only names of namespaces. */
-export function scaleCell({ totals }: Plan, amount: number): string {
+export function scaleCell({ totals }: Plan, amount: number, machines = 0): string {
+  if (machines > 0) return `${amount} + ${pluralize(machines, 'VM')}`;
   return totals.workloads === 0 ? '-' : String(amount);
 }
 

@@ -56,6 +56,7 @@ for (const [labels, scale, date] of [
     const { stdout } = await run(`${plan} --snapshot -`, snapshot);
     assert.ok(stdout.startsWith(`1 of 1 namespace move (${scale}, 2 VMs)`), stdout);
     assert.match(stdout, date);
+    assert.match(stdout, /shop .* \d \+ 2 VMs /);
     assert.equal((await run(`${plan} --manifests -`, listText(...objects))).stdout, stdout);
     assert.match((await run(`${plan} --snapshot -`, fleetOf(snapshot))).stdout, /pods, 4 VMs\)/);
   });

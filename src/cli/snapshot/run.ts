@@ -1,5 +1,5 @@
 // Reads the chosen clusters and writes their snapshot to stdout.
-import { type ClusterInventory, formatSnapshot } from '../../core/rollout/inventory/index.ts';
+import { type ClusterInventory, countMachines, formatSnapshot } from '../../core/rollout/inventory/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
@@ -21,7 +21,8 @@ export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
   io.stdout.write(formatSnapshot(clusters));
 }
 
-function sizeOf({ namespaces, workloads }: ClusterInventory, name: string): string {
-  const size = `${pluralize(namespaces.length, 'namespace')}, ${pluralize(workloads.length, 'workload')}`;
+function sizeOf({ namespaces, workloads, machines = [] }: ClusterInventory, name: string): string {
+  const vms = machines.length === 0 ? '' : `, ${pluralize(countMachines(machines), 'VM')}`;
+  const size = `${pluralize(namespaces.length, 'namespace')}, ${pluralize(workloads.length, 'workload')}${vms}`;
   return name === '' ? size : `${name}: ${size}`;
 }
