@@ -86,12 +86,16 @@ async function withoutLoss(t: TestContext, called: readonly Workload[], work: ()
   await startLoads(namespace, called, { from: callers, pace: 0.4 });
   await work();
   const results = [...(await stopLoads(callers, called))];
-  assert.deepEqual(results.flatMap(([name, { lost }]) => lost.map((why) => `${name}: ${why}`)), []);
+  assert.deepEqual(
+    results.flatMap(([name, { lost }]) => lost.map((why) => `${name}: ${why}`)),
+    [],
+  );
   assert.ok(results.every(([, { sent }]) => sent > 0));
   t.diagnostic(`${results.reduce((sum, [, { sent }]) => sum + sent, 0)} calls`);
 }
 
-const applications = () => podsIn(namespace).map(({ status }) => status.containerStatuses?.find(({ name }) => name === 'app')?.containerID);
+const applications = () =>
+  podsIn(namespace).map(({ status }) => status.containerStatuses?.find(({ name }) => name === 'app')?.containerID);
 
 test('in place, there and back, although the leader is killed: no request is lost, no application restarts', async (t) => {
   const running = applications();
@@ -171,9 +175,12 @@ test('a failed move stops its workload until the Mesh is resumed, and one comman
     t.diagnostic(stdout + kubectl(['get', 'mesh']));
     assert.match(kubectl(['-n', namespace, 'describe', 'deployment', 'single']), /Warning +ProxyMoveFailed/);
     annotate('sidecar.istio.io/proxyImage-');
-    for (const paused of [true, false]) kubectl(['patch', 'mesh', 'default', '--type=merge', '-p', JSON.stringify({ spec: { paused } })]);
+    for (const paused of [true, false])
+      kubectl(['patch', 'mesh', 'default', '--type=merge', '-p', JSON.stringify({ spec: { paused } })]);
     await untilMoved(t, newer);
-    t.diagnostic(await succeed('hold', '-n', namespace, '--revision', older, '--for', '1d', '--because', 'slow answers'));
+    t.diagnostic(
+      await succeed('hold', '-n', namespace, '--revision', older, '--for', '1d', '--because', 'slow answers'),
+    );
     await untilMoved(t, older);
   });
 });

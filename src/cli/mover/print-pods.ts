@@ -1,29 +1,28 @@
 // What `fairway mover serve --dry-run` prints about pods: when each workload would begin to move, and in which way.
 import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
+import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { readMesh } from '../../apps/mover/pods/mesh.ts';
-import { forecastMoves, type Pending, pendingPods, workloadKey } from '../../core/progress/moves/index.ts';
+import { forecastMoves, type Pending } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
+import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { table, writeLine } from '../shared/print.ts';
-import type { Inputs } from './sources.ts';
 
 /** Each row takes server-side dry runs. */
 const mostRows = 50;
 
-export async function printPods(context: Inputs & WayContext, io: Io): Promise<void> {
-  const { cluster, caches, readRules } = context;
+export async function printPods(
+  context: WayContext & Pick<LeadContext, 'readRules' | 'readPending'>,
+  io: Io,
+): Promise<void> {
+  const { cluster, readPending, readRules } = context;
   const mesh = await readMesh(cluster);
   const rules = { ...readRules(), isPaused: mesh?.spec?.paused === true };
   const { ways, pace } = rules.fleet.mover;
-  const moves = forecastMoves(
-    rules,
-    mesh?.status?.mover,
-    pendingPods(caches.pods.groups(), caches.controllers(), rules),
-    io.nowMs(),
-  );
+  const moves = forecastMoves(rules, mesh?.status?.mover, await readPending(rules), io.nowMs());
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
   const pods = pluralize(
     moves.reduce((sum, { pending }) => sum + pending.pods.size, 0),

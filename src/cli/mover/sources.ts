@@ -8,6 +8,7 @@ import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { readMesh } from '../../apps/mover/pods/mesh.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { progressOf, type Straggler } from '../../core/progress/index.ts';
+import { pendingPods } from '../../core/progress/moves/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
 import { publishedForKey } from '../../core/sidecar/handover/index.ts';
 import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
@@ -15,9 +16,10 @@ import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
-import { replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
+import { workloadEntries } from '../shared/cluster-objects.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
+import { ownerFinder } from './owners.ts';
 import type { MoverRules } from './rules.ts';
 
 export interface Inputs {
@@ -27,21 +29,19 @@ export interface Inputs {
   readonly nowMs: () => number;
 }
 
-export function podSources({
-  cluster,
-  caches,
-  readRules,
-  nowMs,
-}: Inputs): Pick<LeadContext, 'readNamespace' | 'readProgress' | 'restoreServices'> {
+type PodSources = Pick<LeadContext, 'readNamespace' | 'readPending' | 'readProgress' | 'restoreServices'>;
+
+export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
+  const withOwners = ownerFinder(cluster);
   return {
+    readPending: (rules) => withOwners(pendingPods(caches.pods.groups(), rules)),
     readNamespace: async (namespace) => ({
       selecting: await revisionSelectors(cluster, namespace),
       metrics: await readMetrics(cluster, namespace),
     }),
     readProgress: async (mover) => {
       const { files } = readRules();
-      const cached = { replicaSets: await replicaSetsOf(cluster), pods: caches.pods.pods() };
-      const inventory = await readInventory(cluster, files.fleet, cached);
+      const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
       const state = { ...files, name: '', inventory, mover, holds: caches.holds(nowMs()) };
       const progress = progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
       return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };

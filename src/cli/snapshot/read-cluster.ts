@@ -25,23 +25,16 @@ import { factsOf, readWorkloads } from '../shared/workloads.ts';
 import { readActivity } from './read-activity.ts';
 import { readRunning, withRunning } from './read-running.ts';
 
-/** Copies that a watch keeps current. Of both kinds, name, namespace and the controller's kind and name are read. */
-interface CachedObjects {
-  /** Those that have not ended. Also read: the labels istio.io/rev and of a Gateway's name, and what `proxyRevision` and `topControllers` read. */
-  readonly pods: Iterable<Named>;
-  /** Also read: creationTimestamp. */
-  readonly replicaSets: readonly Named[];
-}
-
+/** @param pods those that have not ended, if a `PodIndex` has them */
 export async function readInventory(
   cluster: ApiServer,
   { kinds, ownerLabel }: Pick<Fleet, 'kinds' | 'ownerLabel'>,
-  cached?: CachedObjects,
+  pods?: Iterable<Named>,
 ): Promise<ClusterInventory> {
   const [configurations, namespaces, replicaSets] = await Promise.all([
     configurationsOf(cluster),
     namespacesOf(cluster),
-    cached?.replicaSets ?? replicaSetsOf(cluster),
+    replicaSetsOf(cluster),
   ]);
   const known = await readKnown(cluster, { configurations, namespaces, replicaSets, kinds, ownerLabel });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
@@ -51,7 +44,7 @@ export async function readInventory(
     ...(await readNodes(cluster)),
     activity: known.activity,
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
-    workloads: withRunning(known.workloads, await readRunning(cluster, replicaSets, cached?.pods)),
+    workloads: withRunning(known.workloads, await readRunning(cluster, replicaSets, pods)),
     machines: machinesOf((await listIfServed<JsonObject>(cluster, workloadEntries)) ?? []),
   };
 }

@@ -2,12 +2,11 @@
 import { injectorsOf } from '../../../core/admission/injectors/index.ts';
 import { type IndexedObject, PodIndex } from '../../../core/progress/moves/index.ts';
 import { activeHolds, type Hold, holdName, isActive } from '../../../core/rollout/hold/index.ts';
-import { type Controller, notEnded, ownerOf, topControllers } from '../../../core/workload/index.ts';
+import { notEnded } from '../../../core/workload/index.ts';
 import type { Cluster, Sink } from '../../../ports/cluster.ts';
 
 export interface Caches {
   readonly pods: PodIndex;
-  readonly controllers: () => (pod: IndexedObject) => Controller;
   readonly holds: (nowMs: number) => ReadonlyMap<string, Hold>;
   /** The revisions that injectors serve. */
   readonly served: () => ReadonlySet<string>;
@@ -18,25 +17,22 @@ export interface Caches {
 const resources = {
   pods: { group: '', version: 'v1', plural: 'pods', fields: notEnded },
   holds: { group: '', version: 'v1', plural: 'configmaps', name: holdName },
-  sets: { group: 'apps', version: 'v1', plural: 'replicasets' },
   webhooks: { group: 'admissionregistration.k8s.io', version: 'v1', plural: 'mutatingwebhookconfigurations' },
 };
 
 export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
   const pods = new PodIndex();
-  const [sets, holds, served] = [copyOf(onlyOwner), copyOf(validHolds), copyOf(revisionsOf)];
+  const [holds, served] = [copyOf(validHolds), copyOf(revisionsOf)];
   const followers = [
     follow(resources.pods, 'metadata', {
       put: (pod) => pods.put(pod as IndexedObject),
       remove: (uid) => pods.remove(uid),
     }),
-    follow(resources.sets, 'metadata', sets),
     follow(resources.holds, 'objects', holds),
     follow(resources.webhooks, 'objects', served),
   ];
   return {
     pods,
-    controllers: () => topControllers(sets.all()),
     holds: (nowMs) => new Map(holds.all().flatMap((hold) => (isActive(hold, nowMs) ? [[hold.namespace, hold]] : []))),
     served: () => new Set(served.all()),
     isSynced: () => followers.every(({ synced }) => synced()),
@@ -61,10 +57,4 @@ function validHolds(configMap: IndexedObject): readonly Hold[] {
 
 function revisionsOf(configuration: IndexedObject): readonly string[] {
   return injectorsOf([configuration]).map(({ revision }) => revision);
-}
-
-function onlyOwner({ metadata }: IndexedObject): readonly IndexedObject[] {
-  const { name, namespace, uid } = metadata;
-  const owner = ownerOf({ metadata });
-  return owner === undefined ? [] : [{ metadata: { name, namespace, uid, ownerReferences: [owner] } }];
 }

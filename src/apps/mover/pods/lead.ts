@@ -9,17 +9,16 @@ import {
   type MoveRules,
   moverState,
   nextMoves,
+  type Pending,
   passMs,
-  pendingPods,
   type Schedule,
 } from '../../../core/progress/moves/index.ts';
-import type { Caches } from './caches.ts';
 import { type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
 
 export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'cluster'> {
-  readonly caches: Caches;
+  readonly readPending: (rules: MoveRules) => Promise<readonly Pending[]>;
   readonly readRules: () => Omit<MoveRules, 'isPaused'>;
   readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
   /** Restores the Services that an interrupted move has changed for a pod that no longer exists. */
@@ -66,13 +65,13 @@ class Leader {
   }
 
   async pass(): Promise<void> {
-    const { cluster, caches, readRules, nowMs } = this.#context;
+    const { cluster, readPending, readRules, nowMs } = this.#context;
     const mesh = await readOrCreateMesh(cluster);
     const rules = { ...readRules(), isPaused: mesh.spec?.paused === true };
+    const pending = await readPending(rules);
     const before = this.#state?.schedule ?? firstSchedule(mesh.status?.mover, nowMs());
     const seen = this.#state?.mesh.metadata.generation ?? mesh.status?.observedGeneration;
     const isResumed = !rules.isPaused && mesh.metadata.generation !== seen;
-    const pending = pendingPods(caches.pods.groups(), caches.controllers(), rules);
     const [schedule, moves] = nextMoves(rules, isResumed ? forgetFailures(before) : before, pending, nowMs());
     this.#state = { mesh, schedule, passedMs: nowMs() };
     for (const move of moves) void this.#run(move, rules);

@@ -1,5 +1,6 @@
 // Reports the result of a move: in the log, in metrics, and as an Event of the workload.
-import { type Move, type MoveResult, workloadKey } from '../../../core/progress/moves/index.ts';
+import { type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
+import { workloadKey } from '../../../core/rollout/inventory/index.ts';
 import { type EventSource, sendEvent } from '../../shared/send-event.ts';
 import type { MoverMetrics } from '../metrics.ts';
 

@@ -14,9 +14,9 @@ import { hashKey } from '../../../core/progress/replace/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { holdName } from '../../../core/rollout/hold/index.ts';
 import { watchedTypes } from '../../../core/rollout/reach/index.ts';
-import { moverPolicy } from '../../../core/sidecar/handover/index.ts';
+import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
 import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
-import { configuringTypes, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
+import { configuringTypes, moverKey, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
 import { podsRole } from '../../move/manifests/objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
 
@@ -54,7 +54,6 @@ const listed = [
 const observeRules: Role['rules'] = [
   ...rulesByGroup(listed, ['list']),
   { apiGroups: [''], resources: ['pods'], verbs: ['list', 'watch'] },
-  { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['watch'] },
   {
     apiGroups: ['admissionregistration.k8s.io'],
     resources: ['mutatingwebhookconfigurations'],
@@ -93,7 +92,12 @@ const replaceKeys = { labels: [hashKey], annotations: [replacedKey] };
 function policy({ name, namespace, labels }: Account, { ways, proxyImages }: RightsOptions): readonly KubeObject[] {
   const subject = { name, labels, user: `system:serviceaccount:${namespace}:${name}` };
   const otherKeys = ways.includes('replace') ? replaceKeys : undefined;
-  if (ways.includes('in-place')) return moverPolicy({ ...subject, images: proxyImages, otherKeys });
+  const withMark = { labels: otherKeys?.labels ?? [], annotations: [moverKey, ...(otherKeys?.annotations ?? [])] };
+  if (ways.includes('in-place'))
+    return [
+      ...moverPolicy({ ...subject, images: proxyImages, otherKeys: withMark }),
+      ...rollOutPolicy(`${name}-roll-outs`, labels),
+    ];
   if (otherKeys === undefined) return [];
   const message = `pods may be created only by dry runs, and only ${Object.values(otherKeys).flat().join(' and ')} may change`;
   // `kubectl apply` does not delete the role of a former way, so the policy also rejects what that role allows.

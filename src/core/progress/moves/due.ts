@@ -12,7 +12,7 @@ import { compareCodePoints } from '../../std/order.ts';
 import { prng } from '../../std/prng.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { isFailure, type MoverState, stoppedRevisions, type Wave } from '../mover-state.ts';
-import { isUrgent, type MoveRules, type Pending, stopKey, workloadKey } from './pending.ts';
+import { isUrgent, type MoveRules, type Pending, stopKey } from './pending.ts';
 
 /** A namespace stays in its wave until its pods have moved, so edits for other namespaces do not change its dates. */
 export function wavesOf(before: readonly Wave[], pending: readonly Pending[], nowMs: number): readonly Wave[] {
@@ -86,7 +86,7 @@ function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[])
     const sinceMs = starts.get(namespace) ?? 0;
     if (typeof pace !== 'number')
       return lastStartMs(sinceMs + completionBound(fleet, [{ bucket, revision: from }], 0).totalMs);
-    return sinceMs + pace * spreadShare * prng(workloadKey(pending)).next();
+    return sinceMs + pace * spreadShare * prng(stopKey(pending)).next();
   };
 }
 

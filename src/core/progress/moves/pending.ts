@@ -1,8 +1,9 @@
 // The pods that the mover still has to move.
 import type { Fleet } from '../../rollout/fleet/index.ts';
-import { compareRevisions } from '../../rollout/spec/index.ts';
-import { type Controller, injectionStatusKey, moverKey, replacedKey } from '../../workload/index.ts';
-import type { IndexedObject, Replicas } from './pod-index.ts';
+import { workloadKey } from '../../rollout/inventory/index.ts';
+import { isOlderVersion } from '../../rollout/plan/index.ts';
+import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
+import type { Replicas } from './pod-index.ts';
 
 interface Target {
   readonly revision: string;
@@ -34,11 +35,10 @@ export interface Pending {
   readonly reason: (typeof reasons)[number];
 }
 
-export function pendingPods(
-  groups: Iterable<Replicas>,
-  controllerOf: (pod: IndexedObject) => Controller,
-  rules: MoveRules,
-): readonly Pending[] {
+const controllerOf = topControllers([]);
+
+/** Pods of a Deployment are listed with their ReplicaSet, which the caller has to replace. */
+export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules): readonly Pending[] {
   const pending: Pending[] = [];
   for (const group of groups) {
     const { metadata, names, revision: from } = group;
@@ -73,11 +73,7 @@ function reasonOf(
   if (target === undefined) return undefined;
   if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
   if (target.isHeld) return 'held';
-  return fleet.mover.pace === 0 && compareRevisions(target.revision, revision) < 0 ? 'rollback' : 'upgrade';
-}
-
-export function workloadKey({ namespace, kind, name }: Pick<Pending, 'namespace' | 'kind' | 'name'>): string {
-  return `${namespace}/${kind}/${name}`;
+  return fleet.mover.pace === 0 && isOlderVersion(target.revision, revision) ? 'rollback' : 'upgrade';
 }
 
 /** Urgent pods wait neither for their turn nor for a window. */

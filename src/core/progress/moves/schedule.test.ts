@@ -9,7 +9,6 @@ import {
   movedProxyKey,
   moverKey,
   proxyRevision,
-  topControllers,
 } from '../../workload/index.ts';
 import {
   endMove,
@@ -61,7 +60,7 @@ class Cluster {
   }
 
   get pending() {
-    return pendingPods(this.index.groups(), topControllers([]), this.rules);
+    return pendingPods(this.index.groups(), this.rules);
   }
 
   /** The pods that begin. */
