@@ -18,7 +18,10 @@ export interface StatusContext {
   readonly restartAll: boolean;
   /** A main container has been started in the active sandbox. */
   readonly mainStarted: boolean;
-  readonly gates: RestartGates & { readonly ContainerStopSignals: boolean };
+  readonly gates: RestartGates & {
+    readonly ContainerStopSignals: boolean;
+    readonly ChangeContainerStatusOnKubeletRestart: boolean;
+  };
 }
 
 export const statusUnknown = 'ContainerStatusUnknown';
