@@ -30,11 +30,12 @@ import {
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import { endPod, kubeletRestart, nodeLost, recreateMirror, reject, sourceRemoved } from './node-events.ts';
+import { resetKeptStarted } from './probe-workers.ts';
 import { handleRuntimeInput } from './runtime-answers.ts';
 import type { PodState } from './state.ts';
 import { nextPassMs, runDueWork } from './sync-pod.ts';
 import { never, type TransitionContext } from './transition-context.ts';
-import { isStatic, writeStatus } from './update-status.ts';
+import { isStatic, probeChanged, writeStatus } from './update-status.ts';
 
 export type Transition = readonly [state: PodState, effects: readonly Effect[]];
 
@@ -65,6 +66,7 @@ export function transition(policy: Policy, state: PodState, input: Input, nowMs:
 }
 
 function finished(context: TransitionContext): Transition {
+  if (resetKeptStarted(context)) probeChanged(context, 'startup');
   runDueWork(context);
   context.state.wakeAtMs = nextWakeMs(context);
   return [context.state, context.effects];
