@@ -1,6 +1,5 @@
 // `fairway mover serve` with moto as EC2, and a real API server with Istio's types. The replicas use the installed account.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -13,23 +12,14 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { type HostReport, reportPort } from '../../src/core/vm/host/index.ts';
 import { isUpdating, type Tags, tagKeys } from '../../src/core/vm/updates/index.ts';
 import { cloudContract } from '../contract/cloud.ts';
-import {
-  apply,
-  cli,
-  clusterDown,
-  clusterUp,
-  environment,
-  fairway,
-  kubeconfigOf,
-  kubectl,
-  runRig,
-  until,
-} from './kube.ts';
+import { apply, clusterDown, clusterUp, fairway, kubectl, runRig, until } from './kube.ts';
 import { startMoto } from './moto.ts';
+import { startMover } from './mover-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-mover-'));
 const region = 'eu-west-1';
-const serve = ['mover', 'serve', '--machines', `ec2:${region}`, '--config', folder];
+const flags = ['--machines', `ec2:${region}`, '--config', folder];
+const serve = ['mover', 'serve', ...flags];
 let connection: Connection;
 let stopMoto = (): void => {};
 
@@ -97,15 +87,6 @@ async function startMachines(t: TestContext): Promise<void> {
   }
 }
 
-function startMover(t: TestContext) {
-  const env = { ...environment(), KUBECONFIG: kubeconfigOf('fairway-system', 'fairway-mover') };
-  const child = spawn(process.execPath, [cli, ...serve, '--interval', '200ms'], { env });
-  t.after(() => child.kill('SIGKILL'));
-  let log = '';
-  child.stderr.on('data', (chunk: Buffer) => (log += String(chunk)));
-  return { child, logs: (text: string) => until(text, () => log.includes(text)).catch(() => assert.fail(log)) };
-}
-
 /** Waits until one machine is being updated to the revision, and lets it report the result. */
 async function finishUpdate(revision: string, report: HostReport = { isIdle: true, serving: revision }): Promise<void> {
   const cloud = ec2Cloud(region);
@@ -134,10 +115,10 @@ test('machines are updated one at a time, also if the leader is killed; a failur
   setTarget('1-26-0');
   writeFileSync(join(folder, 'fairway.yml'), 'mover: {machines: {spread: 0, stopAfterFailures: 1}}\n');
   const { stdout, stderr } = await fairway(...serve, '--dry-run');
-  assert.match(stdout, /^3 machines: 3 waiting[^]*default\/web +1-25-2 → 1-26-0/, stderr);
-  const first = startMover(t);
+  assert.match(stdout, /\n3 machines: 3 waiting[^]*default\/web +1-25-2 → 1-26-0/, stderr);
+  const first = startMover(t.signal, ...flags, '--interval', '200ms');
   await first.logs('update begins');
-  const second = startMover(t);
+  const second = startMover(t.signal, ...flags, '--interval', '200ms');
   await second.logs('waiting for the Lease');
   first.child.kill('SIGKILL');
   await finishUpdate('1-26-0');

@@ -10,6 +10,7 @@ import {
   incompatibility,
   isDrained,
   isFromSameRepository,
+  moverRefusal,
   type Pod,
   type PodMetrics,
   podRefusal,
@@ -44,6 +45,8 @@ export interface Wanted {
   readonly revision: string | undefined;
   /** The hold of the namespace. Pods do not move to another revision. */
   readonly hold?: Hold | undefined;
+  /** Only the mover continues its own moves. */
+  readonly isMover?: true;
   /** Whether pods go back to the revision that they were created with. */
   readonly isBack: boolean;
   /** Whether fairway.yml marks a revision as retired. */
@@ -58,7 +61,8 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
-  const refusal = podRefusal(pod, wanted.metrics.get(pod.metadata.name));
+  const refusal =
+    (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, wanted.metrics.get(pod.metadata.name));
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {

@@ -1,4 +1,4 @@
-// The mover's rules: rollouts.yml and fairway.yml, which it reads again and again, and the holds of the cluster.
+// The mover's rules: rollouts.yml and fairway.yml, which it reads repeatedly, and the holds of the cluster.
 import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import type { MoveRules } from '../../core/progress/moves/index.ts';

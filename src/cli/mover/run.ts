@@ -70,7 +70,7 @@ export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
   }
 }
 
-/** Watches retry for ever, so this first checks that the cluster answers and that the account has the rights. */
+/** Watches retry without a limit, so this first checks that the cluster answers and that the account has the rights. */
 async function dryRunOnce(mover: Mover, io: Io): Promise<void> {
   await Promise.all([configurationsOf(mover.cluster), list(mover.cluster, holdsPath)]);
   while (!mover.caches.isSynced()) await wait(100);

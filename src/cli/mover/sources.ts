@@ -6,19 +6,18 @@ import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { readMesh } from '../../apps/mover/pods/mesh.ts';
-import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { progressOf, type Straggler } from '../../core/progress/index.ts';
 import { pendingPods } from '../../core/progress/moves/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
-import { publishedForKey } from '../../core/sidecar/handover/index.ts';
 import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
 import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
 import { workloadEntries } from '../shared/cluster-objects.ts';
-import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
+import { list } from '../shared/list-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
+import { cleanUp } from './clean-up.ts';
 import { ownerFinder } from './owners.ts';
 import type { MoverRules } from './rules.ts';
 
@@ -29,7 +28,7 @@ export interface Inputs {
   readonly nowMs: () => number;
 }
 
-type PodSources = Pick<LeadContext, 'readNamespace' | 'readPending' | 'readProgress' | 'restoreServices'>;
+type PodSources = Pick<LeadContext, 'readNamespace' | 'readPending' | 'readProgress' | 'cleanUp'>;
 
 export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
   const withOwners = ownerFinder(cluster);
@@ -46,10 +45,7 @@ export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSo
       const progress = progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
       return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };
     },
-    restoreServices: async () => {
-      const namespaces = new Set((await list(cluster, '/api/v1/services', metadataOnly, namespaceIfChanged)).flat());
-      for (const namespace of namespaces) await new RestartGate(cluster, namespace, nowMs).restoreAll();
-    },
+    cleanUp,
   };
 }
 
@@ -57,11 +53,6 @@ export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSo
 function withoutRelabelling(straggler: Straggler): Straggler {
   const remedy = 'run `fairway status`, which checks whether the label of the namespace may change';
   return straggler.because === 'namespace-label' ? { ...straggler, remedy } : straggler;
-}
-
-function namespaceIfChanged(service: unknown): readonly string[] {
-  const { namespace = '', annotations = {} } = (service as Named).metadata;
-  return annotations[publishedForKey] === undefined ? [] : [namespace];
 }
 
 export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {

@@ -41,6 +41,7 @@ async function tryInPlace(
     ...(await readNamespace(namespace)),
     namespace,
     revision: to,
+    isMover: true,
     isBack,
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };

@@ -21,13 +21,14 @@ export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'clust
   readonly readPending: (rules: MoveRules) => Promise<readonly Pending[]>;
   readonly readRules: () => Omit<MoveRules, 'isPaused'>;
   readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
-  /** Restores the Services that an interrupted move has changed for a pod that no longer exists. */
-  readonly restoreServices: () => Promise<void>;
+  /** Finishes interrupted moves whose pods have ended, which the watch does not show. */
+  readonly cleanUp: (context: PodMoverContext) => Promise<void>;
 }
 
 /** Resolves after `leadership` has aborted. From then on no request is sent, and the next leader continues the moves. */
 export async function leadPods(context: LeadContext, leadership: AbortSignal): Promise<void> {
-  const leader = new Leader(fenced(context, leadership));
+  const own = fenced(context, leadership);
+  const leader = new Leader(own);
   const repeat = async (work: () => Promise<void>, everyMs: number, failure: string): Promise<void> => {
     for (let dueMs = 0; !leadership.aborted; await context.sleep(passMs)) {
       if (context.nowMs() < dueMs) continue;
@@ -44,7 +45,7 @@ export async function leadPods(context: LeadContext, leadership: AbortSignal): P
     repeat(() => leader.pass(), 0, 'no move can begin'),
     repeat(() => leader.measure(), 0, 'cannot read the progress'),
     repeat(() => leader.publish(), 0, 'cannot write the status of the Mesh'),
-    repeat(context.restoreServices, 600_000, 'cannot restore Services'),
+    repeat(() => context.cleanUp(own), 600_000, 'cannot clean up after interrupted moves'),
   ]);
 }
 

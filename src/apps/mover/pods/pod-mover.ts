@@ -39,14 +39,14 @@ export class PodMover {
     const pod = await client.read();
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
-    if (annotations[replacedKey] !== undefined) return await this.#replace(move);
+    if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, namespace);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
     if (move.reason === 'bridged') return await this.#resume(client, pod, namespace);
     const because = busyBecause(pod, this.#context.nowMs());
     if (because !== undefined) return { kind: 'later', because };
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways });
-    if (choice.kind === 'replace') return await this.#replace(move);
+    if (choice.kind === 'replace') return await this.#replace(move, to);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move) : choice;
   }
 
@@ -85,7 +85,7 @@ export class PodMover {
     }
   }
 
-  async #replace({ namespace, pod, to }: Move): Promise<MoveResult> {
+  async #replace({ namespace, pod }: Move, to: string | undefined): Promise<MoveResult> {
     const outcome = await replacePod(this.#context, { namespace, ...pod, to });
     if (outcome.kind === 'failed') return failed('replace', outcome.because);
     if (outcome.kind === 'refused') return refused('replace', outcome);

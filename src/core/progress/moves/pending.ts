@@ -54,7 +54,7 @@ export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules): reado
         kind,
         name = '',
         uid = kind === 'Pod' ? podUid : undefined,
-      } = controllerOf({ metadata: { uid: podUid, name: podName, ...metadata } });
+      } = controllerOf({ metadata: { name: podName, ...metadata } });
       pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason });
     }
   }

@@ -67,9 +67,11 @@ export const moverSchema = z.strictObject({
   machines: machines.optional().describe('Limits for each group of virtual machines.'),
 });
 
+const namedPaces: Readonly<Record<string, FleetMover['pace']>> = { off: 'off', deadline: 'deadline', now: 0 };
+
 export function moverOf({
   pace = 'off',
-  ways: allowed = defaultMover.ways,
+  ways: allowed = [...defaultMover.ways],
   proxiesPerMinute = defaultMover.proxiesPerMinute,
   windows = [],
   freezes = [],
@@ -77,7 +79,7 @@ export function moverOf({
 }: z.infer<typeof moverSchema>): FleetMover {
   const spreadMs = spread === undefined ? undefined : spanMs(spread);
   return {
-    pace: pace === 'off' || pace === 'deadline' ? pace : pace === 'now' ? 0 : spanMs(pace),
+    pace: namedPaces[pace] ?? spanMs(pace) ?? 'off',
     ways: allowed,
     proxiesPerMinute,
     windows: windows.map(({ days = weekdays, from, to, timeZone = 'UTC' }) => ({ days, from, to, timeZone })),
