@@ -55,8 +55,11 @@ function answer({ url = '', headers }: IncomingMessage, response: ServerResponse
   response.setHeader('content-type', 'application/json');
   if (query.has('watch')) return response.flushHeaders();
   const plural = pathname.split('/').at(-1) ?? '';
-  const kind =
-    plural === 'configmaps' ? configMapNamed(cluster, query.get('fieldSelector') ?? '') : (kinds[plural] ?? noObjects);
+  const selector = query.get('fieldSelector') ?? '';
+  const all = selector.includes('status.phase!=Running') ? noObjects : (kinds[plural] ?? noObjects);
+  const team = /team-(\d+)\/replicasets$/.exec(pathname)?.[1];
+  const listed = team === undefined ? all : replicaSetsIn(Number(team), cluster);
+  const kind = plural === 'configmaps' ? configMapNamed(cluster, selector) : listed;
   const from = Number(query.get('continue') ?? 0);
   const to = Math.min(kind.count, from + Number(query.get('limit') ?? kind.count));
   const metadataOnly = (headers.accept ?? '').includes('PartialObjectMetadata');
@@ -72,6 +75,11 @@ function configMapNamed(cluster: FakeCluster, selector: string): Kind {
 }
 
 const namespaces = 500;
+
+function replicaSetsIn(team: number, { deployments, replicaSetsEach: each }: FakeCluster): Kind {
+  const at = (i: number): object => replicaSet((Math.floor(i / each) * namespaces + team) * each + (i % each), each);
+  return { count: Math.ceil((deployments - team) / namespaces) * each, at };
+}
 
 function namespaceOf(i: number): string {
   return `team-${i % namespaces}`;

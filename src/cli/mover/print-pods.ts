@@ -24,23 +24,15 @@ export async function printPods(
   const { ways, pace } = rules.fleet.mover;
   const moves = forecastMoves(rules, mesh?.status?.mover, await readPending(rules), io.nowMs());
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
-  const pods = pluralize(
-    moves.reduce((sum, { pending }) => sum + pending.pods.size, 0),
-    'pod',
-  );
+  const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
   const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY']];
   for (const { pending, atMs } of moves.slice(0, mostRows)) {
     const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
-    rows.push([
-      time,
-      workloadKey(pending),
-      String(pending.pods.size),
-      `${pending.from} → ${pending.to}`,
-      await wayOf(context, pending, ways),
-    ]);
+    const what = [workloadKey(pending), String(pending.pods.size), `${pending.from} → ${pending.to}`];
+    rows.push([time, ...what, await wayOf(context, pending, ways)]);
   }
-  io.stdout.write(`${pods} to move.${obstacle}\n\n${table(rows, io.columns)}`);
+  io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
   if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more`);
   io.exitCode = 1;
 }

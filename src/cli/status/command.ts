@@ -26,10 +26,7 @@ export function build(io: Io): Command {
     )
     .option('--watch', 'show it again every ten seconds, until everything has moved')
     .addOption(
-      new Option(
-        '-o, --output <format>',
-        'output format; wide also lists buckets, owners, and workloads that move by themselves',
-      )
+      new Option('-o, --output <format>', 'output format; wide adds buckets, owners and all remaining workloads')
         .choices(['table', 'wide', 'json', 'yaml'])
         .default('table'),
     )

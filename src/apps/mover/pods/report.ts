@@ -8,7 +8,11 @@ export interface ReportContext extends EventSource {
   readonly metrics: MoverMetrics;
 }
 
-const reasons = { moved: 'ProxyMoved', failed: 'ProxyMoveFailed', refused: 'ProxyMoveRefused' } as const;
+const events = {
+  moved: { type: 'Normal', reason: 'ProxyMoved' },
+  failed: { type: 'Warning', reason: 'ProxyMoveFailed' },
+  refused: { type: 'Warning', reason: 'ProxyMoveRefused' },
+} as const;
 
 export async function reportMove(
   context: ReportContext,
@@ -22,22 +26,12 @@ export async function reportMove(
   if (result.kind === 'later' || (result.kind === 'moved' && move.reason === 'bridged')) return;
   metrics.countMove({ way: result.way, result: result.kind, durationMs: nowMs() - beganMs });
   const { namespace, kind, name, uid, pod, to } = move;
-  const [type, message] =
+  const message =
     result.kind === 'moved'
-      ? (['Normal', `${pod.name} has moved to revision ${to} (${result.way})`] as const)
-      : ([
-          'Warning',
-          `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`,
-        ] as const);
+      ? `${pod.name} has moved to revision ${to} (${result.way})`
+      : `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`;
   const regarding = { namespace, kind, name, uid };
-  await sendEvent(context, {
-    component: 'mover',
-    action: 'Move',
-    type,
-    reason: reasons[result.kind],
-    message,
-    regarding,
-  });
+  await sendEvent(context, { component: 'mover', action: 'Move', ...events[result.kind], message, regarding });
 }
 
 export function logFields(move: Move): object {
