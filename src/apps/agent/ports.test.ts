@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Host, RequestHandler, ServerRequest } from '../../ports/host.ts';
+import type { MessageHandler, MessageResult } from '../../ports/messages.ts';
+import { createDnsProxy } from './dns/dns.ts';
 import { createPorts } from './ports.ts';
 import { fakeHost } from './testing/fake-host.ts';
 
@@ -40,4 +42,29 @@ test('an agent that cannot share a port does not get ready', async () => {
   const { proxy, check } = startAgent('the port is in use');
   proxy.isReady = true;
   assert.equal(await check(15_201), 503);
+});
+
+test('the DNS port closes only after forwarded queries have their answers', async () => {
+  const fake = fakeHost({ files: { '/etc/resolv.conf': 'nameserver 10.0.0.2' } });
+  const upstream = Promise.withResolvers<MessageResult>();
+  const open = new Map<string, MessageHandler>();
+  const messages: Host['messages'] = {
+    ask: () => upstream.promise,
+    serve: (transport, { port }, handler) => {
+      open.set(transport, handler);
+      return Promise.resolve({ port, end: () => open.delete(transport) });
+    },
+  };
+  const options = { address: '', namespace: 'shop', domain: '', forwardParallel: false, forwardTimeoutMs: 5000 };
+  const dns = createDnsProxy(options, { host: { ...fake, messages }, log: () => undefined });
+  await dns.start();
+  dns.setTable(new Uint8Array());
+  const addressOfA = Uint8Array.of(0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1, 97, 0, 0, 1, 0, 1);
+  void open.get('udp')?.(addressOfA);
+  dns.close();
+  await fake.advance(100);
+  assert.equal(open.size, 2);
+  upstream.resolve({ kind: 'failed', problem: 'no answer' });
+  await fake.advance(100);
+  assert.equal(open.size, 0);
 });

@@ -23,7 +23,7 @@ const originalResolvConf = '/var/lib/istio/resolv.conf';
 const dnsPort = 53;
 
 export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy {
-  const { host, log } = context;
+  const { host } = context;
   const isOnlyResolver = options.address.endsWith(':53') && host.processes.isRoot;
   const { path, text } = readResolvConf(host, isOnlyResolver);
   const { servers, search } = parseResolvConf(text ?? '');
@@ -38,13 +38,7 @@ export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy 
   const start = async (): Promise<string | undefined> => {
     if (text === undefined) return `DNS proxy: cannot read ${path}`;
     try {
-      const places = listenPlaces(listenAddress(options, context), servers);
-      listeners = await listenAll(
-        host,
-        places.map((place) => ({ ...place, isShared: options.isShared === true })),
-        queries.respond,
-      );
-      log('info', 'DNS proxy started', { addresses: places.map((place) => `${place.host} ${place.port}`), servers });
+      listeners = await listen(options, context, servers, queries.respond);
       return undefined;
     } catch (error) {
       return `DNS proxy: ${String(error)}`;
@@ -89,6 +83,19 @@ function forwardingTo(servers: readonly string[], options: DnsOptions, { host, l
     timeoutMs: options.forwardTimeoutMs,
     prng: prng(host.nonce()),
   };
+}
+
+async function listen(
+  options: DnsOptions,
+  context: Context,
+  servers: readonly string[],
+  respond: Responder['respond'],
+): Promise<readonly Listener[]> {
+  const isShared = options.isShared === true;
+  const places = listenPlaces(listenAddress(options, context), servers).map((place) => ({ ...place, isShared }));
+  const listeners = await listenAll(context.host, places, respond);
+  context.log('info', 'DNS proxy started', { addresses: places.map(({ host, port }) => `${host} ${port}`), servers });
+  return listeners;
 }
 
 function listenAddress({ address }: DnsOptions, { host, log }: Context): string {
