@@ -2,6 +2,7 @@
 
 import type { Configuration, LabelledNamespace } from '../../core/admission/injectors/index.ts';
 import { policyName } from '../../core/admission/install/index.ts';
+import { holdsPath } from '../../core/rollout/hold/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
 
@@ -21,16 +22,16 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
   return found.map(({ metadata }) => ({ name: metadata.name, labels: metadata.labels ?? {} }));
 }
 
-/** All of them, but only their names and controllers. Deployments keep ten old ones each, which here share what is equal. */
+/** All of them, but only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
 export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
   return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {
-    const { name, namespace = '', ownerReferences = [] } = (set as Named).metadata;
+    const { name, namespace = '', creationTimestamp = '', ownerReferences = [] } = (set as Named).metadata;
     const owner = ownerReferences.find(({ controller }) => controller === true);
     const key = `${namespace}/${owner?.kind}/${owner?.name}`;
     const shared = known.get(key) ?? { namespace, ownerReferences: owner === undefined ? [] : [owner] };
     known.set(key, shared);
-    return { metadata: { name, ...shared } };
+    return { metadata: { name, creationTimestamp, ...shared } };
   });
 }
 
@@ -38,4 +39,12 @@ export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[
 export async function isPolicyBound(cluster: ApiServer): Promise<boolean> {
   const bindings = await listIfServed(cluster, `${registration}/mutatingadmissionpolicybindings`);
   return ((bindings ?? []) as readonly Named[]).some(({ metadata }) => metadata.name === policyName);
+}
+
+/** The ConfigMaps of holds in one namespace, or in all. */
+export async function holdConfigMapsOf(cluster: ApiServer, namespace?: string): Promise<readonly unknown[]> {
+  return await list(
+    cluster,
+    namespace === undefined ? holdsPath : holdsPath.replace('/v1/', `/v1/namespaces/${namespace}/`),
+  );
 }

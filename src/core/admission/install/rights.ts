@@ -1,6 +1,7 @@
 // The RBAC rights of the admission server. Each purpose has its own role, so that users see what a right is for and can
 // remove it.
 
+import { holdName } from '../../rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../rollout/reach/index.ts';
 import { controlPlaneNamespace } from '../../workload/index.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
@@ -23,6 +24,7 @@ export interface Account {
   readonly namespace: string;
   /** Labels of all its objects. */
   readonly labels: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 export interface Role {
@@ -61,6 +63,7 @@ function roles(options: InstallOptions): readonly Role[] {
   return [
     { purpose: 'owners', rules: ownerRules(options, watchedTypes) },
     { purpose: 'webhooks', rules: webhookRules(options) },
+    holdsRole,
     { purpose: 'events', rules: [{ apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] }] },
     ...(inject.length > 0 ? [nodesRole, proxyConfigsRole, injectorRole(inject.map(({ name }) => name))] : []),
     configRole(namespace),
@@ -76,10 +79,11 @@ function policyRoles(options: InstallOptions): readonly Role[] {
   return [
     { purpose: 'owners', rules: ownerRules(options, watchedTypes.filter(maySelectByRevision)) },
     { purpose: 'webhooks', rules: [{ ...configurationRules, verbs: watchVerbs }] },
+    holdsRole,
     // Not limited by name, because the names contain the number of tables.
     { purpose: 'tables', rules: [{ ...tables, verbs: [...watchVerbs, 'create', 'update', 'delete'] }] },
     configRole(options.namespace),
-    { namespace: options.namespace, purpose: 'lease', rules: leaseRules },
+    { namespace: options.namespace, purpose: 'lease', rules: leaseRules(leaseName) },
   ];
 }
 
@@ -94,12 +98,12 @@ function ownerRules({ kinds }: InstallOptions, types: readonly WatchedType[]): r
   return [...rulesByGroup(watched), replicaSets, ...rulesByGroup(kinds)];
 }
 
-function rulesByGroup(types: InstallOptions['kinds']): readonly Rule[] {
+export function rulesByGroup(types: InstallOptions['kinds'], verbs = watchVerbs): readonly Rule[] {
   const groups = Map.groupBy(types, ({ group }) => group);
   return Array.from(groups, ([group, list]) => ({
     apiGroups: [group],
     resources: list.map(({ resource }) => resource),
-    verbs: watchVerbs,
+    verbs,
   }));
 }
 
@@ -118,6 +122,11 @@ function webhookRules({ inject, tlsSecret }: InstallOptions): readonly Rule[] {
 const configurationRules = {
   apiGroups: ['admissionregistration.k8s.io'],
   resources: ['mutatingwebhookconfigurations'],
+};
+
+const holdsRole: Role = {
+  purpose: 'holds',
+  rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: watchVerbs }],
 };
 
 /** The oldest kubelet decides whether pods get native sidecars. */
@@ -149,9 +158,9 @@ function configRole(namespace: string): Role {
 }
 
 /** RBAC cannot limit `create` by name. */
-const leaseRules: readonly Rule[] = [
+export const leaseRules = (name: string): readonly Rule[] => [
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create'] },
-  { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [leaseName], verbs: ['get', 'update'] },
+  { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [name], verbs: ['get', 'update'] },
 ];
 
 /** The ConfigMap with the times at which owners of unwatched kinds were first seen. */
@@ -163,7 +172,7 @@ const firstSeenRules: readonly Rule[] = [
 const certificateRules: readonly Rule[] = [
   { apiGroups: [''], resources: ['secrets'], verbs: ['create'] },
   { apiGroups: [''], resources: ['secrets'], resourceNames: [caSecretName], verbs: ['get', 'update'] },
-  ...leaseRules,
+  ...leaseRules(leaseName),
 ];
 
 function roleObject(role: Role, account: Account): KubeObject {

@@ -5,6 +5,7 @@ import {
   type Fleet,
   type FleetMover,
   proxiesPerMove,
+  spreadShare,
 } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { compareCodePoints } from '../../std/order.ts';
@@ -71,9 +72,6 @@ export function beginTimes(
     return reason === 'bridged' ? openMs : Math.max(openMs, dueMs(pending));
   };
 }
-
-/** The rest of the pace is for moves that have to wait. */
-const spreadShare = 0.8;
 
 /** When it is the turn of an upgrade. */
 function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[]): (pending: Pending) => number {

@@ -1,4 +1,6 @@
 // Public API of fleet: the settings of fairway.yml and what they mean.
+
+export { machinesMovedByMs, type PromisedBound, podsMovedByMs, promisedBound, type Work } from './dates.ts';
 export {
   type BucketReference,
   defaultFleet,
@@ -15,13 +17,16 @@ export {
 export {
   defaultMover,
   type FleetMover,
+  machineUpdateMs,
+  mostRunning,
   proxiesPerMove,
+  spreadShare,
+  unavailableLimit,
   type Way,
   ways,
   weekdays,
 } from './mover.ts';
 export {
-  type CompletionBound,
   completionBound,
   type MovingPods,
   remutateAfterMs,

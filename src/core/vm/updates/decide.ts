@@ -1,5 +1,5 @@
 // One pass of mxrc: compares the tags of all machines with rollouts.yml, and returns the tags to change.
-import { type FleetMover, mayBeginUpdates } from '../../rollout/fleet/index.ts';
+import { type FleetMover, mayBeginUpdates, spreadShare } from '../../rollout/fleet/index.ts';
 import { type SlotOf, slotCount } from '../../rollout/spec/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { compareCodePoints } from '../../std/order.ts';
@@ -53,9 +53,6 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
   return machines.toSorted((a, b) => slotOf(a.id) - slotOf(b.id) || compareCodePoints(a.id, b.id));
 }
 
-/** The rest of the time is for updates that have to wait. */
-const scheduledShare = 0.8;
-
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
   const { nowMs, mover } = pass;
@@ -80,7 +77,7 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
 
 /** The time from the start of a roll-out until the machine's upgrade is due. */
 export function delayMsOf({ id }: Machine, { slotOf, mover }: UpdateRules): number {
-  return (slotOf(id) / slotCount) * mover.machines.spreadMs * scheduledShare;
+  return (slotOf(id) / slotCount) * mover.machines.spreadMs * spreadShare;
 }
 
 export function rolloutTag(target: string, startMs: number): Tags {

@@ -1,5 +1,5 @@
 // The updates of the next days: the decisions of mxrc in virtual time. Each update succeeds within one step, and health does not change.
-import { mayBeginUpdates } from '../../rollout/fleet/index.ts';
+import { machineUpdateMs, mayBeginUpdates } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { decideNamespace, delayMsOf, rolloutStartMs, rolloutTag, sortMachines, type UpdateRules } from './decide.ts';
 import { groupOf, type Machine, namespaceOf, revisionOf, type Tags, updateOf } from './machine.ts';
@@ -17,7 +17,6 @@ export interface Forecast {
   readonly left: readonly string[];
 }
 
-const stepMs = 30 * 60_000;
 const horizonMs = 60 * dayMs;
 
 interface Rollout {
@@ -29,7 +28,7 @@ interface Rollout {
 
 /** Each group is simulated alone, because the groups of a namespace share only the start of the roll-out. */
 export function forecastUpdates(observed: readonly Machine[], rules: UpdateRules, nowMs: number): Forecast {
-  const times = Array.from({ length: horizonMs / stepMs }, (_, i) => nowMs + i * stepMs);
+  const times = Array.from({ length: horizonMs / machineUpdateMs }, (_, i) => nowMs + i * machineUpdateMs);
   const steps = times.map((atMs) => ({ nowMs: atMs, mayBegin: mayBeginUpdates(rules.mover, atMs) }));
   const updates = [...Map.groupBy(sortMachines(observed, rules), namespaceOf)].flatMap(([namespace, machines]) => {
     const target = namespace === undefined ? undefined : rules.targetOf(namespace);
