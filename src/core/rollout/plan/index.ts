@@ -3,6 +3,7 @@
 export { isOlderVersion, latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
 export type { LatePair } from './late.ts';
+export { isLowerVersion } from './lower-version.ts';
 export type { Move } from './moves.ts';
 export { type NextLock, nextLock } from './next-lock.ts';
 export { type StuckWorkload, shadowedBy, stuckAmong, tagTest } from './obstacles.ts';

@@ -1,6 +1,6 @@
 // What is known of a virtual machine: its tags, the health of its WorkloadEntry, and the report of its mxagent.
 
-import { compareRevisions } from '../../rollout/spec/index.ts';
+import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
@@ -42,18 +42,12 @@ export const revisionOf = ({ tags }: CloudMachine): string => tags[tagKeys.revis
 export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?? '';
 export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.updating] ?? '') !== '';
 
-/**
- * Returns a test of whether a machine had the target before, or has a higher version. A rollback ignores windows and freezes. So
- * this is narrower than `compareRevisions`, which gives all names an order, also `canary` and `stable`, or `1-2` and `1-2-rc1`.
- */
+/** Returns a test of whether a machine had the target before, or has a higher version. It compares each revision once. */
 export function rollbackTest(target: string): (machine: CloudMachine) => boolean {
   const known = new Map<string, boolean>();
   return (machine) => {
     const revision = revisionOf(machine);
-    if (!known.has(revision)) {
-      const [from, to] = [revision, target].map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]);
-      known.set(revision, from !== undefined && to !== undefined && compareRevisions(to, from) < 0);
-    }
+    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision));
     return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
   };
 }
