@@ -1,7 +1,7 @@
 // The pods that the mover still has to move.
 import type { Fleet } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
-import { isOlderVersion } from '../../rollout/plan/index.ts';
+import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
 import type { Replicas } from './pod-index.ts';
 
@@ -73,7 +73,7 @@ function reasonOf(
   if (target === undefined) return undefined;
   if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
   if (target.isHeld) return 'held';
-  return fleet.mover.pace === 0 && isOlderVersion(target.revision, revision) ? 'rollback' : 'upgrade';
+  return fleet.mover.pace === 0 && isLowerVersion(target.revision, revision) ? 'rollback' : 'upgrade';
 }
 
 /** Urgent pods wait neither for their turn nor for a window. */

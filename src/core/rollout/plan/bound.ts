@@ -1,10 +1,9 @@
 // How long the moves of an edit take at most.
-import { hasVersion } from '../../std/revision-name.ts';
 import { completionBound, type Fleet, type MovingPods, type PromisedBound, promisedBound } from '../fleet/index.ts';
 import { countMachines, type Inventory, machineGroups } from '../inventory/index.ts';
 import { movableSizes } from '../reach/index.ts';
-import { compareRevisions } from '../spec/index.ts';
 import type { BucketChange } from './buckets.ts';
+import { isLowerVersion } from './lower-version.ts';
 import type { Move } from './moves.ts';
 import type { StuckWorkload } from './obstacles.ts';
 import { longestDrainMs, meshedIn } from './scale.ts';
@@ -23,7 +22,7 @@ interface Edit {
 export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets, stuck, nowMs }: Edit): PromisedBound {
   const names = new Set(arriving.map(({ namespace }) => namespace));
   const leaving = inventory.namespaces.length > 0 ? arriving.map(podsOfMove) : buckets.flatMap(podsOfBucket);
-  const isBack = leaving.every(({ revision = '', to = '' }) => isOlderVersion(to, revision));
+  const isBack = leaving.every(({ revision = '', to = '' }) => isLowerVersion(to, revision));
   const reasons = new Map(stuck.map(({ workload, because }) => [workload, because]));
   const workloads = meshedIn(inventory, names).map(({ namespace, kind, name, pods }) => ({
     kind,
@@ -39,11 +38,6 @@ export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets,
     machines: { sizes: groups.map(countMachines), isBack },
   };
   return promisedBound(fleet.mover, upgrade, nowMs);
-}
-
-/** Names without a version, such as `stable`, have no order. */
-export function isOlderVersion(revision: string, than: string): boolean {
-  return hasVersion(revision) && hasVersion(than) && compareRevisions(revision, than) < 0;
 }
 
 type Leaving = MovingPods & { readonly to: string | undefined };

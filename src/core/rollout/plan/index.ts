@@ -1,6 +1,6 @@
 // Public API of plan: what an edit of rollouts.yml does.
 
-export { isOlderVersion, latestDateMs } from './bound.ts';
+export { latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
 export type { LatePair } from './late.ts';
 export { isLowerVersion } from './lower-version.ts';
