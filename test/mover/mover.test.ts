@@ -184,3 +184,18 @@ test('a failed move stops its workload until the Mesh is resumed, and one comman
     await untilMoved(t, older);
   });
 });
+
+test('a rollback also moves the only pod of a Service if its proxy keeps crashing', async (t) => {
+  kubectl(['-n', namespace, 'delete', 'deployments', '--field-selector', 'metadata.name!=single']);
+  await succeed('hold', 'release', '-n', namespace);
+  kubectl(['-n', namespace, 'delete', 'pods', '--all']);
+  await untilReady(namespace, 1);
+  const [pod] = podsIn(namespace);
+  assert.ok(pod !== undefined && hasMoved(pod, newer));
+  // Node does not understand the arguments of the proxy.
+  kubectl(['-n', namespace, 'set', 'image', `pod/${pod.metadata.name}`, 'istio-proxy=rig.test/programs:1']);
+  await until('the crash loop', () => JSON.stringify(podsIn(namespace)).includes('CrashLoopBackOff'), 1000);
+  edit(older);
+  await untilMoved(t, older);
+  assert.equal(podsIn(namespace)[0]?.metadata.uid, pod.metadata.uid);
+});

@@ -47,6 +47,8 @@ export interface Wanted {
   readonly hold?: Hold | undefined;
   /** Only the mover continues its own moves. */
   readonly isMover?: true;
+  /** For a rollback or a hold. As with `isBack`, pods also move if they are not ready. */
+  readonly isUrgent?: boolean;
   /** Whether pods go back to the revision that they were created with. */
   readonly isBack: boolean;
   /** Whether fairway.yml marks a revision as retired. */
@@ -61,8 +63,10 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
+  const isRescue = wanted.isBack || wanted.isUrgent === true || wanted.hold !== undefined;
   const refusal =
-    (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, wanted.metrics.get(pod.metadata.name));
+    (wanted.isMover === true ? undefined : moverRefusal(pod)) ??
+    podRefusal(pod, wanted.metrics.get(pod.metadata.name), isRescue);
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {

@@ -22,9 +22,10 @@ export class ProvenProxies {
   /** A pod that goes back had this proxy before, which is proof enough. */
   policyFor(pod: Pod, proxy: Destination, policy: HandoverPolicy): HandoverPolicy {
     const isProven = this.#keys.has(keyOf(proxy)) || isOriginal(recordOf(pod), proxy);
-    const graceMs = 1000 * (pod.spec.terminationGracePeriodSeconds ?? 30);
+    // The limits keep one pod from delaying the other pods of its node.
+    const graceMs = 1000 * Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, 600);
     // The kubelet of 1.37 reports a restarted container as ready, and takes that back at the next run of its startup probe.
-    const settleMs = policy.settleMs + 1000 * (proxyOf(pod)?.startupProbe?.periodSeconds ?? 0);
+    const settleMs = policy.settleMs + 1000 * Math.min(proxyOf(pod)?.startupProbe?.periodSeconds ?? 0, 120);
     return { ...policy, graceMs, settleMs, ...(isProven ? { proofMs: 0 } : {}) };
   }
 }

@@ -1,4 +1,4 @@
-// Finishes interrupted moves whose pods have ended or gone: restores their Services, and deletes pods that have no owner any more.
+// Finishes interrupted moves whose pods have ended or gone: restores their Services, and deletes pods without an owner.
 import { type ReplaceDependencies, replacePod } from '../../apps/mover/replace-pod.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import type { IndexedObject } from '../../core/progress/moves/index.ts';
@@ -9,13 +9,18 @@ import { list, metadataOnly } from '../shared/list-objects.ts';
 
 const endedPods = `/api/v1/pods?fieldSelector=${encodeURIComponent('status.phase!=Pending,status.phase!=Running')}`;
 
-export async function cleanUp(context: ReplaceDependencies): Promise<void> {
-  const { cluster, nowMs } = context;
+/** @throws the first error, after it has tried all namespaces */
+export async function cleanUp({ cluster, nowMs }: ReplaceDependencies): Promise<void> {
+  const errors: unknown[] = [];
+  const keep = (error: unknown) => errors.push(error);
   const services = await annotated(cluster, '/api/v1/services', publishedForKey);
   for (const namespace of new Set(services.map((each) => each.namespace)))
-    await new RestartGate(cluster, namespace, nowMs).restoreAll();
-  for (const pod of await annotated(cluster, endedPods, replacedKey))
-    await replacePod(context, { ...pod, to: undefined });
+    await new RestartGate(cluster, namespace, nowMs).restoreAll().catch(keep);
+  for (const pod of await annotated(cluster, endedPods, replacedKey)) {
+    const sleep = () => Promise.reject(new Error(`the replacement of ${pod.namespace}/${pod.name} has to wait`));
+    await replacePod({ cluster, nowMs, sleep }, { ...pod, to: undefined }).catch(keep);
+  }
+  if (errors.length > 0) throw errors[0];
 }
 
 async function annotated(cluster: ApiServer, path: string, key: string): Promise<readonly IndexedObject['metadata'][]> {

@@ -2,7 +2,7 @@
 import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
-import { readMesh } from '../../apps/mover/pods/mesh.ts';
+import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
 import { forecastMoves, type Pending } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
@@ -20,7 +20,7 @@ export async function printPods(
 ): Promise<void> {
   const { cluster, readPending, readRules } = context;
   const mesh = await readMesh(cluster);
-  const rules = { ...readRules(), isPaused: mesh?.spec?.paused === true };
+  const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
   const { ways, pace } = rules.fleet.mover;
   const moves = forecastMoves(rules, mesh?.status?.mover, await readPending(rules), io.nowMs());
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');

@@ -5,7 +5,7 @@ import { readText } from '../../adapters/kube/read-text.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
-import { readMesh } from '../../apps/mover/pods/mesh.ts';
+import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
 import { progressOf, type Straggler } from '../../core/progress/index.ts';
 import { pendingPods } from '../../core/progress/moves/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
@@ -28,12 +28,13 @@ export interface Inputs {
   readonly nowMs: () => number;
 }
 
-type PodSources = Pick<LeadContext, 'readNamespace' | 'readPending' | 'readProgress' | 'cleanUp'>;
+type PodSources = Pick<LeadContext, 'isServed' | 'readNamespace' | 'readPending' | 'readProgress' | 'cleanUp'>;
 
 export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
   const withOwners = ownerFinder(cluster);
   return {
-    readPending: (rules) => withOwners(pendingPods(caches.pods.groups(), rules)),
+    isServed: (revision) => caches.served().has(revision),
+    readPending: (rules) => withOwners(pendingPods(caches.pods.groups(), rules, caches.tags())),
     readNamespace: async (namespace) => ({
       selecting: await revisionSelectors(cluster, namespace),
       metrics: await readMetrics(cluster, namespace),
@@ -63,7 +64,7 @@ export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
     readRules: async (): Promise<UpdateRules> => {
       const mesh = await readMesh(cluster);
       const { fleet, targetOf } = readRules();
-      const isPaused = mesh?.spec?.paused === true;
+      const isPaused = isMeshPaused(mesh);
       return {
         targetOf: (namespace) => (isPaused ? undefined : targetOf(namespace)?.revision),
         slotOf: slots(fleet.salt),

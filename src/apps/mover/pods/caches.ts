@@ -10,6 +10,8 @@ export interface Caches {
   readonly holds: (nowMs: number) => ReadonlyMap<string, Hold>;
   /** The revisions that injectors serve. */
   readonly served: () => ReadonlySet<string>;
+  /** The revision of each revision tag. */
+  readonly tags: () => ReadonlyMap<string | undefined, string>;
   readonly isSynced: () => boolean;
   readonly stop: () => void;
 }
@@ -22,19 +24,20 @@ const resources = {
 
 export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
   const pods = new PodIndex();
-  const [holds, served] = [copyOf(validHolds), copyOf(revisionsOf)];
+  const [holds, injectors] = [copyOf(validHolds), copyOf((configuration) => injectorsOf([configuration]))];
   const followers = [
     follow(resources.pods, 'metadata', {
       put: (pod) => pods.put(pod as IndexedObject),
       remove: (uid) => pods.remove(uid),
     }),
     follow(resources.holds, 'objects', holds),
-    follow(resources.webhooks, 'objects', served),
+    follow(resources.webhooks, 'objects', injectors),
   ];
   return {
     pods,
     holds: (nowMs) => new Map(holds.all().flatMap((hold) => (isActive(hold, nowMs) ? [[hold.namespace, hold]] : []))),
-    served: () => new Set(served.all()),
+    served: () => new Set(injectors.all().map(({ revision }) => revision)),
+    tags: () => new Map(injectors.all().map(({ tag, revision }) => [tag, revision])),
     isSynced: () => followers.every(({ synced }) => synced()),
     stop: () => {
       for (const { stop } of followers) stop();
@@ -53,8 +56,4 @@ function copyOf<T>(keep: (object: IndexedObject) => readonly T[]): Sink & { read
 
 function validHolds(configMap: IndexedObject): readonly Hold[] {
   return [...activeHolds([configMap], 0).values()];
-}
-
-function revisionsOf(configuration: IndexedObject): readonly string[] {
-  return injectorsOf([configuration]).map(({ revision }) => revision);
 }

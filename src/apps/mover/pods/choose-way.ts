@@ -9,6 +9,8 @@ import { replaceRefusal } from '../replace-pod.ts';
 
 export interface WayContext {
   readonly cluster: Cluster;
+  /** The way back asks no injector, but it needs the control plane. */
+  readonly isServed: (revision: string) => boolean;
   readonly readNamespace: (namespace: string) => Promise<Pick<Wanted, 'selecting' | 'metrics'>>;
 }
 
@@ -16,6 +18,7 @@ interface Request {
   readonly namespace: string;
   readonly to: string;
   readonly ways: readonly Way[];
+  readonly isUrgent?: boolean;
 }
 
 type Choice =
@@ -32,16 +35,17 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 }
 
 async function tryInPlace(
-  { cluster, readNamespace }: WayContext,
+  { cluster, isServed, readNamespace }: WayContext,
   pod: Pod,
-  { namespace, to }: Request,
+  { namespace, to, isUrgent = false }: Request,
 ): Promise<Choice> {
-  const isBack = recordOf(pod)?.from.revision === to;
+  const isBack = recordOf(pod)?.from.revision === to && isServed(to);
   const prepared = await preparePod(cluster, pod, {
     ...(await readNamespace(namespace)),
     namespace,
     revision: to,
     isMover: true,
+    isUrgent,
     isBack,
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };

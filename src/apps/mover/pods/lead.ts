@@ -13,7 +13,7 @@ import {
   passMs,
   type Schedule,
 } from '../../../core/progress/moves/index.ts';
-import { type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
+import { isMeshPaused, type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
 
@@ -68,7 +68,7 @@ class Leader {
   async pass(): Promise<void> {
     const { cluster, readPending, readRules, nowMs } = this.#context;
     const mesh = await readOrCreateMesh(cluster);
-    const rules = { ...readRules(), isPaused: mesh.spec?.paused === true };
+    const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
     const pending = await readPending(rules);
     const before = this.#state?.schedule ?? firstSchedule(mesh.status?.mover, nowMs());
     const seen = this.#state?.mesh.metadata.generation ?? mesh.status?.observedGeneration;
@@ -80,13 +80,12 @@ class Leader {
 
   async #run(move: Move, { fleet }: MoveRules): Promise<void> {
     const { log, nowMs } = this.#context;
-    const beganMs = nowMs();
     log.info(logFields(move), 'move begins');
     const result = await this.#mover
       .move(move, fleet.mover.ways)
       .catch((error: unknown): MoveResult => ({ kind: 'later', because: String(error) }));
     if (this.#state !== undefined) this.#state.schedule = endMove(this.#state.schedule, move, result, nowMs());
-    await reportMove(this.#context, move, result, beganMs);
+    await reportMove(this.#context, move, result);
   }
 
   /** It lists all workloads, so it takes at most a twentieth of the time. */
@@ -98,7 +97,7 @@ class Leader {
     const progress = await readProgress({
       ...moverState(schedule, passedMs),
       stops: schedule.stops,
-      isPaused: mesh.spec?.paused === true,
+      isPaused: isMeshPaused(mesh),
     });
     this.#measured = { progress, againMs: beganMs + Math.max(retryMs, 20 * (nowMs() - beganMs)) };
   }
@@ -113,7 +112,7 @@ class Leader {
     const pass = {
       progress,
       mover: moverState(schedule, passedMs),
-      isPaused: mesh.spec?.paused === true,
+      isPaused: isMeshPaused(mesh),
       nowMs: passedMs,
     };
     await writeStatus(this.#context.cluster, { ...pass, generation, previous: mesh.status });

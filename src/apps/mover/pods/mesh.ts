@@ -33,12 +33,18 @@ export async function readOrCreateMesh(cluster: Cluster): Promise<Mesh> {
   });
 }
 
+export function isMeshPaused(mesh: Mesh | undefined): boolean {
+  return mesh?.spec?.paused === true;
+}
+
+/** If the API server rejects the progress, the mover's state is still written, because the next leader needs it. */
 export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Promise<void> {
-  const body = [{ op: 'add', path: '/status', value: meshStatus(input) }];
-  await sendTo(cluster, {
-    method: 'PATCH',
-    path: `${meshPath}/status`,
-    body,
-    contentType: 'application/json-patch+json',
-  });
+  const request = { method: 'PATCH', path: `${meshPath}/status`, contentType: 'application/json-patch+json' } as const;
+  const write = (path: string, value: object) => sendTo(cluster, { ...request, body: [{ op: 'add', path, value }] });
+  try {
+    await write('/status', meshStatus(input));
+  } catch (error) {
+    if (input.previous !== undefined) await write('/status/mover', input.mover);
+    throw error;
+  }
 }

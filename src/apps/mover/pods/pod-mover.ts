@@ -1,11 +1,12 @@
 // Performs the moves of one leader, in place or by replacing pods.
-import type { Move, MoveResult } from '../../../core/progress/moves/index.ts';
+import { isUrgent, type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import {
   busyBecause,
   hasEnded,
   hasRunningBridge,
   type Pod,
+  recordOf,
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
@@ -40,19 +41,19 @@ export class PodMover {
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
     if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined);
-    if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, namespace);
+    if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
-    if (move.reason === 'bridged') return await this.#resume(client, pod, namespace);
-    const because = busyBecause(pod, this.#context.nowMs());
+    if (move.reason === 'bridged') return await this.#resume(client, pod, move);
+    const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
     if (because !== undefined) return { kind: 'later', because };
-    const choice = await chooseWay(this.#context, pod, { namespace, to, ways });
+    const choice = await chooseWay(this.#context, pod, { namespace, to, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, to);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move) : choice;
   }
 
-  /** Goes on to the revision that the pod has recorded, because the pace and the limits have allowed only that one. */
-  async #resume(client: PodClient, pod: Pod, namespace: string): Promise<MoveResult> {
-    const to = revisionName(proxyRevision(pod.metadata) ?? '');
+  /** Goes back, or on to the recorded revision. The pace and the limits have allowed no other one. */
+  async #resume(client: PodClient, pod: Pod, { namespace, to: wanted }: Move): Promise<MoveResult> {
+    const to = wanted === recordOf(pod)?.from.revision ? wanted : revisionName(proxyRevision(pod.metadata) ?? '');
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'] });
     if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);

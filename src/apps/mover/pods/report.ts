@@ -14,17 +14,12 @@ const events = {
   refused: { type: 'Warning', reason: 'ProxyMoveRefused' },
 } as const;
 
-export async function reportMove(
-  context: ReportContext,
-  move: Move,
-  result: MoveResult,
-  beganMs: number,
-): Promise<void> {
+export async function reportMove(context: ReportContext, move: Move, result: MoveResult): Promise<void> {
   const { log, metrics, nowMs } = context;
   const { kind: ending, ...details } = result;
   log[ending === 'failed' ? 'error' : 'info']({ ...logFields(move), result: ending, ...details }, 'move has ended');
   if (result.kind === 'later' || (result.kind === 'moved' && move.reason === 'bridged')) return;
-  metrics.countMove({ way: result.way, result: result.kind, durationMs: nowMs() - beganMs });
+  metrics.countMove({ way: result.way, result: result.kind, durationMs: nowMs() - move.beganMs });
   const { namespace, kind, name, uid, pod, to } = move;
   const message =
     result.kind === 'moved'

@@ -4,7 +4,7 @@ import {
   completionBound,
   type Fleet,
   type FleetMover,
-  proxiesPerMove,
+  podsBusyMs,
   spreadShare,
 } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
@@ -66,7 +66,8 @@ export function beginTimes(
   return (pending) => {
     const { reason, to } = pending;
     if (reason === 'interrupted') return nowMs;
-    const isStopped = waiting.has(stopKey(pending)) || (reason !== 'held' && stopped.includes(to));
+    const isStopped =
+      (waiting.size > 0 && waiting.has(stopKey(pending))) || (!isUrgent(pending) && stopped.includes(to));
     if (isPaused || isStopped || fleet.mover.pace === 'off') return Number.POSITIVE_INFINITY;
     if (isUrgent(pending)) return nowMs;
     return reason === 'bridged' ? openMs : Math.max(openMs, dueMs(pending));
@@ -94,8 +95,7 @@ const hourMs = 3_600_000;
 
 /** For a date, the last full hour after which windows and freezes leave enough time for all pods, and one more day. */
 function lastStarts(mover: FleetMover, all: readonly Pending[]): (dateMs: number) => number {
-  const proxies = all.reduce((sum, { pods }) => sum + pods.size, 0) * proxiesPerMove['in-place'];
-  const neededMs = dayMs + (proxies / mover.proxiesPerMinute) * 60_000;
+  const neededMs = dayMs + podsBusyMs(mover, { sizes: all.map(({ pods }) => pods.size) });
   const known = new Map<number, number>();
   return (dateMs) => {
     const date = Math.floor(dateMs / hourMs);

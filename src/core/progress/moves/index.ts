@@ -1,6 +1,6 @@
 // Public API of moves.
 export { forecastMoves } from './due.ts';
-export { type MoveRules, type Pending, pendingPods } from './pending.ts';
+export { isUrgent, type MoveRules, type Pending, pendingPods } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
 export {
   endMove,

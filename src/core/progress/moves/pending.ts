@@ -38,11 +38,11 @@ export interface Pending {
 const controllerOf = topControllers([]);
 
 /** Pods of a Deployment are listed with their ReplicaSet, which the caller has to replace. */
-export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules): readonly Pending[] {
+export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules, tags?: Tags): readonly Pending[] {
   const pending: Pending[] = [];
   for (const group of groups) {
     const { metadata, names, revision: from } = group;
-    const target = rules.targetOf(metadata.namespace);
+    const target = withoutTag(rules.targetOf(metadata.namespace), tags);
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
@@ -59,6 +59,14 @@ export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules): reado
     }
   }
   return pending;
+}
+
+/** The revision of each revision tag. */
+type Tags = ReadonlyMap<string | undefined, string>;
+
+function withoutTag(target: Target | undefined, tags: Tags | undefined): Target | undefined {
+  const revision = target && tags?.get(target.revision);
+  return target === undefined || revision === undefined ? target : { ...target, revision };
 }
 
 function reasonOf(

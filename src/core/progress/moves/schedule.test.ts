@@ -86,7 +86,8 @@ class Cluster {
   }
 }
 
-const workloads = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => `shop/w${i}/0`);
+const workloads = (count: number, namespace = 'shop'): readonly string[] =>
+  Array.from({ length: count }, (_, i) => `${namespace}/w${i}/0`);
 
 for (const [title, mover, wanted, expected] of [
   ['off moves nothing', { pace: 'off' }, older, []],
@@ -177,7 +178,10 @@ test('a paused mover finishes an interrupted move, and begins no other', () => {
 });
 
 test('upgrades that take long do not delay a hold', () => {
-  const cluster = new Cluster({}, workloads(80));
+  const cluster = new Cluster(
+    {},
+    ['a', 'b', 'c'].flatMap((namespace) => workloads(30, namespace)),
+  );
   cluster.pass();
   cluster.end(moved);
   assert.equal(cluster.pass().length, 50);
@@ -226,4 +230,35 @@ test('the index keeps the revisions of pods, and one copy of what replicas share
     [older, newer],
     [older, newer],
   ]);
+});
+
+test('failures of other workloads do not stop a rollback', () => {
+  const cluster = new Cluster({}, workloads(3), newer);
+  cluster.wanted = older;
+  cluster.pass();
+  cluster.end(failed);
+  cluster.put('other/a/0', newer);
+  assert.deepEqual(cluster.pass(), ['other/a/0']);
+});
+
+for (const proxiesPerMinute of [60, 6000])
+  test(`forged annotations in one namespace do not delay a hold, at ${proxiesPerMinute} proxies per minute`, () => {
+    const cluster = new Cluster({ proxiesPerMinute }, []);
+    for (const pod of workloads(200)) cluster.put(pod, older, { [moverKey]: 'moving' });
+    cluster.pass();
+    cluster.put('held/a/0', older);
+    assert.deepEqual(cluster.pass(), ['held/a/0']);
+  });
+
+test('three moves that never end do not stop an upgrade', () => {
+  const cluster = new Cluster({}, workloads(4));
+  assert.deepEqual([cluster.pass().length, cluster.pass(60_000).length, cluster.pass(60_000).length], [3, 0, 1]);
+});
+
+test('a revision tag in rollouts.yml stands for its revision', () => {
+  const cluster = new Cluster({}, ['shop/a/0']);
+  cluster.wanted = 'stable';
+  const targets = (revision: string) =>
+    pendingPods(cluster.index.groups(), cluster.rules, new Map([['stable', revision]])).map(({ to }) => to);
+  assert.deepEqual([targets(older), targets(newer)], [[], [newer]]);
 });

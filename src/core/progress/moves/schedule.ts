@@ -5,7 +5,7 @@
 //      │  │                                  └──▶ failed ──┐       │
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
-import { mostRunning, proxiesPerMove, type Way } from '../../rollout/fleet/index.ts';
+import { mostRunning, moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../mover-state.ts';
 import { beginTimes, wavesOf } from './due.ts';
@@ -13,6 +13,7 @@ import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pend
 
 export interface Move extends Pending {
   readonly pod: { readonly uid: string; readonly name: string };
+  readonly beganMs: number;
 }
 
 export type MoveResult =
@@ -31,6 +32,8 @@ export interface Schedule {
   readonly proven: ReadonlySet<string>;
   /** The moves so far have used up `proxiesPerMinute` until then. */
   readonly spentUntilMs: number;
+  /** Of the last move. Urgent moves of other namespaces come before its own, so that it cannot delay them. */
+  readonly lastNamespace?: string | undefined;
 }
 
 /** The time between two calls of `nextMoves`. */
@@ -48,8 +51,7 @@ export function nextMoves(
   pending: readonly Pending[],
   nowMs: number,
 ): readonly [Schedule, readonly Move[]] {
-  const { ways, proxiesPerMinute } = rules.fleet.mover;
-  const costMs = (Math.max(...ways.map((way) => proxiesPerMove[way])) * 60_000) / proxiesPerMinute;
+  const costMs = moveCostMs(rules.fleet.mover);
   const schedule = { ...withoutFinished(before, pending), waves: wavesOf(before.waves, pending, nowMs) };
   const running = [...schedule.running];
   // An idle mover saves up only for one pass.
@@ -60,7 +62,9 @@ export function nextMoves(
     running.push(move);
     spentUntilMs += costMs;
   }
-  return [{ ...schedule, running, spentUntilMs }, running.slice(schedule.running.length)];
+  const begun = running.slice(schedule.running.length);
+  const lastNamespace = begun[0]?.namespace ?? schedule.lastNamespace;
+  return [{ ...schedule, running, spentUntilMs, lastNamespace }, begun];
 }
 
 const triedKey = (uid: string, { to }: Pending): string => `${uid} ${to}`;
@@ -88,8 +92,11 @@ function candidates(rules: MoveRules, schedule: Schedule, pending: readonly Pend
     if (uid === undefined || name === undefined) return [];
     // Production goes back first and forward last. Large workloads take longest.
     const isLast = (each.bucket === rules.fleet.defaultBucket) !== isUrgent(each);
-    const rank = [reasons.indexOf(each.reason), triedOf(uid, each)?.count ?? 0, Number(isLast), -each.pods.size];
-    return { rank, move: { pod: { uid, name }, ...each } };
+    const turn = [each.namespace === schedule.lastNamespace && isUrgent(each), triedOf(uid, each)?.count ?? 0].map(
+      Number,
+    );
+    const rank = [Number(!isUrgent(each)), ...turn, reasons.indexOf(each.reason), Number(isLast), -each.pods.size];
+    return { rank, move: { pod: { uid, name }, beganMs: nowMs, ...each } };
   });
   return ranked.sort((a, b) => compareRanks(a.rank, b.rank)).map(({ move }) => move);
 }
@@ -99,19 +106,21 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
   return (a[index] ?? 0) - (b[index] ?? 0);
 }
 
+/** A proxy that does not start has failed by then. */
+const proofMs = 120_000;
+
 function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedule): boolean {
-  const { namespace, kind, name, to, pod } = move;
+  const { namespace, kind, name, to, pod, beganMs } = move;
+  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
+  const rivals = isUrgent(move) ? running.filter(isUrgent) : running;
+  const isNeighbour = (each: Move): boolean => each.namespace === namespace;
+  if (rivals.length >= mostRunning || rivals.filter(isNeighbour).length >= mostRunning / 2) return false;
   if (
-    running.some(
-      (each) => each.pod.uid === pod.uid || (each.name === name && each.kind === kind && each.namespace === namespace),
-    )
+    running.filter(isNeighbour).some((each) => each.pod.uid === pod.uid || (each.name === name && each.kind === kind))
   )
     return false;
-  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
-  if (isUrgent(move)) return running.filter(isUrgent).length < mostRunning;
-  if (running.length >= mostRunning) return false;
-  if (proven.has(to)) return true;
-  const room = mostFailures - running.filter((each) => each.to === to).length;
+  if (isUrgent(move) || proven.has(to)) return true;
+  const room = mostFailures - running.filter((each) => each.to === to && beganMs - each.beganMs < proofMs).length;
   return room > 0 && room > stops.filter((stop) => isFailure(stop) && stop.to === to).length;
 }
 
@@ -119,8 +128,7 @@ function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedu
 export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
   const key = triedKey(move.pod.uid, move);
   const count = schedule.tried.get(key)?.count ?? 0;
-  const againMs =
-    nowMs + Math.min(backOff.firstMs * 2 ** count, move.reason === 'interrupted' ? 60_000 : backOff.longestMs);
+  const againMs = nowMs + Math.min(backOff.firstMs * 2 ** count, backOff.longestMs);
   return {
     ...schedule,
     running: schedule.running.filter((each) => each !== move),

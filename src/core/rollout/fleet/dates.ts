@@ -1,12 +1,5 @@
 // How long the mover needs, and the promised end of an upgrade that follows from it. `plan` and `status` use the same arithmetic.
-import {
-  type FleetMover,
-  machineUpdateMs,
-  mostRunning,
-  proxiesPerMove,
-  spreadShare,
-  unavailableLimit,
-} from './mover.ts';
+import { type FleetMover, machineUpdateMs, mostRunning, moveCostMs, spreadShare, unavailableLimit } from './mover.ts';
 import type { CompletionBound } from './settings.ts';
 import { afterOpenMs } from './windows.ts';
 
@@ -73,9 +66,8 @@ export function podsMovedByMs(mover: FleetMover, work: Work, { sinceMs, nowMs, d
 }
 
 /** The rate limits all pods together, and the pods of one workload move one after the other. */
-function podsBusyMs({ ways, proxiesPerMinute }: FleetMover, { sizes }: Work): number {
-  const proxies = Math.max(...ways.map((way) => proxiesPerMove[way]));
-  const eachMs = Math.max((proxies * 60_000) / proxiesPerMinute, podMoveMs / mostRunning);
+export function podsBusyMs(mover: FleetMover, { sizes }: Pick<Work, 'sizes'>): number {
+  const eachMs = Math.max(moveCostMs(mover), podMoveMs / mostRunning);
   const atRateMs = Math.ceil((sizes.reduce((sum, size) => sum + size, 0) * eachMs) / 1000) * 1000;
   return sizes.reduce((most, size) => Math.max(most, size * podMoveMs), atRateMs);
 }

@@ -1,6 +1,6 @@
 // Public API of fleet: the settings of fairway.yml and what they mean.
 
-export { machinesMovedByMs, type PromisedBound, podsMovedByMs, promisedBound, type Work } from './dates.ts';
+export { machinesMovedByMs, type PromisedBound, podsBusyMs, podsMovedByMs, promisedBound, type Work } from './dates.ts';
 export {
   type BucketReference,
   defaultFleet,
@@ -19,7 +19,7 @@ export {
   type FleetMover,
   machineUpdateMs,
   mostRunning,
-  proxiesPerMove,
+  moveCostMs,
   spreadShare,
   unavailableLimit,
   type Way,

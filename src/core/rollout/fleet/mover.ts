@@ -43,8 +43,10 @@ export const defaultMover: FleetMover = {
   machines: { maxUnavailable: '10%', stopAfterFailures: 2, spreadMs: 14 * dayMs },
 };
 
-/** How many proxies start for one pod. In place, these are the bridge and the pod's own one. */
-export const proxiesPerMove: Readonly<Record<Way, number>> = { 'in-place': 2, replace: 1 };
+/** The mean time between two moves that `proxiesPerMinute` allows. In place, the bridge and the pod's own proxy start. */
+export function moveCostMs(mover: FleetMover): number {
+  return ((mover.ways.includes('in-place') ? 2 : 1) * 60_000) / mover.proxiesPerMinute;
+}
 
 /** Moves are spread over this share of their time. The rest is for those that have to wait. */
 export const spreadShare = 0.8;

@@ -8,8 +8,12 @@ import { isDrained } from './record.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
 
-/** Undefined if the pod itself can move. `metrics`: what it uses, if the cluster measures it. */
-export function podRefusal(pod: Pod, metrics?: PodMetrics): Refusal | undefined {
+/**
+ * Undefined if the pod itself can move.
+ * @param metrics what it uses, if the cluster measures it
+ * @param isRescue it leaves a revision that may be the reason why it is not ready
+ */
+export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false): Refusal | undefined {
   const { metadata } = pod;
   if (metadata.annotations?.[mirrorKey] !== undefined)
     return { because: 'it is a static pod, which the API server cannot change', hint: 'edit its manifest on the node' };
@@ -17,8 +21,9 @@ export function podRefusal(pod: Pod, metrics?: PodMetrics): Refusal | undefined 
     return { because: 'it is being deleted', hint: 'move the pod that replaces it' };
   if (hasEnded(pod)) return { because: 'it has ended', hint: 'its proxy no longer runs, so you can leave it out' };
   // A move that was interrupted may have closed its proxy, or restarted it without success: only the next one can help.
-  if (!isPodReady(pod) && !isDrained(pod) && !hasRunningBridge(pod))
-    return { because: 'it is not ready', hint: 'run the command again when it is' };
+  const mayBegin = isPodReady(pod) || (isRescue && pod.status?.phase === 'Running');
+  if (!mayBegin && !isDrained(pod) && !hasRunningBridge(pod))
+    return { because: 'it is not ready', hint: 'wait until it is, or replace the pod' };
   return portRefusal(pod) ?? settingsRefusal(pod) ?? memoryRefusal(pod, metrics);
 }
 
@@ -59,16 +64,16 @@ export function moverRefusal({ metadata }: Pod): Refusal | undefined {
   };
 }
 
-const startingMs = 10 * 60_000;
 /** A move waits twice for long connections. */
 const longestMoveMs = 30 * 60_000;
 
 /** Why the mover tries the pod again later, without reporting a refusal; undefined if it need not wait. */
-export function busyBecause(pod: Pod, nowMs: number): string | undefined {
+export function busyBecause(pod: Pod, nowMs: number, isUrgent: boolean): string | undefined {
   const { creationTimestamp, annotations = {} } = pod.metadata;
   const ageMs = (time: string | undefined): number => nowMs - (parseTimestamp(time) ?? 0);
   if (annotations[moverKey] !== undefined) return undefined;
   if (bridgesOf(pod).some(({ name }) => ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < longestMoveMs))
     return '`fairway move` may still be moving it';
+  const startingMs = isUrgent ? 60_000 : 600_000;
   return !isPodReady(pod) && ageMs(creationTimestamp) < startingMs ? 'it is starting' : undefined;
 }

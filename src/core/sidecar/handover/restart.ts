@@ -60,6 +60,8 @@ export function restartPermission(pod: Pod, state: NamespaceState): RestartPermi
 
 function permissionOf(service: Service, pod: Pod, { pods, restarting, nowMs }: NamespaceState): RestartPermission {
   const { name } = pod.metadata;
+  // The Service sends it no requests.
+  if (!isPodReady(pod) && service.spec?.publishNotReadyAddresses !== true) return { kind: 'now' };
   const others = pods.filter(
     (each) => each.metadata.name !== name && !hasEnded(each) && servicesOf(each, [service]).length > 0,
   );
@@ -123,7 +125,8 @@ export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
   if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === recordOf(pod)?.image)
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const leftMs = Math.min(secondLastRestartMs(pod), nowMs) + backOffMs - nowMs;
-  if (leftMs > 0) {
+  // A proxy that keeps crashing keeps the pod from being ready, so a delay cannot do harm.
+  if (leftMs > 0 && proxyStatusOf(pod)?.state?.waiting === undefined) {
     const minutes = Math.ceil(leftMs / 60_000);
     return `the kubelet would delay the third restart of the proxy within 10 minutes; run the command again in ${minutes} minutes`;
   }

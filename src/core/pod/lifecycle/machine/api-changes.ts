@@ -2,8 +2,9 @@
 // strategy.go, storage/eviction.go). The API object changes at once; the pod worker syncs the pod afterwards.
 import { deletionOutcome, notNegative } from '../control-plane/deletion.ts';
 import type { Container, ObjectMeta, Pod, PodCondition, PodSpec } from '../pod.ts';
+import { deleteIfDone } from './delete-if-done.ts';
 import { detectResize } from './resize-containers.ts';
-import { deleteIfDone, terminateIfRequested } from './sync-pod.ts';
+import { terminateIfRequested } from './sync-pod.ts';
 import { containers, emitEvent, requestSync, type TransitionContext } from './transition-context.ts';
 import { removeApi, setStatus, writeApi, writeStatus } from './update-status.ts';
 

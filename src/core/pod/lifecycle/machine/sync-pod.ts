@@ -4,9 +4,10 @@
 //   syncing ──▶ sync: status, then what podActions plans ──(terminal phase, deletion, eviction, deadline)──▶
 //   terminating ──▶ terminate: kill all, stop the sandbox ──▶ terminated ──▶ finish: last status, object deleted ──▶ finished
 
-import { canBeDeleted, isTerminal } from '../status/merge-status.ts';
+import { isTerminal } from '../status/merge-status.ts';
 import { terminatedStatus } from '../status/terminated-status.ts';
 import { kubeletQueue, requeue } from '../sync/requeue.ts';
+import { deleteIfDone } from './delete-if-done.ts';
 import { advanceKills } from './kill-containers.ts';
 import { planSteps, repeatedRestartMs } from './plan-steps.ts';
 import { addProbes, resetKeptStarted, sendDueProbes, stopMainProbes } from './probe-workers.ts';
@@ -23,15 +24,7 @@ import {
   type TransitionContext,
   updateSchedule,
 } from './transition-context.ts';
-import {
-  deadlineMs,
-  isStatic,
-  probeChanged,
-  refreshStatus,
-  removeApi,
-  setStatus,
-  writeStatus,
-} from './update-status.ts';
+import { deadlineMs, isStatic, probeChanged, refreshStatus, setStatus, writeStatus } from './update-status.ts';
 
 /** Does all work that is due now: kills, steps, passes, probes. */
 export function runDueWork(context: TransitionContext): void {
@@ -193,13 +186,4 @@ function finish(context: TransitionContext): void {
   setStatus(context, terminatedStatus(last));
   writeStatus(context);
   deleteIfDone(context);
-}
-
-/** Deletes the API object if its deletion was requested and the kubelet is done with the pod. */
-export function deleteIfDone(context: TransitionContext): void {
-  const { api, worker } = context.state;
-  const deleting = api.metadata.deletionTimestamp !== undefined;
-  const isMirror = api.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
-  const workerFinished = worker === 'finished';
-  if (canBeDeleted({ deleting, isMirror, apiPhase: api.status.phase, workerFinished })) removeApi(context, 'finished');
 }
