@@ -2,7 +2,7 @@
 // kubelet: it starts the bundle with the arguments of the Deployment, and reports the pods as ready.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -14,32 +14,14 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 /** The folder in which the commands run. */
 export const work = mkdtempSync(join(tmpdir(), 'fairway-pages-'));
 export const file = (...names: readonly string[]): string => join(work, ...names);
-let program = '';
+const program = file('dist', 'fairway.js');
 
-/** Builds the image's files, and puts `fairway` on the PATH of the commands. */
+/** Builds the bundle, and puts `fairway` on the PATH of the commands. `test/release` runs the image that contains it. */
 export function installCommand(): void {
-  program = buildImage();
-  mkdirSync(file('bin'));
-  writeFileSync(file('bin', 'fairway'), `#!/bin/sh\nexec ${process.execPath} ${program} "$@"\n`, { mode: 0o755 });
-}
-
-/** Copies the files of the Dockerfile into a folder, and returns the path of its entry point there. */
-function buildImage(): string {
   const built = spawnSync(process.execPath, ['scripts/build.ts', file('dist')], { cwd: root, encoding: 'utf8' });
   assert.equal(built.status, 0, built.stderr);
-  const lines = readFileSync(join(root, 'deploy/command-image/Dockerfile'), 'utf8').trim().split('\n').slice(1);
-  const instructions = lines.map((line) => line.split(/ (.*)/, 2) as [name: string, argument: string]);
-  const argument = (name: string): string => instructions.find(([each]) => each === name)?.[1] ?? '';
-  const names = new Set(instructions.map(([name]) => name));
-  assert.deepEqual([...names], ['FROM', 'COPY', 'USER', 'ENTRYPOINT']);
-  assert.match(argument('FROM'), /^node:\d+-slim$/);
-  for (const [name, copied] of instructions) {
-    const [from = '', to = ''] = copied.split(' ');
-    if (name === 'COPY') cpSync(file(from), file('image', to), { recursive: true });
-  }
-  const [command, entry = ''] = JSON.parse(argument('ENTRYPOINT')) as readonly string[];
-  assert.deepEqual([command, argument('USER')], ['node', '65532:65532']);
-  return file('image', entry);
+  mkdirSync(file('bin'));
+  writeFileSync(file('bin', 'fairway'), `#!/bin/sh\nexec ${process.execPath} ${program} "$@"\n`, { mode: 0o755 });
 }
 
 /** The lines of each block of commands in a page below docs/how-to. */
