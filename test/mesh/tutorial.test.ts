@@ -36,6 +36,7 @@ test('the tutorial for production moves a share of the namespaces and takes it b
     ['accounts', '1-25-2'],
   ];
   assert.deepEqual(moves, expected, stdout + stderr);
+  assert.match(stdout, /^total of \d+ namespaces: 1 pod moved, /m);
   // On a kept rig, the pods of earlier tests count too.
   assert.match(stdout, /^Finished: (\d+) of \1 pods/m);
   assert.match(stdout, /^ {2}1-26-0: 1 of 1 pod /m);

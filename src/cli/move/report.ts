@@ -25,6 +25,8 @@ export class Report {
   readonly #steps = new Map<string, string>();
   readonly #warnings = new Set<string>();
   #moved = 0;
+  /** The pods that a dry run would move. They also count as unmoved. */
+  #planned = 0;
   #canGoBack = false;
   #unmoved = 0;
   #hasFailed = false;
@@ -55,6 +57,7 @@ export class Report {
   wouldMove(count: number, all: number): void {
     for (const [pod, { from, to }] of [...this.#routes].slice(0, count))
       this.#line(`${this.#prefix}${pod}: would move from ${from} to ${to}`);
+    this.#planned += count;
     this.#unmoved += all;
   }
 
@@ -94,6 +97,23 @@ export class Report {
     if (this.#canGoBack) this.#line(`to go back: fairway move -n ${this.#namespace} --back`);
     if (this.#hasFailed) return 'failed';
     return this.#unmoved === 0 ? 'done' : 'unmoved';
+  }
+
+  /** The last line of a run for all namespaces. */
+  static total(reports: readonly Report[]): string {
+    const sum = (of: (report: Report) => number): number => reports.reduce((total, each) => total + of(each), 0);
+    const planned = sum((each) => each.#planned);
+    const parts = [
+      planned > 0
+        ? `${pluralize(planned, 'pod')} would move`
+        : `${pluralize(
+            sum((each) => each.#moved),
+            'pod',
+          )} moved`,
+      `${sum((each) => each.#current.length)} had the revision already`,
+      `${sum((each) => each.#unmoved) - planned} left`,
+    ];
+    return `total of ${pluralize(reports.length, 'namespace')}: ${parts.join(', ')}`;
   }
 
   /** Most warnings are the same for all pods. */

@@ -51,14 +51,18 @@ async function moveNamespaces(
     ? await meshedNamespaces(connection, flags.selector)
     : [flags.namespace ?? connection.namespace];
   let atMost = flags.atMost ?? Number.POSITIVE_INFINITY;
+  const reports: Report[] = [];
   for (const namespace of namespaces) {
     const report = new Report(io, namespace, isAll);
+    reports.push(report);
     onInterrupt(() => report.interrupted());
     atMost -= await moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io);
     const outcome = report.finish();
     if (outcome !== 'done') io.exitCode = 1;
-    if (signal.aborted || outcome === 'failed' || atMost === 0) return leave(namespaces, namespace, io);
+    if (signal.aborted || outcome === 'failed' || atMost === 0) break;
   }
+  leave(namespaces.slice(reports.length), io);
+  if (isAll) writeLine(io.stdout, Report.total(reports));
 }
 
 interface Call {
@@ -91,8 +95,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
 }
 
 /** After a failure, the same would probably happen to the pods of the other namespaces. */
-function leave(namespaces: readonly string[], last: string, io: Io): void {
-  const left = namespaces.slice(namespaces.indexOf(last) + 1);
+function leave(left: readonly string[], io: Io): void {
   if (left.length === 0) return;
   io.exitCode = 1;
   writeLine(io.stdout, `not begun: ${pluralize(left.length, 'namespace')} (${listNames(left)})`);

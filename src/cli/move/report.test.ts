@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Io } from '../shared/io.ts';
+import { Report } from './report.ts';
+
+const io = { stdout: { write: () => {} }, nowMs: () => 0 } as unknown as Io;
+
+function reportOf(namespace: string): Report {
+  const report = new Report(io, namespace, true);
+  report.prepared('current', { kind: 'current' });
+  report.prepared('refused', { kind: 'refused', refusal: { because: 'it is not ready' } });
+  return report;
+}
+
+test('the total counts the pods of all namespaces, except deleted ones', () => {
+  const [shop, mail] = [reportOf('shop'), reportOf('mail')];
+  shop.result('web', { kind: 'done', canGoBack: true });
+  mail.result('old', { kind: 'gone' });
+  mail.left(3);
+  assert.equal(Report.total([shop, mail]), 'total of 2 namespaces: 1 pod moved, 2 had the revision already, 5 left');
+});
+
+test('the total of a dry run counts the pods that would move', () => {
+  const shop = reportOf('shop');
+  shop.wouldMove(2, 5);
+  assert.equal(Report.total([shop]), 'total of 1 namespace: 2 pods would move, 1 had the revision already, 4 left');
+});
