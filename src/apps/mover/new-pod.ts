@@ -1,7 +1,7 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
 import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { injectedRevision, relabelCommand, revisionKey, revisionName } from '../../core/workload/index.ts';
+import { injectedRevision, type Labels, relabelCommand, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-pod.ts';
 import { sendTo } from './pod-client.ts';
@@ -29,7 +29,7 @@ export async function undoneByRestart(
   if (next === undefined || revision === undefined || revision === destination.revision) return [];
   const { metadata } = asNewPod(pod, undefined) as Pod;
   const asked = { namespace, label: metadata.labels?.[revisionKey], revision: destination.revision };
-  const { because, hint } = sourceOf(next, asked);
+  const { because, hint } = await sourceOf(cluster, next, asked);
   const message = `new pods get ${revisionName(revision)}, because ${because}. So the next restart undoes the move`;
   return [{ code: 'move-undone', severity: 'warning', path: namespace, message, hint }];
 }
@@ -52,9 +52,14 @@ export async function isTag(
 }
 
 /** Why a new pod does not get the requested revision. Nothing shows here whether an injector serves that one. */
-export function overridden(injected: Pod, namespace: string, revision: string): Refusal {
+export async function overridden(
+  cluster: Cluster,
+  injected: Pod,
+  namespace: string,
+  revision: string,
+): Promise<Refusal> {
   const actual = injectedRevision(injected.metadata) ?? 'another revision';
-  const { because, hint } = sourceOf(injected, { namespace, label: revision, revision });
+  const { because, hint } = await sourceOf(cluster, injected, { namespace, label: revision, revision });
   return {
     because: `new pods of namespace ${namespace} get ${actual}, because ${because}`,
     hint: `check that ${revision} is installed, then ${hint}`,
@@ -70,7 +75,11 @@ interface Asked {
 }
 
 /** What gave a new pod its revision, and how to change that. */
-function sourceOf({ metadata }: Pod, { namespace, label: asked, revision }: Asked): Required<Refusal> {
+async function sourceOf(
+  cluster: Cluster,
+  { metadata }: Pod,
+  { namespace, label: asked, revision }: Asked,
+): Promise<Required<Refusal>> {
   const label = metadata.labels?.[revisionKey];
   if (label !== asked) return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
   if (label !== undefined && label === injectedRevision(metadata))
@@ -78,8 +87,15 @@ function sourceOf({ metadata }: Pod, { namespace, label: asked, revision }: Aske
       because: `their workload has the label ${revisionKey}=${label}`,
       hint: 'change it in rollouts.yml or the manifest, and deploy',
     };
+  const labels = await readNamespaceLabels(cluster, namespace);
   return {
     because: 'the label of the namespace says so',
-    hint: `change the label, unless discoverySelectors, NetworkPolicies or Gateways select the namespace by it: ${relabelCommand(namespace, revision)}`,
+    hint: `change the label, unless discoverySelectors, NetworkPolicies or Gateways select the namespace by it: ${relabelCommand(namespace, revision, labels)}`,
   };
+}
+
+/** Undefined if the user may not read the namespace. */
+async function readNamespaceLabels(cluster: Cluster, namespace: string): Promise<Labels | undefined> {
+  const { status, body } = await cluster.send({ method: 'GET', path: `/api/v1/namespaces/${namespace}` });
+  return status === 200 ? (body as { readonly metadata?: { readonly labels?: Labels } }).metadata?.labels : undefined;
 }

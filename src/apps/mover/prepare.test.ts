@@ -23,10 +23,14 @@ interface Wanted {
   readonly isRetired?: (revision: string) => boolean;
   /** The only label that an injector serves. Without it, the namespace has a label, so that all new pods get `revision`. */
   readonly tag?: string;
+  /** Undefined: the namespace cannot be read. */
+  readonly namespaceLabels?: object | undefined;
 }
 
-async function prepare(pod: Pod, revision: string, { tag, ...wanted }: Wanted) {
-  const send = ({ method, body }: ClusterRequest) => {
+async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, ...wanted }: Wanted) {
+  const send = ({ method, path, body }: ClusterRequest) => {
+    if (path === '/api/v1/namespaces/shop')
+      return Promise.resolve({ status: namespaceLabels ? 200 : 403, body: { metadata: { labels: namespaceLabels } } });
     if (method !== 'POST') return Promise.resolve({ status: 200, body: {} });
     const { labels: asked } = (body as Pod).metadata;
     if (tag !== undefined && asked?.['istio.io/rev'] !== tag) return Promise.resolve({ status: 200, body });
@@ -58,14 +62,18 @@ test('a pod can go back although new pods get another revision, with a warning',
   );
 });
 
-test('a pod cannot move to a revision that the label of its namespace overrides', async () => {
-  const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false });
-  assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
-  assert.match(
-    prepared.refusal.hint ?? '',
-    /^check that b-2 is installed, then change the label, .*discoverySelectors.*: kubectl label namespace shop istio-injection- istio\.io\/rev=b-2 --overwrite$/,
-  );
-});
+for (const [namespaceLabels, change] of [
+  [{ 'istio.io/rev': 'a-1' }, 'istio.io/rev=b-2'],
+  [{ 'istio-injection': 'enabled' }, 'istio-injection- istio.io/rev=b-2'],
+  [undefined, 'istio-injection- istio.io/rev=b-2'],
+] as const)
+  test(`a pod cannot move to a revision that its namespace overrides: ${JSON.stringify(namespaceLabels)}`, async () => {
+    const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false, namespaceLabels });
+    assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
+    const [text = '', command] = prepared.refusal.hint?.split(': ') ?? [];
+    assert.match(text, /^check that b-2 is installed, then change the label, .*discoverySelectors/);
+    assert.equal(command, `kubectl label namespace shop ${change} --overwrite`);
+  });
 
 test('a pod moves to the revision of a tag', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'prod', isBack: false, tag: 'prod' });

@@ -83,7 +83,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
   if (injected === undefined || destination === undefined) return refused(notServed(revision));
   const isOther = revision !== undefined && destination.revision !== revision;
   if (isOther && !(await isTag(cluster, pod, injected, { namespace, revision })))
-    return refused(overridden(injected, namespace, revision));
+    return refused(await overridden(cluster, injected, namespace, revision));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
   const because = incompatibility(pod, injected);

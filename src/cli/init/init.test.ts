@@ -35,7 +35,7 @@ test('init describes a cluster, plan then moves nothing, and existing files are 
     stdin: snapshot.stdout,
   });
   assert.match(plan.stdout, /^Nothing moves: /, plan.stderr);
-  assert.match(plan.stderr, /hint: deploy with their own label: shop\/Deployment\/web\. Then `fairway adopt`/);
+  assert.match(plan.stderr, /hint: in shop, deploy with their own label: Deployment\/web\. Then `fairway adopt`/);
   const fleet = readFileSync(join(cwd, 'fairway.yml'), 'utf8');
   assert.match(fleet, /exclude:\n {2}- tools\n/);
   const again = await capture(args, { cwd, stdin: cluster });

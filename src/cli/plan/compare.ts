@@ -1,4 +1,5 @@
 // Compares two versions of rollouts.yml over an inventory, and writes the lock of the new one.
+import { inventorySteps } from '../../core/admission/adoption/index.ts';
 import type { Inventory } from '../../core/rollout/inventory/index.ts';
 import { nextLock, type Plan, plan } from '../../core/rollout/plan/index.ts';
 import { findConflicts, formatLock } from '../../core/rollout/spec/index.ts';
@@ -33,7 +34,7 @@ export async function compare(
 ): Promise<Plan> {
   const nowMs = flags.now === undefined ? await timeOf(toPlace, io) : parseTime(flags.now);
   const lost = sources.length === 0 ? [] : await lostPodsIn(sources, { to, inventory, namespace: flags.namespace });
-  const comparison = plan({ from, to, inventory, nowMs });
+  const comparison = plan({ from, to, inventory, nowMs, nextSteps: inventorySteps(inventory) });
   const names = inventory.namespaces.map(({ name }) => name);
   const conflicts = findConflicts(to.rollouts, names).filter(({ code }) => code !== 'pattern-tie');
   return { ...comparison, problems: [...to.warnings, ...conflicts, ...comparison.problems, ...lost] };

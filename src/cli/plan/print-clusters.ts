@@ -7,7 +7,7 @@ import type { Io } from '../shared/io.ts';
 import { printData, table } from '../shared/print.ts';
 import { marker, planMarkdown } from './plan-markdown.ts';
 import { planData } from './print.ts';
-import { hasDate, podsText, revisionPairs, scaleCell } from './sentences.ts';
+import { hasDate, podsText, relabelSentence, revisionPairs, scaleCell } from './sentences.ts';
 
 type Plans = ReadonlyMap<string, Plan>;
 
@@ -34,7 +34,10 @@ function headline(plans: Plans): string {
   const all = [...plans.values()];
   const sum = (of: (plan: Plan) => number): number => all.reduce((total, plan) => total + of(plan), 0);
   const moving = all.filter(({ somethingMoves }) => somethingMoves).length;
-  if (moving === 0) return `Nothing moves in ${pluralize(plans.size, 'cluster')}.`;
+  if (moving === 0)
+    return (
+      relabelSentence(sum(({ relabels }) => relabels.length)) ?? `Nothing moves in ${pluralize(plans.size, 'cluster')}.`
+    );
   const pods = sum(({ totals }) => totals.moving.pods);
   const machines = sum(({ totals }) => totals.moving.machines ?? 0);
   const scale = sum(({ totals }) => totals.workloads) === 0 ? '' : ` (${podsText(pods, machines)})`;
@@ -46,8 +49,9 @@ function headline(plans: Plans): string {
 }
 
 function row([name, plan]: readonly [string, Plan]): string[] {
-  const { totals, moves, doneByMs } = plan;
+  const { totals, moves, doneByMs, relabels } = plan;
   const pairs = revisionPairs(plan).map(({ from, to, namespaces }) => `${from} → ${to}: ${namespaces}`);
+  if (relabels.length > 0) pairs.push(`after a new label: ${relabels.length}`);
   return [
     name,
     `${moves.length} of ${totals.namespaces}`,

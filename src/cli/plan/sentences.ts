@@ -4,19 +4,27 @@ import { compareRevisions, percentText } from '../../core/rollout/spec/index.ts'
 import { dayMs, formatDuration } from '../../core/std/duration.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 
-export function headline({ totals, moves, somethingMoves, buckets }: Plan): string {
+export function headline({ totals, moves, somethingMoves, buckets, relabels }: Plan): string {
   if (totals.namespaces === 0) {
     const slots = buckets.flatMap(({ moved }) => moved).reduce((sum, move) => sum + move.slots, 0);
     return somethingMoves
       ? `${slots} slots move. To see which namespaces these are, give an inventory.`
       : 'Nothing moves.';
   }
-  if (moves.length === 0) return `Nothing moves: ${stay(totals.namespaces)}.`;
+  if (moves.length === 0) return relabelSentence(relabels.length) ?? `Nothing moves: ${stay(totals.namespaces)}.`;
   const { workloads, pods, machines, owners } = totals.moving;
   const parts = [pluralize(workloads, 'workload'), podsText(pods, machines)];
   if (owners.length > 0) parts.push(pluralize(owners.length, 'owner'));
   const scale = totals.workloads > 0 ? ` (${parts.join(', ')})` : '';
   return `${moves.length} of ${pluralize(totals.namespaces, 'namespace')} move${scale}; ${totals.needless} needless, ${totals.backward} to an older revision.`;
+}
+
+/** The headline if nothing moves by itself, but labels of namespaces must change. */
+export function relabelSentence(namespaces: number): string | undefined {
+  if (namespaces === 0) return undefined;
+  return namespaces === 1
+    ? '1 namespace moves only after you change its label.'
+    : `${namespaces} namespaces move only after you change their labels.`;
 }
 
 export function podsText(pods: number, machines = 0): string {

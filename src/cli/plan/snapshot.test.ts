@@ -79,3 +79,26 @@ for (const [what, object, expected] of [
     const others = [...injectors.slice(0, 1), ...newer, namespace('shop'), pod('shop/a', 'Job/a', '1-26-0')];
     assert.match((await run('revision check 1-25-2 --manifests -', listText(...others, object))).stdout, expected);
   });
+
+for (const labels of [{ 'istio.io/rev': '1-25-2' }, { 'istio-injection': 'enabled' }])
+  test(`plan begins with the namespaces whose label ${JSON.stringify(labels)} must change`, async () => {
+    const snapshot = await snapshotOf(namespace('shop', labels), deployment('shop/web'));
+    const line = `${plan} --snapshot -`;
+    assert.match((await run(line, snapshot)).stdout, /^1 namespace moves only after you change its label/);
+    assert.match((await run(line, fleetOf(snapshot))).stdout, /^2 namespaces move only after .*after a new label: 1/s);
+    assert.match((await run(`${line} --to old.yml`, snapshot)).stdout, /^Nothing moves/);
+  });
+
+for (const [labels, step, isInSnapshot] of [
+  [{}, 'label', true],
+  [{ 'istio.io/rev': '1-20-0' }, 'serve', true],
+  [{ 'istio.io/rev': '1-25-2' }, 'cover', false],
+] as const)
+  test(`plan ${isInSnapshot ? 'prints' : 'does not guess'} the step "${step}" of adopt`, async () => {
+    const objects = [namespace('shop', { 'istio.io/rev': '1-25-2' }), deployment('shop/web', labels)];
+    const { stdout } = await run('adopt --manifests - -o json', listText(...injectors, ...objects));
+    const [adoption] = JSON.parse(stdout) as readonly { step: string; next: string }[];
+    const { stderr } = await run(`${plan} --snapshot -`, await snapshotOf(...objects));
+    assert.equal(adoption?.step, step);
+    assert.equal(/hint: in shop, (.*)\. Then /.exec(stderr)?.[1], isInSnapshot ? adoption?.next : undefined);
+  });

@@ -87,7 +87,7 @@ test('status names workloads that do not move by themselves, with the way out', 
 test('status prints the command that changes the label of a namespace, if the new revision is installed', async () => {
   const old = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/app-0', 'StatefulSet/app', '1-24-5')];
   const { stdout } = await status([...old, set('cart/app', 'RollingUpdate')], 1);
-  assert.match(stdout, /kubectl label namespace cart istio-injection- istio\.io\/rev=1-25-2 --overwrite\n/);
+  assert.match(stdout, /kubectl label namespace cart istio\.io\/rev=1-25-2 --overwrite\n/);
 });
 
 test('the JSON of status has the published schema', async () => {

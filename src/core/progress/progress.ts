@@ -133,7 +133,7 @@ function remedyOf(
   const before = namespaceLabels?.get(namespace) ?? {};
   const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
   if (selecting.length > 0) return reselectHint(selecting);
-  return `${relabelCommand(namespace, to)}${name === '' ? '' : ` --context ${name}`}`;
+  return `${relabelCommand(namespace, to, namespaceLabels?.get(namespace))}${name === '' ? '' : ` --context ${name}`}`;
 }
 
 /** The longest time from an edit until all pods of a cluster have moved. */

@@ -36,7 +36,6 @@ export {
 } from './membership.ts';
 export {
   adoptHint,
-  labelWorkloadsHint,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,

@@ -1,5 +1,4 @@
 // The label of a namespace that decides about the sidecars of its pods, regardless of their own labels.
-import { listNames } from '../std/list-names.ts';
 import { defaultRevision, injectionKey, type Labels, namespaceNameKey, revisionKey } from './labels.ts';
 
 export interface OverridingLabel {
@@ -37,12 +36,11 @@ export const adoptHint = '`fairway adopt` shows the next safe step';
 /** How to get rid of an overriding label without an outage. */
 export const overridingLabelHint = `${adoptHint}. Do not remove this label before: without any label, new pods have no sidecar`;
 
-/** The first step before an overriding label can go. */
-export function labelWorkloadsHint(workloads: readonly string[]): string {
-  return `deploy with their own label: ${listNames(workloads)}`;
-}
-
-/** Gives new pods of a namespace another revision; running pods stay as they are. `istio-injection` has to go, because injectors read it first. */
-export function relabelCommand(namespace: string, revision: string): string {
-  return `kubectl label namespace ${namespace} ${injectionKey}- ${revisionKey}=${revision} --overwrite`;
+/**
+ * Gives new pods of a namespace another revision; running pods stay as they are. `istio-injection` has to go, because injectors read it first.
+ * `labels` are those of the namespace, or undefined if they are unknown: kubectl prints "not found" when it removes a missing label.
+ */
+export function relabelCommand(namespace: string, revision: string, labels: Labels | undefined): string {
+  const removal = labels === undefined || injectionKey in labels ? ` ${injectionKey}-` : '';
+  return `kubectl label namespace ${namespace}${removal} ${revisionKey}=${revision} --overwrite`;
 }

@@ -1,6 +1,6 @@
-// The text of a namespace's next step, for `adopt` and for the hints of `doctor`.
+// The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
 import { listNames } from '../../std/list-names.ts';
-import { labelWorkloadsHint, reselectHint, revisionKey } from '../../workload/index.ts';
+import { reselectHint, revisionKey } from '../../workload/index.ts';
 import type { Adoption, Step } from './adopt.ts';
 
 /** The next step as a command, or as a sentence if there is no command for it. */
@@ -12,7 +12,7 @@ export function nextCommand(adoption: Adoption, context: string | undefined): st
   const gateways = names.map((name) => name.replace('Gateway/', '')).join(' ');
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey));
   const texts: Readonly<Record<Step, string>> = {
-    label: labelWorkloadsHint(names),
+    label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
     gateway: `kubectl${chosen} label -n ${namespace} gateways.gateway.networking.k8s.io ${gateways} ${revision}`,
     select: reselectHint(adoption.affected),

@@ -1,10 +1,11 @@
 // Namespaces and workloads that keep their revision although rollouts.yml assigns another one.
 
 import { hasVersion } from '../../std/revision-name.ts';
-import { membershipOf, type OverridingLabel, overridingLabel } from '../../workload/index.ts';
+import { membershipOf, type OverridingLabel, overridingLabel, revisionKey } from '../../workload/index.ts';
 import type { FleetKind } from '../fleet/index.ts';
 import type { Inventory, InventoryWorkload, Namespace } from '../inventory/index.ts';
 import { isWatchedKind, type UnreachedWorkload, unreachedBecause } from '../reach/index.ts';
+import type { Assignment } from '../spec/index.ts';
 import type { Side } from './side.ts';
 
 /** A workload that does not move automatically, although this edit or an earlier one moves its namespace. */
@@ -57,5 +58,32 @@ export function shadowedBy(namespaces: readonly Namespace[]): readonly Shadowed[
   return labelled.flatMap(({ name, labels }) => {
     const overriding = overridingLabel(Object.fromEntries(labels));
     return overriding === undefined ? [] : [{ namespace: name, ...overriding }];
+  });
+}
+
+/** A namespace that gets `revision`, which rollouts.yml assigns, only after its own label changes. */
+export interface Relabel {
+  readonly namespace: string;
+  readonly revision: string;
+}
+
+/** Only a snapshot shows which revision a tag or `istio-injection` stands for. */
+export function relabelsAmong(
+  shadowed: readonly Shadowed[],
+  resolved: ReadonlyMap<string, Assignment>,
+  { workloads }: Inventory,
+  isTag: Movement['isTag'],
+): readonly Relabel[] {
+  const injected = Map.groupBy(
+    workloads.filter((each) => each.injected !== undefined),
+    ({ namespace }) => namespace,
+  );
+  return shadowed.flatMap(({ namespace, label, value }) => {
+    const assignment = resolved.get(namespace);
+    if (assignment?.kind !== 'assigned') return [];
+    const { revision } = assignment;
+    const named = label === revisionKey && !isTag(value) ? [value] : [];
+    const current = injected.get(namespace)?.map((each) => each.injected) ?? named;
+    return current.some((each) => each !== revision) ? [{ namespace, revision }] : [];
   });
 }

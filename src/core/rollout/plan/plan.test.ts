@@ -198,9 +198,17 @@ test('plan: the label of a namespace is removed last, and there is one warning f
   const labels = new Map([['istio.io/rev', '1-24-5']]);
   const namespaces = ['a', 'b'].map((name) => ({ name, labels }));
   const { problems } = plan({ from: side(two), to: side(three), inventory: { namespaces, workloads: [] }, nowMs: 0 });
-  const [warning, ...more] = problems.filter(({ code }) => code === 'label-shadowed');
+  const [warning, ...more] = problems.filter(({ message }) => message.includes('no effect'));
   assert.match(`${warning?.message}; ${warning?.hint}`, / no effect on a, b; `fairway adopt` shows /);
   assert.equal(more.length, 0);
+});
+
+test('plan: without workloads, a label must change if it names another revision, but not if it names a tag', () => {
+  const values = Object.entries({ old: '1-24-5', current: '1-25-2', tagged: 'stable' });
+  const namespaces = values.map(([name, value]) => ({ name, labels: new Map([['istio.io/rev', value]]) }));
+  const to = side('production: {1-25-2: 100}\n');
+  const { relabels } = plan({ from: to, to, inventory: { namespaces, workloads: [] }, nowMs: 0 });
+  assert.deepEqual(relabels, [{ namespace: 'old', revision: '1-25-2' }]);
 });
 
 test('plan: a warning names the namespaces that move only when their label changes', () => {

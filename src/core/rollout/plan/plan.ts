@@ -10,7 +10,16 @@ import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, lateWorkloads } from './late.ts';
 import { type Move, movesOf } from './moves.ts';
 import { getsNativeSidecars } from './native.ts';
-import { type Shadowed, type StuckWorkload, shadowedBy, sidecarNamespaces, stuckAmong, tagTest } from './obstacles.ts';
+import {
+  type Relabel,
+  relabelsAmong,
+  type Shadowed,
+  type StuckWorkload,
+  shadowedBy,
+  sidecarNamespaces,
+  stuckAmong,
+  tagTest,
+} from './obstacles.ts';
 import { longestDrainMs, meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import type { Side } from './side.ts';
@@ -22,6 +31,8 @@ export interface PlanInput {
   readonly to: Side;
   readonly inventory: Inventory;
   readonly nowMs: number;
+  /** The next steps of `adopt`, by namespace. */
+  readonly nextSteps?: ReadonlyMap<string, string> | undefined;
 }
 
 /** The output of `fairway plan`. Lists are sorted. Workloads outside the mesh do not count. */
@@ -44,6 +55,7 @@ export interface Plan {
   readonly late: readonly LatePair[];
   readonly stuck: readonly StuckWorkload[];
   readonly shadowed: readonly Shadowed[];
+  readonly relabels: readonly Relabel[];
   /** `machinesMs` is set if virtual machines move. If no pods move with them, the times of pods are 0. */
   readonly bound: CompletionBound & { readonly machinesMs?: number };
   /** The latest end of the upgrade, in milliseconds of Unix time. It has no meaning if no namespace gets another revision. */
@@ -55,7 +67,7 @@ export interface Plan {
   readonly somethingMoves: boolean;
 }
 
-export function plan({ from, to, inventory, nowMs }: PlanInput): Plan {
+export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan {
   const after = resolverOf(to);
   const before = from === undefined ? undefined : resolverOf(from, after);
   const { shadowed, resolved, following, movable } = followersOf(inventory, after);
@@ -64,6 +76,7 @@ export function plan({ from, to, inventory, nowMs }: PlanInput): Plan {
   const shares = shareRows(to.rollouts, following, movable);
   const buckets = bucketChanges(from, before, to, after);
   const isTag = tagTest(from === undefined ? [to] : [from, to]);
+  const relabels = relabelsAmong(shadowed, resolved, inventory, isTag);
   const late = lateWorkloads(movable, { resolved: following, moving, isTag });
   // A namespace that fairway.yml now excludes keeps its revision.
   const arriving = moves.filter((move) => move.to !== undefined);
@@ -86,6 +99,7 @@ export function plan({ from, to, inventory, nowMs }: PlanInput): Plan {
     late: latePairs(late),
     stuck,
     shadowed,
+    relabels,
     bound,
     doneByMs: Math.min(nowMs + bound.totalMs, latestDateMs),
     nativeSidecars: getsNativeSidecars({ moves, buckets }, to.fleet),
@@ -99,6 +113,8 @@ export function plan({ from, to, inventory, nowMs }: PlanInput): Plan {
       shares,
       stuck,
       shadowed,
+      relabels,
+      nextSteps,
       unassigned: unassignedIn(inventory, after),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : { count: slotsMovedNeedlessly, of: 'slot' },
     }),

@@ -4,13 +4,13 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
-import { labelWorkloadsHint, overridingLabelHint, revisionKey } from '../../workload/index.ts';
+import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
 import type { Inventory, InventoryWorkload } from '../inventory/index.ts';
 import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import type { Move } from './moves.ts';
-import type { Shadowed, StuckWorkload } from './obstacles.ts';
+import type { Relabel, Shadowed, StuckWorkload } from './obstacles.ts';
 import type { ShareRow } from './shares.ts';
 import type { Side } from './side.ts';
 
@@ -25,6 +25,8 @@ interface Findings {
   readonly shares: readonly ShareRow[];
   readonly stuck: readonly StuckWorkload[];
   readonly shadowed: readonly Shadowed[];
+  readonly relabels: readonly Relabel[];
+  readonly nextSteps: ReadonlyMap<string, string> | undefined;
   /** Workloads of the mesh whose namespace has no revision. */
   readonly unassigned: readonly string[];
   /** Moves that the shares did not require. Without an inventory they are counted in slots. */
@@ -40,7 +42,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
   ];
   return [
     ...(file === undefined ? ofTheFile : ofTheFile.map((problem) => ({ ...problem, file }))),
-    ...shadowedProblems(findings.shadowed, findings.to.fleet, findings.workloads, findings.following),
+    ...shadowedProblems(findings.shadowed, findings.to.fleet, findings.nextSteps, findings.following),
     ...keptByLabel(findings),
     ...newlyExcluded(findings.moves),
     ...unserved(findings),
@@ -115,7 +117,7 @@ function retiredInUse({ workloads, to: { fleet } }: Findings): Problem[] {
 export function shadowedProblems(
   shadowed: readonly Shadowed[],
   fleet: Fleet,
-  workloads: readonly InventoryWorkload[] = [],
+  nextSteps?: Findings['nextSteps'],
   following?: Findings['following'],
 ): readonly Problem[] {
   const groups = Map.groupBy(shadowed, ({ label, value }) => `${label}=${value}`);
@@ -127,36 +129,20 @@ export function shadowedProblems(
       : `overrides the labels of pods, so rollouts.yml has no effect on ${names}`;
     const except = some.some(({ namespace }) => following?.has(namespace)) ? '; VMs still follow rollouts.yml' : '';
     const message = `the namespace label ${text} ${effect}${except}`;
-    return { code: 'label-shadowed', severity: 'warning', message, hint: adoptionHint(some, workloads) };
+    return { code: 'label-shadowed', severity: 'warning', message, hint: adoptionHint(some, nextSteps) };
   });
 }
 
-/** The first step of `adopt`, if a snapshot shows it. The later steps need access to the cluster. */
-function adoptionHint(shadowed: readonly Shadowed[], workloads: readonly InventoryWorkload[]): string {
-  const namespaces = new Set(shadowed.map(({ namespace }) => namespace));
-  const unlabelled = workloads
-    .filter(
-      ({ namespace, revision = '', injected }) =>
-        namespaces.has(namespace) && revision === '' && injected !== undefined,
-    )
-    .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
-  return unlabelled.length === 0
-    ? overridingLabelHint
-    : `${labelWorkloadsHint(unlabelled)}. Then ${overridingLabelHint}`;
+/** The step of the first namespace for which it is known. */
+function adoptionHint(shadowed: readonly Shadowed[], nextSteps: Findings['nextSteps']): string {
+  const { namespace } = shadowed.find((each) => nextSteps?.has(each.namespace)) ?? {};
+  if (namespace === undefined) return overridingLabelHint;
+  return `in ${namespace}, ${nextSteps?.get(namespace)}. Then ${overridingLabelHint}`;
 }
 
-/** Namespaces that rollouts.yml moves only after their label changes. */
-function keptByLabel({ shadowed, workloads, resolved }: Findings): readonly Problem[] {
-  const injected = Map.groupBy(workloads, ({ namespace }) => namespace);
-  const kept = shadowed.flatMap(({ namespace }) => {
-    const assignment = resolved.get(namespace);
-    if (assignment?.kind !== 'assigned') return [];
-    const { revision } = assignment;
-    const isKept = injected.get(namespace)?.some((each) => each.injected !== undefined && each.injected !== revision);
-    return isKept ? [{ namespace, revision }] : [];
-  });
+function keptByLabel({ relabels }: Findings): readonly Problem[] {
   return Array.from(
-    Map.groupBy(kept, ({ revision }) => revision),
+    Map.groupBy(relabels, ({ revision }) => revision),
     ([revision, some]) => {
       const names = listNames(some.map(({ namespace }) => namespace));
       const message = `${revision} is the revision of rollouts.yml for ${names}, but ${some.length === 1 ? 'its' : 'their'} pods move only when the label of the namespace changes`;
