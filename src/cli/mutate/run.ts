@@ -6,6 +6,7 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { type Mutated, type MutateFlags, mutateAll } from './all.ts';
+import { limitCompilers } from './compiler-limits.ts';
 import { unifiedDiff } from './diff.ts';
 import { interruptible } from './interruption.ts';
 import { quotedName } from './quoted-name.ts';
@@ -23,6 +24,7 @@ export async function run(paths: readonly string[], givenFlags: MutateFlags, io:
   }
   const sources = await readSources(paths, flags, io);
   const revisions = await loadRevisions(flags, io);
+  limitCompilers(sources.reduce((sum, { bytes }) => sum + bytes.length, 0));
   const mutated = await mutateAll(sources, { revisions, flags, io });
   const warnings = printRemarks(mutated, io);
   const isRefused = flags.strict === true && (warnings > 0 || revisions.hasWarnings);

@@ -1,0 +1,27 @@
+// Limits the work of V8's optimizing compilers for a large input. Without limits they use two fifths of the processor time, partly for code
+// that is ready only when the run ends. These are not flags of the executable, because servers run long enough for V8's defaults.
+
+/** Only numbers that decide when and how much V8 optimizes. Other flags are not safe to change in a running process. */
+const limits = [
+  '--invocation-count-for-feedback-allocation=1',
+  '--invocation-count-for-turbofan=20000',
+  '--minimum-invocations-after-ic-update=100',
+  '--max-inlined-bytecode-size-cumulative=300',
+  '--maglev-loop-peeling-max-size=0',
+];
+
+/** That of Node 24. Another version may lack a flag, and would print an error. */
+const measuredV8 = '13.6.';
+
+/** Smaller runs optimize little, so they do not load node:v8. */
+const minBytes = 2_000_000;
+
+/** Call it after loading modules: V8 rejects stored bytecode once a flag has changed. */
+export function limitCompilers(inputBytes: number): void {
+  const flags = compilerLimits(inputBytes, process.versions.v8);
+  if (flags.length > 0) process.getBuiltinModule('node:v8').setFlagsFromString(flags.join(' '));
+}
+
+export function compilerLimits(inputBytes: number, v8Version: string): readonly string[] {
+  return inputBytes >= minBytes && v8Version.startsWith(measuredV8) ? limits : [];
+}
