@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import packageJson from '../../package.json' with { type: 'json' };
+import { installFromConda } from './conda.ts';
 import { run } from './run.ts';
 import { writeTar } from './tar.ts';
 
-/** Packages of conda-forge, which keeps every build. */
+/** Packages of conda-forge. */
 const platforms = [
   {
     architecture: 'amd64',
@@ -78,8 +79,7 @@ function buildPlatform(platform: Platform, places: Readonly<Record<'folder' | 'w
 
 function writeFiles(platform: Platform, places: Readonly<Record<'root' | 'conda' | 'folder', string>>): void {
   const { root, conda } = places;
-  const from = ['--platform', platform.conda, '--override-channels', '-c', 'conda-forge'];
-  run('micromamba', ['create', '-y', '-q', '--no-deps', ...from, '-p', conda, ...platform.packages]);
+  installFromConda(conda, platform.conda, platform.packages);
   for (const name of ['usr/bin', 'lib', 'lib64']) mkdirSync(join(root, name), { recursive: true });
   for (const name of libraries) copyFileSync(join(conda, platform.sysroot, name), join(root, 'lib64', name));
   for (const name of compilerLibraries) copyFileSync(join(conda, 'lib', name), join(root, 'lib64', name));

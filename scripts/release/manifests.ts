@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import packageJson from '../../package.json' with { type: 'json' };
+import { archiveName, type Platform, platforms, programName } from './platforms.ts';
 import { run } from './run.ts';
 
 /** Writes SHA256SUMS for all files in the folder, as `sha256sum --check` reads it. */
@@ -27,12 +28,12 @@ export function writeBillOfMaterials(folder: string): void {
 /** Writes the manifest with which Krew installs the executables that are in the folder. */
 export function writeKrewManifest(folder: string, repository: string): void {
   const { version, description } = packageJson;
-  const platform = (arch: string, archive: string) => ({
-    selector: { matchLabels: { os: 'linux', arch } },
-    uri: `https://github.com/${repository}/releases/download/v${version}/${archive}`,
-    sha256: sha256(join(folder, archive)),
-    files: ['fairway', 'LICENSE'].map((from) => ({ from, to: '.' })),
-    bin: 'fairway',
+  const entryOf = (platform: Platform) => ({
+    selector: { matchLabels: { os: platform.os, arch: platform.arch } },
+    uri: `https://github.com/${repository}/releases/download/v${version}/${archiveName(platform)}`,
+    sha256: sha256(join(folder, archiveName(platform))),
+    files: [programName(platform), 'LICENSE', 'LICENSE.node'].map((from) => ({ from, to: '.' })),
+    bin: programName(platform),
   });
   const manifest = {
     apiVersion: 'krew.googlecontainertools.github.com/v1alpha2',
@@ -43,7 +44,7 @@ export function writeKrewManifest(folder: string, repository: string): void {
       homepage: `https://github.com/${repository}`,
       shortDescription: 'Upgrade an Istio mesh without losing requests',
       description,
-      platforms: [platform('amd64', 'fairway-linux-x64.tar.gz'), platform('arm64', 'fairway-linux-arm64.tar.gz')],
+      platforms: platforms.map(entryOf),
     },
   };
   writeFileSync(join(folder, 'krew.yaml'), stringify(manifest, { lineWidth: 0 }));

@@ -1,9 +1,11 @@
 // The files of a release, as users get them.
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { parse } from 'yaml';
 import { run } from '../../scripts/release/run.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'fairway-release-'));
@@ -42,6 +44,46 @@ test("the executable labels manifests, also with an alias and with a user's muta
   const output = run('./fairway', ['mutate', '--revision', '1-26-0', '--mutator', 'team.mjs', 'pod.yaml'], folder);
   assert.match(output, /istio\.io\/rev: 1-26-0/);
   assert.match(output, /team: shop/);
+});
+
+test("Krew's manifest has each platform, with the checksum and the files of its archive", () => {
+  const found: string[] = [];
+  for (const { selector, uri, sha256, files, bin } of parse(read(release, 'krew.yaml')).spec.platforms) {
+    assert.ok(read(release, 'SHA256SUMS').includes(`${sha256}  ${basename(uri)}\n`), uri);
+    const names = run('tar', ['-tf', join(release, basename(uri))]).split('\n');
+    for (const { from } of files) assert.ok(names.includes(from), `${uri}: ${from}`);
+    found.push(`${selector.matchLabels.os}/${selector.matchLabels.arch}/${bin}`);
+  }
+  assert.deepEqual(found, [
+    'linux/amd64/fairway',
+    'linux/arm64/fairway',
+    'darwin/arm64/fairway',
+    'windows/amd64/fairway.exe',
+  ]);
+});
+
+/** Node runs the bundle only if this text ends with 1. */
+const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:1';
+
+test('the executable for macOS has the bundle, and a signature with the hash of each page', () => {
+  const bytes = readFileSync(join(unpack(join(release, 'fairway-darwin-arm64.tar.gz'), 'darwin'), 'fairway'));
+  assert.ok(bytes.includes(fuse) && bytes.subarray(0, 4096).includes('__NODE_SEA_BLOB\0NODE_SEA\0'));
+  // CS_CodeDirectory in cs_blobs.h of XNU.
+  const directory = bytes.subarray(bytes.lastIndexOf('fade0c02', undefined, 'hex'));
+  const hashes = directory.subarray(directory.readUInt32BE(16));
+  const signed = bytes.subarray(0, directory.readUInt32BE(32));
+  const pageBytes = 2 ** directory.readUInt8(39);
+  assert.equal(signed.length, bytes.lastIndexOf('fade0cc0', undefined, 'hex'));
+  for (let page = 0; page * pageBytes < signed.length; page++) {
+    const content = signed.subarray(page * pageBytes, (page + 1) * pageBytes);
+    assert.equal(hashes.toString('hex', page * 32, (page + 1) * 32), hash('sha256', content), `page ${page}`);
+  }
+});
+
+test('the executable for Windows has the bundle, and no invalid signature', () => {
+  const bytes = readFileSync(join(unpack(join(release, 'fairway-windows-x64.tar.gz'), 'windows'), 'fairway.exe'));
+  assert.ok(bytes.includes(fuse) && bytes.includes('NODE_SEA_BLOB', 0, 'utf16le'));
+  assert.equal(bytes.readBigUInt64LE(bytes.readUInt32LE(0x3c) + 168), 0n); // the certificate table of PE32+
 });
 
 interface Blob {

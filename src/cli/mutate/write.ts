@@ -98,6 +98,8 @@ export async function print(pieces: readonly Piece[], output: Output): Promise<v
 }
 
 function flushFolder(folder: string): void {
+  // Windows fails with EPERM for a handle that is open only for reading.
+  if (process.platform === 'win32') return;
   const handle = openSync(folder, 'r');
   try {
     fsyncSync(handle);

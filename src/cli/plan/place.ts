@@ -1,7 +1,7 @@
 // Files of the working tree and of Git revisions (`REV:path`), which `fairway plan` compares.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { basename, dirname, relative, resolve } from 'node:path';
+import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
@@ -39,7 +39,7 @@ async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
 /** The previous version of a file: at HEAD for the working tree, at the parent for a revision. */
 export function placeBefore({ revision, path }: Place, io: Io): Place {
   if (revision !== undefined) return { revision: `${revision}^`, path };
-  return { revision: 'HEAD', path: `./${relative(io.cwd, resolve(io.cwd, path))}` };
+  return { revision: 'HEAD', path: `./${relative(io.cwd, resolve(io.cwd, path)).replaceAll(sep, '/')}` };
 }
 
 /** Formats a place for messages. */
