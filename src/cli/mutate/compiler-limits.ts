@@ -1,4 +1,4 @@
-// Limits the work of V8's optimizing compilers for a large input. Without limits they use two fifths of the processor time, partly for code
+// Limits the work of V8's optimizing compilers for an input of some megabytes. Without limits they use two fifths of the processor time, partly for code
 // that is ready only when the run ends. These are not flags of the executable, because servers run long enough for V8's defaults.
 
 /** Only numbers that decide when and how much V8 optimizes. Other flags are not safe to change in a running process. */
@@ -15,6 +15,8 @@ const measuredV8 = '13.6.';
 
 /** Smaller runs optimize little, so they do not load node:v8. */
 const minBytes = 2_000_000;
+/** Longer runs gain more from fully optimized code: with the limits, 50 MB take 14 % longer on the main thread. */
+const maxBytes = 15_000_000;
 
 /** Call it after loading modules: V8 rejects stored bytecode once a flag has changed. */
 export function limitCompilers(inputBytes: number): void {
@@ -23,5 +25,5 @@ export function limitCompilers(inputBytes: number): void {
 }
 
 export function compilerLimits(inputBytes: number, v8Version: string): readonly string[] {
-  return inputBytes >= minBytes && v8Version.startsWith(measuredV8) ? limits : [];
+  return inputBytes >= minBytes && inputBytes <= maxBytes && v8Version.startsWith(measuredV8) ? limits : [];
 }
