@@ -75,7 +75,7 @@ interface Asked {
 }
 
 /** What gave a new pod its revision, and how to change that. */
-async function sourceOf(
+export async function sourceOf(
   cluster: Cluster,
   { metadata }: Pod,
   { namespace, label: asked, revision }: Asked,

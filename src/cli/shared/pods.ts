@@ -1,12 +1,20 @@
 // Reads the running pods of a cluster: who owns them, and the revisions of their proxies.
 import type { RunningProxies, Snapshot } from '../../core/admission/injectors/index.ts';
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
-import { injectedRevision, membershipOf, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
+import {
+  type Controller,
+  injectedRevision,
+  membershipOf,
+  notEnded,
+  proxyRevision,
+  revisionKey,
+  revisionName,
+  topControllers,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
 
-const running = encodeURIComponent('status.phase!=Succeeded,status.phase!=Failed');
-export const runningPods = `/api/v1/pods?fieldSelector=${running}`;
+export const runningPods = `/api/v1/pods?fieldSelector=${encodeURIComponent(notEnded)}`;
 
 export async function readPods(cluster: ApiServer): Promise<readonly Named[]> {
   return await list<Named>(cluster, runningPods, metadataOnly);
@@ -24,7 +32,7 @@ export function podFacts({
   pods,
   replicaSets,
   kinds,
-}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies'> {
+}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies' | 'uninjected'> {
   const controllerOf = topControllers(replicaSets);
   const owned = pods.map(({ metadata }) => ({ metadata, owner: controllerOf({ metadata }) }));
   // A node owns the mirror pods of its static pods.
@@ -34,23 +42,9 @@ export function podFacts({
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
-  };
-}
-
-interface Controller {
-  readonly kind: string;
-  readonly name?: string;
-}
-
-/** The workload that a pod belongs to: for a ReplicaSet its own controller, and without one the pod itself. */
-export function topControllers(replicaSets: readonly Named[]): (pod: Named) => Controller {
-  const ownerOfSet = new Map(
-    replicaSets.map((set) => [`${set.metadata.namespace}/${set.metadata.name}`, ownerOf(set)]),
-  );
-  return ({ metadata }) => {
-    const owner = ownerOf({ metadata });
-    const top = owner?.kind === 'ReplicaSet' ? ownerOfSet.get(`${metadata.namespace}/${owner.name}`) : undefined;
-    return top ?? owner ?? { kind: 'Pod', name: metadata.name };
+    uninjected: owned
+      .filter(lacksProxy)
+      .map((pod) => ({ workload: keyOf(pod), namespace: pod.metadata.namespace ?? '' })),
   };
 }
 
@@ -67,6 +61,10 @@ function isInMesh(metadata: Named['metadata']): boolean {
   return metadata.labels?.[revisionKey] !== undefined && membershipOf({ pod: metadata }).kind !== 'out';
 }
 
+function lacksProxy({ metadata }: OwnedPod): boolean {
+  return isInMesh(metadata) && proxyRevision(metadata) === undefined;
+}
+
 /** One for each workload and revision. A moved pod needs the control planes of two revisions. */
 function proxiesOf(owned: readonly OwnedPod[]): readonly RunningProxies[] {
   const found = new Map<string, RunningProxies>();
@@ -80,8 +78,4 @@ function proxiesOf(owned: readonly OwnedPod[]): readonly RunningProxies[] {
       found.set(`${workload} ${injected} moved`, { workload, revision: injected, isMovedAway: true });
   }
   return [...found.values()];
-}
-
-export function ownerOf({ metadata }: Named): Controller | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }

@@ -13,6 +13,7 @@ import {
   type KindTable,
   kindTable,
   membershipOf,
+  ownerOf,
   podFactsOf,
   revisionKey,
   templatePath,
@@ -22,10 +23,9 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanWorkload, type Workload } from './lean-workload.ts';
 import { list, type Named } from './list-objects.ts';
-import { ownerOf } from './pods.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
-const usualKinds: readonly FleetKind[] = [
+export const usualKinds: readonly FleetKind[] = [
   { apiVersion: 'argoproj.io', kind: 'Rollout', template: usualTemplate },
   { apiVersion: 'apps.openshift.io', kind: 'DeploymentConfig', template: usualTemplate },
 ];

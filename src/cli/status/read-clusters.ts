@@ -9,6 +9,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles, type RolloutFiles } from '../shared/rollout-files.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
+import { readHoldsAndMover } from './read-mover.ts';
 
 export interface StatesFlags extends ClustersFlags {
   readonly config: string;
@@ -31,21 +32,23 @@ export async function readClusterStates(
   // The ConfigMap of a cluster with its own file has no rollouts.yml.
   const shared = await loadRolloutFiles(flags, io);
   const unreachable: string[] = [];
-  const states = await readClusters(
-    flags,
-    io,
-    async (cluster, name): Promise<ClusterState> => {
-      if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
-      const rules = await rulesOf(name, { shared, flags }, io);
-      return { ...rules, name, inventory: await readInventory(cluster, rules.fleet), ...(await readMore(cluster)) };
-    },
-    (name, { message }) => {
-      unreachable.push(name);
-      writeLine(io.stderr, `warning: ${name}: ${message}`);
-    },
-  );
+  const readState = async (cluster: ApiServer, name: string): Promise<ClusterState> => {
+    if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
+    const rules = await rulesOf(name, { shared, flags }, io);
+    const inventory = await readInventory(cluster, rules.fleet);
+    const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
+    return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
+  };
+  const states = await readClusters(flags, io, readState, (name, { message }) => {
+    unreachable.push(name);
+    warn(name, message, io);
+  });
   writeProblems(shared.warnings, io);
   return { shared, clusters: [...states.values()], unreachable };
+}
+
+function warn(context: string, message: string, io: Io): void {
+  writeLine(io.stderr, `warning: ${context === '' ? '' : `${context}: `}${message}`);
 }
 
 interface Choice {

@@ -3,13 +3,16 @@
 import { parseResolvConf, podDomains } from '../../../core/sidecar/dns/index.ts';
 import { prng } from '../../../core/std/prng.ts';
 import type { Host } from '../../../ports/host.ts';
-import type { Listener, SocketAddress, Transport } from '../../../ports/messages.ts';
+import type { ListenAddress, Listener, SocketAddress, Transport } from '../../../ports/messages.ts';
 import type { Context, Part } from '../part.ts';
 import type { Forwarding } from './forward.ts';
 import type { DnsOptions } from './options.ts';
 import { type Responder, responder } from './responder.ts';
 
-export type DnsProxy = Part & Omit<Responder, 'respond'>;
+export interface DnsProxy extends Part, Omit<Responder, 'respond'> {
+  /** Stops as soon as no query waits for its answer. */
+  readonly close: () => void;
+}
 
 const defaultAddress = 'localhost:15053';
 const resolvConf = '/etc/resolv.conf';
@@ -20,7 +23,7 @@ const originalResolvConf = '/var/lib/istio/resolv.conf';
 const dnsPort = 53;
 
 export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy {
-  const { host, log } = context;
+  const { host } = context;
   const isOnlyResolver = options.address.endsWith(':53') && host.processes.isRoot;
   const { path, text } = readResolvConf(host, isOnlyResolver);
   const { servers, search } = parseResolvConf(text ?? '');
@@ -30,19 +33,37 @@ export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy 
     forwarding: forwardingTo(servers, options, context),
     nowMs: host.clock.nowMs,
   });
+  const queries = trackQueries(respond, host);
   let listeners: readonly Listener[] = [];
   const start = async (): Promise<string | undefined> => {
     if (text === undefined) return `DNS proxy: cannot read ${path}`;
     try {
-      const places = listenPlaces(listenAddress(options, context), servers);
-      listeners = await listenAll(host, places, respond);
-      log('info', 'DNS proxy started', { addresses: places.map((place) => `${place.host} ${place.port}`), servers });
+      listeners = await listen(options, context, servers, queries.respond);
       return undefined;
     } catch (error) {
       return `DNS proxy: ${String(error)}`;
     }
   };
-  return { ...table, start, stop: () => listeners.forEach((listener) => listener.end()) };
+  const stop = (): void => listeners.forEach((listener) => listener.end());
+  return { ...table, start, stop, close: () => queries.whenIdle(stop) };
+}
+
+const checkIdleEveryMs = 10;
+
+function trackQueries(
+  respond: Responder['respond'],
+  { clock }: Host,
+): Pick<Responder, 'respond'> & { readonly whenIdle: (run: () => void) => void } {
+  let unanswered = 0;
+  const whenIdle = (run: () => void): void =>
+    void clock.after(checkIdleEveryMs, () => (unanswered === 0 ? run() : whenIdle(run)));
+  return {
+    whenIdle,
+    respond: (transport, bytes) => {
+      unanswered++;
+      return respond(transport, bytes).finally(() => unanswered--);
+    },
+  };
 }
 
 function readResolvConf(
@@ -62,6 +83,19 @@ function forwardingTo(servers: readonly string[], options: DnsOptions, { host, l
     timeoutMs: options.forwardTimeoutMs,
     prng: prng(host.nonce()),
   };
+}
+
+async function listen(
+  options: DnsOptions,
+  context: Context,
+  servers: readonly string[],
+  respond: Responder['respond'],
+): Promise<readonly Listener[]> {
+  const isShared = options.isShared === true;
+  const places = listenPlaces(listenAddress(options, context), servers).map((place) => ({ ...place, isShared }));
+  const listeners = await listenAll(context.host, places, respond);
+  context.log('info', 'DNS proxy started', { addresses: places.map(({ host, port }) => `${host} ${port}`), servers });
+  return listeners;
 }
 
 function listenAddress({ address }: DnsOptions, { host, log }: Context): string {
@@ -85,7 +119,7 @@ export function listenPlaces(address: string, servers: readonly string[]): reado
 /** Listens by UDP and TCP at each place. Rejects, and listens nowhere, if one of them is taken. */
 async function listenAll(
   host: Host,
-  places: readonly SocketAddress[],
+  places: readonly ListenAddress[],
   respond: Responder['respond'],
 ): Promise<readonly Listener[]> {
   const listeners: Listener[] = [];

@@ -9,7 +9,7 @@ import { namespaceFindings } from './namespace-findings.ts';
 import { type NativeSidecarSetting, type NodeFacts, nativeFindings } from './native.ts';
 import { type PolicyFacts, policyFindings } from './policy-findings.ts';
 import { type Probe, probeFindings } from './probe-findings.ts';
-import { proxyFindings, type RunningProxies } from './proxy-findings.ts';
+import { missingProxyFindings, proxyFindings, type RunningProxies, type UninjectedPod } from './proxy-findings.ts';
 import { isDeactivated } from './switched-off.ts';
 import { templateFindings } from './template-findings.ts';
 import { type Trust, trustFindings } from './trust.ts';
@@ -25,12 +25,15 @@ export interface Snapshot extends AgingFacts {
   /** Revisions of the istiods that run in this cluster. */
   readonly istiods: readonly string[];
   readonly proxies: readonly RunningProxies[];
+  readonly uninjected: readonly UninjectedPod[];
   /** Undefined unless Krispr runs as a policy of the API server. */
   readonly policy: PolicyFacts | undefined;
   /** Updates of StatefulSets that cannot finish by themselves. */
   readonly stuck: readonly Problem[];
   /** Objects that do not select pods with the current revision. */
   readonly lost: readonly Problem[];
+  /** Findings about holds. */
+  readonly held?: readonly Problem[];
   /** When the last certificate of a bundle expires, or why the bundle cannot be read. */
   readonly bundleExpiry: (caBundle: string) => number | string;
 }
@@ -62,8 +65,10 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...assignmentFindings(namespaces, injectors, rules),
     ...snapshot.workloads.flatMap((workload) => templateFindings(workload, injection)),
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
+    ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf),
     ...snapshot.stuck,
     ...snapshot.lost,
+    ...(snapshot.held ?? []),
     ...stuckFindings(untagged),
     ...nativeFindings(snapshot.nodes, snapshot.nativeSettings),
     ...(policy === undefined ? agingFindings(untagged) : []),

@@ -1,4 +1,6 @@
 // Public API of fleet: the settings of fairway.yml and what they mean.
+
+export { machinesMovedByMs, type PromisedBound, podsMovedByMs, promisedBound, type Work } from './dates.ts';
 export {
   type BucketReference,
   defaultFleet,
@@ -15,18 +17,20 @@ export {
 export {
   defaultMover,
   type FleetMover,
-  isTimeZone,
-  mayBeginUpdates,
+  machineUpdateMs,
+  mostRunning,
   proxiesPerMove,
+  spreadShare,
+  unavailableLimit,
   type Way,
   ways,
   weekdays,
 } from './mover.ts';
 export {
-  type CompletionBound,
   completionBound,
   type MovingPods,
   remutateAfterMs,
   unlabelledAction,
 } from './settings.ts';
 export { proxyVersions } from './versions.ts';
+export { afterOpenMs, isTimeZone, mayBeginUpdates } from './windows.ts';

@@ -1,6 +1,9 @@
 // Public API of plan: what an edit of rollouts.yml does.
+
+export { isOlderVersion, latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
 export type { LatePair } from './late.ts';
+export { isLowerVersion } from './lower-version.ts';
 export type { Move } from './moves.ts';
 export { type NextLock, nextLock } from './next-lock.ts';
 export { type StuckWorkload, shadowedBy, stuckAmong, tagTest } from './obstacles.ts';

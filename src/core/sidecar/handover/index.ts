@@ -44,6 +44,7 @@ export {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
+export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './publication.ts';
 export {
   type Destination,
   drainedMetadata,
@@ -56,7 +57,7 @@ export {
   recordKey,
   recordOf,
 } from './record.ts';
-export { podRefusal, selectorRefusal } from './refusal.ts';
+export { busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
 export {
   publishedForKey,
   type RestartPermission,

@@ -1,12 +1,12 @@
 // Chooses the machines of one workload group whose updates begin now.
-import type { FleetMover } from '../../rollout/fleet/index.ts';
+import { type FleetMover, unavailableLimit } from '../../rollout/fleet/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
-  isRollback,
   isUpdating,
   type Machine,
   revisionOf,
+  rollbackTest,
   tagKeys,
   type UpdateState,
   updateOf,
@@ -35,7 +35,7 @@ export function chooseMachines(group: Group): Choice {
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
   const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
-  const back = pending.filter((each) => isRollback(each, target));
+  const back = pending.filter(rollbackTest(target));
   const due = isStopped || back.length > 0 ? [] : pending.filter(isDue);
   const firstRevision = (isStopped && failed[0]?.tags[tagKeys.previous]) || target;
   return {
@@ -79,11 +79,7 @@ const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
 const isChanging = (machine: Machine): boolean => ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
 
-/** Rounded down as for a Deployment, but at least one. */
-function limitOf({ machines, limits: { maxUnavailable } }: Group): number {
-  if (typeof maxUnavailable === 'number') return maxUnavailable;
-  return Math.max(1, Math.floor((machines.length * Number.parseInt(maxUnavailable, 10)) / 100));
-}
+const limitOf = ({ limits, machines }: Group): number => unavailableLimit(limits, machines.length);
 
 /** As many candidates as the limit allows. Zones with fewer unavailable machines come first. */
 function withinLimit(

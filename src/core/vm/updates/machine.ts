@@ -1,6 +1,6 @@
 // What is known of a virtual machine: its tags, the health of its WorkloadEntry, and the report of its mxagent.
 
-import { compareRevisions } from '../../rollout/spec/index.ts';
+import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
@@ -42,18 +42,21 @@ export const revisionOf = ({ tags }: CloudMachine): string => tags[tagKeys.revis
 export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?? '';
 export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.updating] ?? '') !== '';
 
-/** Whether the machine had the revision before, or its version is lower. Other parts of a name, such as `stable` or `rc1`, have no order. */
-export function isRollback(machine: CloudMachine, target: string): boolean {
-  if (machine.tags[tagKeys.previous] === target) return true;
-  const [from, to] = [revisionOf(machine), target].map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]);
-  return from !== undefined && to !== undefined && compareRevisions(to, from) < 0;
+/** Returns a test of whether a machine had the target before, or has a higher version. It compares each revision once. */
+export function rollbackTest(target: string): (machine: CloudMachine) => boolean {
+  const known = new Map<string, boolean>();
+  return (machine) => {
+    const revision = revisionOf(machine);
+    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision));
+    return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
+  };
 }
 
 /** The tags that begin an update. The revision is last, for clouds that write one after the other. */
 export function updateTags(machine: Machine, revision: string, nowMs: number): Tags {
   return {
     [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}`,
-    [tagKeys.previous]: isRollback(machine, revision) ? '' : revisionOf(machine),
+    [tagKeys.previous]: rollbackTest(revision)(machine) ? '' : revisionOf(machine),
     [tagKeys.revision]: revision,
   };
 }

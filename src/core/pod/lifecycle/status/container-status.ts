@@ -18,7 +18,10 @@ export interface StatusContext {
   readonly restartAll: boolean;
   /** A main container has been started in the active sandbox. */
   readonly mainStarted: boolean;
-  readonly gates: RestartGates & { readonly ContainerStopSignals: boolean };
+  readonly gates: RestartGates & {
+    readonly ContainerStopSignals: boolean;
+    readonly ChangeContainerStatusOnKubeletRestart: boolean;
+  };
 }
 
 export const statusUnknown = 'ContainerStatusUnknown';
@@ -124,7 +127,10 @@ function withRecord(
       previous === undefined ? 0 : previous.restartCount + (endedBefore === undefined ? 0 : 1),
     ),
     ready: false,
-    started: state.running !== undefined && previous?.started === true && !isNewRun,
+    started:
+      state.running !== undefined &&
+      previous?.started === true &&
+      (!isNewRun || !context.gates.ChangeContainerStatusOnKubeletRestart),
     stopSignal: context.gates.ContainerStopSignals ? entry.container.lifecycle?.stopSignal : undefined,
     allocatedResources: previous?.allocatedResources,
     resources: newest.state === 'running' ? newest.resources : previous?.resources,

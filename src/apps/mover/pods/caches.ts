@@ -1,0 +1,60 @@
+// The mover's copies of a cluster's objects. Both replicas have them, so that a new leader can continue at once.
+import { injectorsOf } from '../../../core/admission/injectors/index.ts';
+import { type IndexedObject, PodIndex } from '../../../core/progress/moves/index.ts';
+import { activeHolds, type Hold, holdName, isActive } from '../../../core/rollout/hold/index.ts';
+import { notEnded } from '../../../core/workload/index.ts';
+import type { Cluster, Sink } from '../../../ports/cluster.ts';
+
+export interface Caches {
+  readonly pods: PodIndex;
+  readonly holds: (nowMs: number) => ReadonlyMap<string, Hold>;
+  /** The revisions that injectors serve. */
+  readonly served: () => ReadonlySet<string>;
+  readonly isSynced: () => boolean;
+  readonly stop: () => void;
+}
+
+const resources = {
+  pods: { group: '', version: 'v1', plural: 'pods', fields: notEnded },
+  holds: { group: '', version: 'v1', plural: 'configmaps', name: holdName },
+  webhooks: { group: 'admissionregistration.k8s.io', version: 'v1', plural: 'mutatingwebhookconfigurations' },
+};
+
+export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
+  const pods = new PodIndex();
+  const [holds, served] = [copyOf(validHolds), copyOf(revisionsOf)];
+  const followers = [
+    follow(resources.pods, 'metadata', {
+      put: (pod) => pods.put(pod as IndexedObject),
+      remove: (uid) => pods.remove(uid),
+    }),
+    follow(resources.holds, 'objects', holds),
+    follow(resources.webhooks, 'objects', served),
+  ];
+  return {
+    pods,
+    holds: (nowMs) => new Map(holds.all().flatMap((hold) => (isActive(hold, nowMs) ? [[hold.namespace, hold]] : []))),
+    served: () => new Set(served.all()),
+    isSynced: () => followers.every(({ synced }) => synced()),
+    stop: () => {
+      for (const { stop } of followers) stop();
+    },
+  };
+}
+
+function copyOf<T>(keep: (object: IndexedObject) => readonly T[]): Sink & { readonly all: () => readonly T[] } {
+  const kept = new Map<string, readonly T[]>();
+  return {
+    put: (object) => kept.set((object as IndexedObject).metadata.uid, keep(object as IndexedObject)),
+    remove: (uid) => kept.delete(uid),
+    all: () => [...kept.values()].flat(),
+  };
+}
+
+function validHolds(configMap: IndexedObject): readonly Hold[] {
+  return [...activeHolds([configMap], 0).values()];
+}
+
+function revisionsOf(configuration: IndexedObject): readonly string[] {
+  return injectorsOf([configuration]).map(({ revision }) => revision);
+}

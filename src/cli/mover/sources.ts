@@ -1,0 +1,85 @@
+// What the mover reads: the rules, the cluster, and the virtual machines.
+import { get, type IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import { readText } from '../../adapters/kube/read-text.ts';
+import { readMetrics } from '../../apps/mover/pod-metrics.ts';
+import type { Caches } from '../../apps/mover/pods/caches.ts';
+import type { LeadContext } from '../../apps/mover/pods/lead.ts';
+import { readMesh } from '../../apps/mover/pods/mesh.ts';
+import { progressOf, type Straggler } from '../../core/progress/index.ts';
+import { pendingPods } from '../../core/progress/moves/index.ts';
+import { slots } from '../../core/rollout/spec/index.ts';
+import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
+import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm/updates/index.ts';
+import type { Cloud } from '../../ports/cloud.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { revisionSelectors } from '../move/select-pods.ts';
+import { workloadEntries } from '../shared/cluster-objects.ts';
+import { list } from '../shared/list-objects.ts';
+import { readInventory } from '../snapshot/read-cluster.ts';
+import { cleanUp } from './clean-up.ts';
+import { ownerFinder } from './owners.ts';
+import type { MoverRules } from './rules.ts';
+
+export interface Inputs {
+  readonly cluster: Cluster;
+  readonly caches: Caches;
+  readonly readRules: () => MoverRules;
+  readonly nowMs: () => number;
+}
+
+type PodSources = Pick<LeadContext, 'readNamespace' | 'readPending' | 'readProgress' | 'cleanUp'>;
+
+export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
+  const withOwners = ownerFinder(cluster);
+  return {
+    readPending: (rules) => withOwners(pendingPods(caches.pods.groups(), rules)),
+    readNamespace: async (namespace) => ({
+      selecting: await revisionSelectors(cluster, namespace),
+      metrics: await readMetrics(cluster, namespace),
+    }),
+    readProgress: async (mover) => {
+      const { files } = readRules();
+      const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
+      const state = { ...files, name: '', inventory, mover, holds: caches.holds(nowMs()) };
+      const progress = progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
+      return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };
+    },
+    cleanUp,
+  };
+}
+
+/** Whether a namespace's label may change depends on Istio's ConfigMaps, which the mover may not read. */
+function withoutRelabelling(straggler: Straggler): Straggler {
+  const remedy = 'run `fairway status`, which checks whether the label of the namespace may change';
+  return straggler.because === 'namespace-label' ? { ...straggler, remedy } : straggler;
+}
+
+export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
+  return {
+    cloud,
+    readReport,
+    readEntries: () => list<WorkloadEntry>(cluster, workloadEntries),
+    readRules: async (): Promise<UpdateRules> => {
+      const mesh = await readMesh(cluster);
+      const { fleet, targetOf } = readRules();
+      const isPaused = mesh?.spec?.paused === true;
+      return {
+        targetOf: (namespace) => (isPaused ? undefined : targetOf(namespace)?.revision),
+        slotOf: slots(fleet.salt),
+        mover: fleet.mover,
+      };
+    },
+  };
+}
+
+async function readReport(host: string): Promise<HostReport | undefined> {
+  if (isIP(host) === 0) return undefined;
+  const request = { host, port: reportPort, path: '/status', agent: false, signal: AbortSignal.timeout(3000) };
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => get(request, resolve).on('error', reject));
+    return parseReport(await readText(response, 65_536));
+  } catch {
+    return undefined;
+  }
+}
