@@ -29,8 +29,9 @@ export async function run(): Promise<Row[]> {
   mover.stderr.on('data', (chunk: Buffer) => (log += String(chunk)));
   try {
     return await measure(mover.pid ?? 0, () => log);
+  } catch (cause) {
+    throw new Error(`the mover's log: ${log}`, { cause });
   } finally {
-    process.stderr.write(log);
     mover.kill('SIGKILL');
     await api.end();
     rmSync(folder, { recursive: true });
@@ -46,7 +47,7 @@ async function measure(pid: number, log: () => string): Promise<Row[]> {
   await setTimeout(20_000);
   return [
     cached,
-    row('peak memory while the leader reads the progress', memoryOf(pid).peakMb, 'MB'),
+    { ...row('peak memory while the leader reads the progress', memoryOf(pid).peakMb, 'MB'), goalMs: 512 },
     row('processor time of passes per second', (cpuSeconds(pid) - before) * 50, 'ms'),
   ];
 }

@@ -1,5 +1,6 @@
 // Reads the body of an answer whose sender is not trusted to be brief.
 import type { IncomingMessage } from 'node:http';
+import { StringDecoder } from 'node:string_decoder';
 import { countPassedBytes } from '../node/garbage.ts';
 
 /** @throws RangeError if the body is longer than the limit */
@@ -12,5 +13,14 @@ export async function readText(response: IncomingMessage, maxBytes: number): Pro
     chunks.push(chunk);
   }
   countPassedBytes(length);
-  return Buffer.concat(chunks).toString('utf8');
+  return length > mostHeapBytes ? Buffer.concat(chunks).toString('utf8') : decodeInHeap(chunks);
+}
+
+/** Longer texts stay outside the heap, whose size is limited in servers. */
+const mostHeapBytes = 16 * 2 ** 20;
+
+/** Node stores the text of a buffer above 1 MB outside the heap. Only a full collection frees it there, so 60 MB of old pages would remain. */
+function decodeInHeap(chunks: readonly Buffer[]): string {
+  const decoder = new StringDecoder('utf8');
+  return chunks.map((chunk) => decoder.write(chunk)).join('') + decoder.end();
 }

@@ -1,4 +1,4 @@
-// Runs Node's garbage collector on request.
+// Runs Node's garbage collector on request, and limits the memory that garbage takes.
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
@@ -22,7 +22,21 @@ export function countPassedBytes(bytes: number): void {
   passedBytes += bytes;
   if (passedBytes < collectEveryBytes) return;
   passedBytes = 0;
-  if (isNode) collector()({ type: 'minor' });
+  if (!isNode) return;
+  collector()({ type: 'minor' });
+  limitYoungGeneration();
+}
+
+const enoughYoungBytes = 24 * 2 ** 20;
+
+/**
+ * While a program reads long lists, V8 doubles its young generation up to 128 MiB. This stops it at 32 MiB. `--max-semi-space-size` works
+ * only at the start, but V8 reads the factor each time. An idle program's young generation shrinks, and may then grow again.
+ */
+function limitYoungGeneration(): void {
+  const v8 = process.getBuiltinModule('node:v8');
+  const bytes = v8.getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.space_size ?? 0;
+  v8.setFlagsFromString(`--semi-space-growth-factor=${bytes < enoughYoungBytes ? 2 : 1}`);
 }
 
 function collector(): Collect {
