@@ -4,7 +4,8 @@ import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import { RestartGate } from './restart-gate.ts';
 
-const pod: Pod = { metadata: { name: 'web-1', labels: { app: 'web' } }, spec: { containers: [] } };
+const unready: Pod = { metadata: { name: 'web-1', labels: { app: 'web' } }, spec: { containers: [] } };
+const pod: Pod = { ...unready, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
 const services = ['web', 'locked'].map((name) => ({ metadata: { name }, spec: { selector: { app: 'web' } } }));
 
 /** The changes of a move that ends at once. */
@@ -57,7 +58,7 @@ test('the Service of a single pod is restored when its endpoints say that the po
 
   assert.deepEqual([await enter(), cluster.sent], ['later', ['true']]);
   nowMs += 5000;
-  cluster.pods = [pod, { ...pod, metadata: { ...pod.metadata, name: 'web-2' } }];
+  cluster.pods = [pod, { ...unready, metadata: { ...pod.metadata, name: 'web-2' } }];
   assert.deepEqual([await enter(), cluster.sent], ['later', ['true', 'false']]);
   cluster.pods = [pod];
   assert.equal(await enter(), 'later');
@@ -71,7 +72,7 @@ test('the Service of a single pod is restored when its endpoints say that the po
 });
 
 test('a pod whose Service has another pod that never gets ready keeps its bridge', async () => {
-  const other = { ...pod, metadata: { ...pod.metadata, name: 'web-2' } };
+  const other = { ...unready, metadata: { ...pod.metadata, name: 'web-2' } };
   const send = ({ path }: ClusterRequest) =>
     Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [pod, other] : services } });
   let nowMs = 0;
@@ -116,4 +117,13 @@ test('a restart that begins long after the Service has published the pod delays 
   assert.equal((await gate.enter(pod)).kind, 'now');
   const metadata = { labels: { 'fairway.dev/published-at': '155' }, annotations };
   assert.deepEqual(sent, [{ metadata, spec: { publishNotReadyAddresses: true } }]);
+});
+
+test('no Service publishes a pod that was not ready before', async () => {
+  const send = ({ method, path }: ClusterRequest) => {
+    assert.equal(method, 'GET');
+    return Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [unready] : services } });
+  };
+  const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
+  assert.equal((await gate.enter(unready)).kind, 'now');
 });
