@@ -118,7 +118,7 @@ export const commandGroups: readonly { readonly heading: string; readonly entrie
       },
       {
         name: 'mover',
-        summary: 'Move virtual machines to the revision of their namespace',
+        summary: 'Move pods and virtual machines to the revision of their namespace',
         load: () => import('./mover/command.ts'),
       },
     ],

@@ -1,14 +1,18 @@
 // The way `replace` with Kubernetes' own controllers. REPLACE_SCHEDULES sets the number of random schedules.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { replacePod, replaceRefusal } from '../../src/apps/mover/replace-pod.ts';
+import { holdConfigMap } from '../../src/core/rollout/hold/index.ts';
 import type { Pod } from '../../src/core/sidecar/handover/index.ts';
 import { replacedKey } from '../../src/core/workload/index.ts';
+import { newRepository } from '../mesh/support/repository.ts';
 import { injectedBy } from './fake-injector.ts';
 import { FakeWorkload, hasRecord, type Shape } from './fake-workload.ts';
-import { until } from './kube.ts';
+import { apply, fairway, kubectl, until } from './kube.ts';
+import { startMover } from './mover-process.ts';
 import { type Driver, Schedule } from './replace-schedule.ts';
 import { type ClusterSetup, setUpCluster } from './setup.ts';
 
@@ -22,12 +26,35 @@ const drive: Driver = async (dependencies, workload) => {
   if (pod !== undefined) await replacePod(dependencies, targetOf(workload, pod));
 };
 
-describe('replace', { concurrency: 12 }, () => {
-  before(async () => {
-    setup = await setUpCluster('a', 'b');
-  });
-  after(() => setup.tearDown());
+before(async () => {
+  setup = await setUpCluster('a', 'b');
+});
+after(() => setup.tearDown());
 
+test('`fairway mover serve` with its own rights follows a hold, and the next leader finishes what it has begun', async (t) => {
+  const { folder, write, remove } = newRepository([]);
+  t.after(remove);
+  write('rollouts.yml', 'production: {a: 100}\n');
+  write('fairway.yml', 'mover: {pace: 7d, ways: [replace]}\n');
+  kubectl(['create', 'namespace', 'fairway-system']);
+  kubectl(['apply', '-f', '-'], (await fairway('mover', 'manifests', '--image', 'none', '--config', folder)).stdout);
+  const first = startMover(t.signal, '--config', folder);
+  const [workload] = await started(t);
+  const { namespace } = workload;
+  workload.isStalled = true;
+  await first.logs('is the leader');
+  startMover(t.signal, '--config', folder);
+  apply(holdConfigMap({ namespace, revision: 'b', untilMs: Date.now() + 3_600_000, because: 'a test' }));
+  await until('the new pod', async () => (await workload.pods()).length === 2, 200);
+  first.child.kill('SIGTERM');
+  assert.deepEqual(await once(first.child, 'exit'), [0, null]);
+  for (const pod of await workload.pods()) await workload.setReady(pod, 'True');
+  await until('only the new pod', () => workload.hasConverged('b'), 200);
+  await until('the Event', () => /ProxyMoved +deployment\/web/.test(kubectl(['-n', namespace, 'get', 'events'])), 500);
+  assert.equal(workload.fewestReady, 1);
+});
+
+describe('replace', { concurrency: 12 }, () => {
   for (const budget of [{ minAvailable: 1 }, { minAvailable: '100%' }, { maxUnavailable: 0 }, { maxUnavailable: '0%' }])
     test(`the only pod is replaced under the budget ${JSON.stringify(budget)}`, async (t) => {
       const [workload, pod] = await started(t, { budget });

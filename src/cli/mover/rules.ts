@@ -33,9 +33,9 @@ export function followFiles(
       onError(error);
       return frozen(last);
     });
-    setTimeout(again, everyMs).unref();
+    setTimeout(() => void again(), everyMs).unref();
   };
-  setTimeout(again, everyMs).unref();
+  setTimeout(() => void again(), everyMs).unref();
   return () => last;
 }
 

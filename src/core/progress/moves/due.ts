@@ -11,7 +11,7 @@ import { dayMs } from '../../std/duration.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { prng } from '../../std/prng.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import { isFailure, type MoverState, stoppedRevisions, type Wave } from '../mover-state.ts';
+import { isFailure, type MoverState, stoppedRevisions, type Wave } from '../index.ts';
 import { isUrgent, type MoveRules, type Pending, stopKey } from './pending.ts';
 
 /** A namespace stays in its wave until its pods have moved, so edits for other namespaces do not change its dates. */

@@ -7,7 +7,7 @@
 //      └───────────────────────(back-off)──────────────────────────┘
 import { mostRunning, moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
-import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../mover-state.ts';
+import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 

@@ -1,6 +1,5 @@
 // An upgrade in which every field has a value.
-import type { MeshStatusInput } from '../mesh-status.ts';
-import type { Stop } from '../mover-state.ts';
+import type { MeshStatusInput, Stop } from '../index.ts';
 
 const share = { pods: 10, moved: 5, workloads: 3, movedWorkloads: 1, machines: 0, movedMachines: 0 };
 const workload = { namespace: 'shop', kind: 'Deployment', to: '1-26-0' };
