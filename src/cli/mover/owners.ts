@@ -10,25 +10,26 @@ const listsAtOnce = 5;
 
 /** The function replaces each ReplicaSet by its controller. It remembers these while their pods are pending. */
 export function ownerFinder(cluster: ApiServer): (pending: readonly Pending[]) => Promise<readonly Pending[]> {
-  let known = new Map<string, Owner>();
+  let known = new Map<string | undefined, Owner>();
   return async (pending) => {
-    const sets = pending.filter(isSet);
-    const owners = new Map(sets.map((set) => [keyOf(set), known.get(keyOf(set)) ?? {}]));
+    const keys = pending.map((each) => (each.kind === 'ReplicaSet' ? keyOf(each) : undefined));
+    const owners = new Map<string | undefined, Owner>();
+    for (const key of keys) if (key !== undefined) owners.set(key, known.get(key) ?? {});
     const keep = (set: unknown): void => {
       const [key, owner] = [keyOf((set as Named).metadata), ownerOf(set as Named)];
       if (owner !== undefined && owners.has(key))
         owners.set(key, { kind: owner.kind, name: owner.name ?? '', uid: owner.uid });
     };
-    const unread = new Set(sets.flatMap((set) => (known.has(keyOf(set)) ? [] : set.namespace))).values();
+    const added = pending.filter((_, i) => keys[i] !== undefined && !known.has(keys[i]));
+    const unread = new Set(added.map(({ namespace }) => namespace)).values();
     const read = async (): Promise<void> => {
       for (const namespace of unread)
         await list(cluster, `/apis/apps/v1/namespaces/${namespace}/replicasets`, metadataOnly, keep);
     };
     await Promise.all(Array.from({ length: listsAtOnce }, read));
     known = owners;
-    return pending.map((each) => (isSet(each) ? { ...each, ...owners.get(keyOf(each)) } : each));
+    return pending.map((each, i) => ({ ...each, ...owners.get(keys[i]) }));
   };
 }
 
-const isSet = ({ kind }: Pending): boolean => kind === 'ReplicaSet';
 const keyOf = ({ namespace, name }: Named['metadata'] | Pending): string => `${namespace}/${name}`;
