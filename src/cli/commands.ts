@@ -48,7 +48,7 @@ export const commandGroups: readonly { readonly heading: string; readonly entrie
       },
       {
         name: 'revision',
-        summary: 'Show whether the control plane of a revision can be removed',
+        summary: 'Show whether a revision can be removed, and retire it',
         load: () => import('./revision/command.ts'),
       },
       {

@@ -142,7 +142,7 @@ const passGauges: readonly PassGauge[] = [
   },
   {
     name: 'fairway_mover_revision_stopped',
-    help: '1 while no further pod moves to the revision.',
+    help: '1 while only holds and rollbacks move pods to the revision.',
     labelNames: ['revision'],
     read: ({ mover }) => stoppedRevisions(mover.stops).map((revision) => [1, { revision }]),
   },

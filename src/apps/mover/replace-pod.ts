@@ -69,9 +69,9 @@ async function begin({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: 
   const { namespace, to } = old;
   if (to === undefined) return { kind: 'refused', because: 'the replacement of the pod was undone' };
   const observed = await readOwners(cluster, namespace, pod);
-  if (observed === undefined) return { kind: 'refused', because: notDeployment.because };
+  if (observed === undefined) return { kind: 'refused', ...notDeployment };
   const refusal = await refusalOf(cluster, observed, { namespace, to });
-  if (refusal !== undefined) return { kind: 'refused', because: refusal.because };
+  if (refusal !== undefined) return { kind: 'refused', ...refusal };
   const patch = releasePatch(observed, { to, since: new Date(nowMs()).toISOString() });
   return await perform(cluster, old, { kind: 'patch', patch });
 }

@@ -16,7 +16,7 @@ const usage = examples({
 
 export function build(io: Io): Command {
   return new Command('revision')
-    .description('Show whether the control plane of a revision can be removed.')
+    .description('Show whether a revision can be removed, and retire it.')
     .addCommand(buildCheck(io))
     .addCommand(buildRetire(io))
     .addHelpText('after', usage);

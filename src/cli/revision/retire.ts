@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { injectConfigurationName } from '../../core/admission/install/index.ts';
 import type { ClusterState } from '../../core/progress/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
+import { shellFlag } from '../../core/std/shell-flag.ts';
 import { parseConfigPlace } from '../shared/config-place.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
@@ -56,9 +57,9 @@ function stepsOf(revision: string, clusters: readonly ClusterState[], flags: Sta
     webhooks.some(({ configuration }) => configuration === injector),
   );
   const line = (command: string, context: string): string =>
-    `  ${command}${flag('kubeconfig', flags.kubeconfig)}${flag('context', context || flags.context)}`;
+    `  ${command}${shellFlag('kubeconfig', flags.kubeconfig)}${shellFlag('context', context || flags.context)}`;
   const each = (command: string, among = clusters) => among.map(({ name }) => line(command, name));
-  const rules = flag('config', flags.config === '.' ? '' : flags.config) + flag('cluster', flags.cluster);
+  const rules = shellFlag('config', flags.config === '.' ? '' : flags.config) + shellFlag('cluster', flags.cluster);
   const withoutInjector = [
     `Install Fairway without --inject ${revision}, after you have deleted that injector:`,
     ...each(`kubectl delete mutatingwebhookconfiguration ${injector}`, injecting),
@@ -74,10 +75,4 @@ function stepsOf(revision: string, clusters: readonly ClusterState[], flags: Sta
     ['Check that new pods get their sidecars:', ...each(`fairway doctor${rules}`)],
   ];
   return steps.flatMap(([title, ...commands], index) => ['', `${index + 1}. ${title}`, ...commands]);
-}
-
-/** Quoted for a shell; empty without a value. */
-function flag(name: string, value = ''): string {
-  if (value === '') return '';
-  return ` --${name} ${/^[\w@:./-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`}`;
 }

@@ -96,7 +96,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
     pods: status?.desiredNumberScheduled ?? spec?.replicas ?? 1,
     outsideMesh,
     ...withoutUndefined({
-      owner: ownerLabel === undefined ? undefined : (metadata.labels?.[ownerLabel] ?? podLabels[ownerLabel]),
+      owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,
       revision,
       injected: outsideMesh ? undefined : injected,
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
@@ -109,7 +109,9 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
 function identityOf(workload: Workload): { readonly kind: string; readonly name: string } {
   const owner = ownerOf(workload);
   const { kind, metadata } = workload;
-  return owner?.kind === 'Gateway' ? { kind: 'Gateway', name: owner.name ?? '' } : { kind, name: metadata.name };
+  return owner?.kind === 'Gateway'
+    ? { kind: 'Gateway', name: owner.name || metadata.name }
+    : { kind, name: metadata.name };
 }
 
 /** Labels that decide about injection, and the one that names the owner. */

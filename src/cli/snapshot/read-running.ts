@@ -1,9 +1,12 @@
 // Counts the running proxies of each workload.
 import { type InventoryWorkload, workloadKey } from '../../core/rollout/inventory/index.ts';
+import { isGoingBack } from '../../core/sidecar/handover/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
+import { maxRevisionLength, revisionNameProblem } from '../../core/std/revision-name.ts';
 import {
   gatewayNameKey,
   injectedRevision,
+  moverKey,
   proxyRevision,
   revisionKey,
   revisionName,
@@ -14,8 +17,10 @@ import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { runningPods } from '../shared/pods.ts';
 
 interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
-  readonly counts: Record<string, number>;
-  renewing?: Record<string, number>;
+  readonly counts: Map<string, number>;
+  renewing?: Map<string, number>;
+  moving?: Map<string, number>;
+  unfinishedMoves?: number;
 }
 
 /** Running pods with a proxy, by their workload. */
@@ -31,12 +36,12 @@ export async function readRunning(
     const proxy = proxyRevision(metadata);
     if (proxy === undefined) return;
     const { namespace = '', labels = {} } = metadata;
-    const gateway = labels[gatewayNameKey];
+    const gateway = labels[gatewayNameKey] || undefined;
     const { kind, name = '' } = gateway === undefined ? controllerOf({ metadata }) : { kind: 'Gateway', name: gateway };
     const key = workloadKey({ namespace, kind, name });
-    const revision = labels[revisionKey];
-    const workload = found.get(key) ?? { namespace, kind, name, counts: {}, ...withoutUndefined({ revision }) };
-    addProxy(workload, { proxy: revisionName(proxy), injected: revisionName(injectedRevision(metadata) ?? proxy) });
+    const revision = labels[revisionKey] || undefined;
+    const workload = found.get(key) ?? { namespace, kind, name, counts: new Map(), ...withoutUndefined({ revision }) };
+    addProxy(workload, metadata, proxy);
     found.set(key, workload);
   };
   if (pods === undefined) await list(cluster, runningPods, metadataOnly, count);
@@ -44,11 +49,23 @@ export async function readRunning(
   return found;
 }
 
-function addProxy(workload: Running, { proxy, injected }: Readonly<Record<'proxy' | 'injected', string>>): void {
-  workload.counts[proxy] = (workload.counts[proxy] ?? 0) + 1;
-  if (injected === proxy) return;
-  workload.renewing ??= {};
-  workload.renewing[injected] = (workload.renewing[injected] ?? 0) + 1;
+function addProxy(workload: Running, metadata: Named['metadata'], recorded: string): void {
+  const [proxy, injected] = [validName(recorded), validName(injectedRevision(metadata) ?? recorded)];
+  const mark = metadata.annotations?.[moverKey];
+  increment(proxy, workload.counts);
+  if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
+  if (mark === 'moving') workload.moving = increment(proxy, workload.moving);
+  if (mark !== undefined || isGoingBack({ metadata })) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
+}
+
+/** The owner of a pod can write any text into its annotations. */
+function validName(revision: string): string {
+  const name = revisionName(revision);
+  return name.length <= maxRevisionLength && revisionNameProblem(name) === undefined ? name : 'unknown';
+}
+
+function increment(revision: string, counts = new Map<string, number>()): Map<string, number> {
+  return counts.set(revision, (counts.get(revision) ?? 0) + 1);
 }
 
 /** The workloads with their running proxies, then pods without an owner and those of operators. */
@@ -65,12 +82,17 @@ export function withRunning(
   return [...counted, ...others.map(([, found]) => hidden(found))];
 }
 
-function countsOf({ counts, renewing }: Running): Pick<InventoryWorkload, 'running' | 'renewing'> {
-  return { running: counts, ...(renewing === undefined ? {} : { renewing }) };
+function countsOf({ counts, renewing, moving, unfinishedMoves }: Running): Partial<InventoryWorkload> {
+  return withoutUndefined({
+    running: Object.fromEntries(counts),
+    renewing: renewing && Object.fromEntries(renewing),
+    moving: moving && Object.fromEntries(moving),
+    unfinishedMoves,
+  });
 }
 
 function hidden(found: Running): InventoryWorkload {
-  const { counts, renewing: _, ...identity } = found;
-  const pods = Object.values(counts).reduce((sum, count) => sum + count, 0);
-  return { ...identity, pods, outsideMesh: false, ...countsOf(found) };
+  const { namespace, kind, name, revision, counts } = found;
+  const pods = [...counts.values()].reduce((sum, count) => sum + count, 0);
+  return { namespace, kind, name, ...withoutUndefined({ revision }), pods, outsideMesh: false, ...countsOf(found) };
 }

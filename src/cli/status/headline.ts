@@ -1,18 +1,16 @@
 // The first line of `fairway status`: how far the upgrade is, and when it ends.
-import type { Progress, Share, Straggler } from '../../core/progress/index.ts';
+import { type Progress, type Share, type Straggler, shownRevisions } from '../../core/progress/index.ts';
 import { dayMs } from '../../core/std/duration.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 
-/** It counts the revisions that pods still have to reach, because the others would hide how far the upgrade is. */
 export function headline(progress: Progress, nowMs: number): string {
-  const { state, revisions, stragglers, remaining } = progress;
+  const { state, revisions } = progress;
   const all = shareText(Object.values(revisions));
   if (state === 'finished') return `Finished: ${all} have the revision of rollouts.yml.`;
   if (state === 'unknown') return `Unknown: ${all} have moved in the clusters that answered.`;
-  const wanted = new Set([...stragglers, ...remaining].map(({ to }) => to));
-  const names = Object.keys(revisions).filter((name) => wanted.has(name));
-  const [counts, percent] = countsOf(names.flatMap((name) => revisions[name] ?? []));
-  return `${names.join(', ')}: ${counts}, ${percent} %; ${outlook(progress, nowMs)}`;
+  const shown = shownRevisions(progress);
+  const [counts, percent] = countsOf(Object.values(shown));
+  return `${Object.keys(shown).join(', ')}: ${counts}, ${percent} %; ${outlook(progress, nowMs)}`;
 }
 
 function outlook({ state, stragglers, remaining, doneBy, expectedBy }: Progress, nowMs: number): string {

@@ -1,8 +1,8 @@
 // What is known of one cluster, and whether its mover works.
 import type { Fleet } from '../rollout/fleet/index.ts';
-import type { Hold } from '../rollout/hold/index.ts';
+import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import type { ClusterInventory } from '../rollout/inventory/index.ts';
-import type { Lock, Rollouts } from '../rollout/spec/index.ts';
+import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import type { Labels, NamespaceSelection } from '../workload/index.ts';
@@ -33,4 +33,14 @@ export function moverCondition({ fleet, mover }: ClusterState, nowMs: number): P
   if (fleet.mover.pace === 'off') return undefined;
   if (mover === undefined || nowMs - (parseRfc3339(mover.seenAt) ?? 0) > clockSkewMs) return 'not-running';
   return mover.isPaused ? 'paused' : 'running';
+}
+
+/** The holds that Krispr and the mover follow, by namespace. */
+export function effectiveHolds({ holds, inventory, rollouts, lock, fleet }: ClusterState): ReadonlyMap<string, Hold> {
+  const rules = {
+    assignmentOf: createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) }).resolve,
+    isRetired: (revision: string) => fleet.revisions?.get(revision)?.retired === true,
+  };
+  const facts = { rules, holds, served: inventory.revisions };
+  return new Map([...(holds ?? [])].filter(([namespace]) => wantedRevision(namespace, facts)?.hold !== undefined));
 }

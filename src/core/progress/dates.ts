@@ -1,13 +1,13 @@
 // The two dates of a cluster. The promised one follows from fairway.yml, the expected one from what the cluster does.
 
 import { completionBound, machinesMovedByMs, podsMovedByMs, promisedBound, type Work } from '../rollout/fleet/index.ts';
-import { isLowerVersion, latestDateMs, longestDrainMs } from '../rollout/plan/index.ts';
+import { latestDateMs, longestDrainMs } from '../rollout/plan/index.ts';
 import { isMovable, movableSizes } from '../rollout/reach/index.ts';
 import { dayMs } from '../std/duration.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import { type ClusterState, moverCondition } from './cluster-state.ts';
 import type { Remaining } from './schema.ts';
-import { type Counted, isBehind } from './workloads.ts';
+import { type Counted, isBack, isBehind } from './workloads.ts';
 
 /** The function returns since when the mover has known that a workload must move. */
 export function waveFinder({ mover }: ClusterState): (workload: Counted) => number | undefined {
@@ -44,7 +44,6 @@ function unfinished(workloads: readonly Counted[]): readonly Counted[] {
 }
 
 const leavingOf = ({ bucket, remaining }: Counted) => remaining.from.map((revision) => ({ bucket, revision }));
-const isBack = ({ remaining: { from, to } }: Counted): boolean => from.every((each) => isLowerVersion(to, each));
 
 interface Times {
   /** The time of the edit, or else `nowMs`. */

@@ -1,9 +1,9 @@
 // Public API of progress: how far an upgrade is.
 
 export type { ClusterState } from './cluster-state.ts';
-export { type MeshStatus, meshDefinition, meshResource, newMesh } from './mesh-definition.ts';
+export { type MeshStatus, meshDefinition, meshPath, meshResource, newMesh } from './mesh-definition.ts';
 export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
-export { type MoverState, meshPath, type Stop, stoppedRevisions, type Wave } from './mover-state.ts';
-export { missesDate, type ProgressInput, progressOf } from './progress.ts';
+export { failureRemedy, type MoverState, type Stop, stoppedRevisions, type Wave } from './mover-state.ts';
+export { missesDate, type ProgressInput, progressOf, shownRevisions } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';
 export { type Use, usesOf } from './uses.ts';

@@ -5,6 +5,8 @@ import { progressSchema } from './schema.ts';
 
 export const meshResource = { group: 'upgrades.fairway.dev', plural: 'meshes', name: 'default' } as const;
 const version = 'v1alpha1';
+/** A cluster has one Mesh. */
+export const meshPath = `/apis/${meshResource.group}/${version}/${meshResource.plural}/${meshResource.name}`;
 
 /** What the mover creates if the cluster has no Mesh. */
 export const newMesh = {
@@ -91,9 +93,9 @@ const condition = z.object({
 });
 
 const summary = z.object({
-  revisions: text.describe('The revisions that pods should have.'),
-  moved: text.describe('Pods that have their revision, and all pods, such as 812/1040.'),
-  latePods: count.describe('Pods and machines of stragglers. After the promised date, all that have not moved.'),
+  revisions: text.describe('The revisions that workloads still have to reach, or all if none has to.'),
+  moved: text.describe('Pods and machines that have these revisions, and all that should, such as 812/1040.'),
+  latePods: count.describe('Pods and machines of stragglers, and of workloads that miss the promised date.'),
 });
 
 const status = z.object({

@@ -16,18 +16,23 @@ test('the status of a Mesh has all of a small progress', () => {
   assert.deepEqual(status, { ...lateUpgrade.progress, omitted: 0, summary, mover, observedGeneration: 7 });
 });
 
-test('after the promised date, all pods that have not moved are late', () => {
-  assert.equal(statusWith({ nowMs: Date.UTC(2027, 0, 13) }).summary.latePods, 5);
+test('pods that are expected after the promised date are late before that date', () => {
+  assert.equal(statusWith(progress({ doneBy: '2027-01-08T00:00:00Z' })).summary.latePods, 5);
+});
+
+test('the summary counts pods and machines of unfinished revisions, and at the end of all', () => {
+  const share = { pods: 4, moved: 4, workloads: 2, movedWorkloads: 2, machines: 2, movedMachines: 2 };
+  const revisions = { '1-25-2': share, '1-26-0': share };
+  assert.deepEqual(statusWith(progress({ revisions })).summary, { revisions: '1-26-0', moved: '6/6', latePods: 2 });
+  assert.equal(statusWith(progress({ revisions, stragglers: [], remaining: [] })).summary.moved, '12/12');
 });
 
 const rows: readonly (readonly [change: Partial<MeshStatusInput>, condition: string])[] = [
   [{}, 'Complete False WorkloadsRemain'],
   [progress({ state: 'finished' }), 'Complete True AllMoved'],
-  [progress({ state: 'unknown' }), 'Complete Unknown ClusterUnreachable'],
   [{}, 'OnTime False Stragglers'],
   [progress({ stragglers: [] }), 'OnTime False DateMissed'],
   [progress({ state: 'on-time' }), 'OnTime True NothingLate'],
-  [progress({ state: 'unknown' }), 'OnTime Unknown ClusterUnreachable'],
   [{}, 'Paused False NotPaused'],
   [{ isPaused: true }, 'Paused True PausedBySpec'],
   [{}, 'Degraded True MoveFailed'],
@@ -55,7 +60,7 @@ const shares = Object.fromEntries(
   Object.values(lateUpgrade.progress.owners).flatMap((share) => names.map((name) => [name, share])),
 );
 const long = {
-  remaining: names.map((owner) => ({ ...remainingWorkload, owner })),
+  remaining: names.map((owner) => ({ ...remainingWorkload, owner, expectedBy: '2027-01-09T00:00:00Z' })),
   stragglers: names.map((name) => ({ ...remainingWorkload, ...stopOf(name) })),
   owners: shares,
   buckets: shares,

@@ -1,10 +1,10 @@
 // The status of the Mesh resource: progress of a limited size, the mover's state, and conditions.
 import { listNames } from '../std/list-names.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { parseTimestamp } from '../std/rfc3339.ts';
 import { encodeUtf8 } from '../std/utf8.ts';
 import type { MeshStatus } from './mesh-definition.ts';
-import { type MoverState, stoppedRevisions } from './mover-state.ts';
+import { failureRemedy, isFailure, type MoverState, stoppedRevisions } from './mover-state.ts';
+import { missesDate, shownRevisions } from './progress.ts';
 import type { Progress } from './schema.ts';
 
 export interface MeshStatusInput {
@@ -21,7 +21,7 @@ export interface MeshStatusInput {
 /** It must replace the whole status, because a merge patch would keep old revisions and dates. `mover` is never cut. */
 export function meshStatus(input: MeshStatusInput): MeshStatus {
   const { progress, mover, isPaused, generation: observedGeneration, previous, nowMs } = input;
-  const summary = summarize(progress, nowMs);
+  const summary = summarize(progress);
   const findings = [complete(progress, summary), onTime(progress), paused(isPaused), degraded(mover)];
   const conditions = findings.map((finding) => {
     const same = previous?.conditions?.find(({ type, status }) => type === finding.type && status === finding.status);
@@ -31,13 +31,14 @@ export function meshStatus(input: MeshStatusInput): MeshStatus {
   return { ...cutToFit(progress), summary, mover, observedGeneration, conditions };
 }
 
-function summarize({ revisions, stragglers, remaining, doneBy }: Progress, nowMs: number): MeshStatus['summary'] {
+function summarize(progress: Progress): MeshStatus['summary'] {
+  const { stragglers, remaining, doneBy } = progress;
+  const revisions = shownRevisions(progress);
   const shares = Object.values(revisions);
-  const isOverdue = nowMs > (parseTimestamp(doneBy) ?? nowMs);
   return {
     revisions: Object.keys(revisions).join(),
-    moved: `${sum(shares, 'moved')}/${sum(shares, 'pods')}`,
-    latePods: sum(stragglers, 'pods') + (isOverdue ? sum(remaining, 'pods') : 0),
+    moved: `${sum(shares, 'moved') + sum(shares, 'movedMachines')}/${sum(shares, 'pods') + sum(shares, 'machines')}`,
+    latePods: sum([...stragglers, ...remaining.filter((each) => missesDate(each, doneBy))], 'pods'),
   };
 }
 
@@ -48,17 +49,13 @@ function sum<K extends string>(items: readonly Readonly<Record<K, number>>[], ke
 type Finding = Pick<MeshStatus['conditions'][number], 'type' | 'status' | 'reason' | 'message'>;
 
 function complete({ state }: Progress, { moved }: MeshStatus['summary']): Finding {
-  const common = { type: 'Complete', message: `${moved} pods have their revision` };
-  if (state === 'unknown') return { ...common, ...unknown };
+  const common = { type: 'Complete', message: `${moved} proxies have their revision` };
   if (state === 'finished') return { ...common, status: 'True', reason: 'AllMoved' };
   return { ...common, status: 'False', reason: 'WorkloadsRemain' };
 }
 
-const unknown = { status: 'Unknown', reason: 'ClusterUnreachable', message: 'the cluster did not answer' } as const;
-
 function onTime({ state, stragglers: { length } }: Progress): Finding {
   const type = 'OnTime';
-  if (state === 'unknown') return { type, ...unknown };
   if (state !== 'late') return { type, status: 'True', reason: 'NothingLate', message: '' };
   if (length === 0)
     return { type, status: 'False', reason: 'DateMissed', message: 'the upgrade ends after the promised date' };
@@ -74,11 +71,11 @@ function paused(isPaused: boolean): Finding {
 
 function degraded({ stops }: MoverState): Finding {
   const type = 'Degraded';
-  const failed = stops.filter(({ because }) => because === 'move-failed');
+  const failed = stops.filter(isFailure);
   if (failed.length === 0) return { type, status: 'False', reason: 'NoFailures', message: '' };
   const names = listNames(failed.map(({ namespace, name }) => `${namespace}/${name}`));
   const reason = stoppedRevisions(stops).length > 0 ? 'RevisionStopped' : 'MoveFailed';
-  const message = `moves of ${names} have failed: fix the cause, then pause and resume the Mesh`;
+  const message = `moves of ${names} have failed: ${failureRemedy}`;
   return { type, status: 'True', reason, message };
 }
 

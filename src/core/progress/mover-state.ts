@@ -1,8 +1,5 @@
 // What the mover of a cluster remembers. It is `status.mover` of the Mesh resource, where the next leader and `fairway status` read it.
 
-/** A cluster has one Mesh. */
-export const meshPath = '/apis/upgrades.fairway.dev/v1alpha1/meshes/default';
-
 /** Times are in RFC 3339. */
 export interface MoverState {
   /** The leader writes it at least once a minute. */
@@ -31,9 +28,11 @@ export interface Stop {
 
 export const isFailure = ({ because }: Stop): boolean => because === 'move-failed';
 
+export const failureRemedy = 'fix the cause, then pause and resume the Mesh';
+
 export const mostFailures = 3;
 
-/** The revisions to which no further pod of the cluster moves. */
+/** The revisions to which only holds and rollbacks move further pods of the cluster. */
 export function stoppedRevisions(stops: readonly Stop[]): readonly string[] {
   const failed = Map.groupBy(stops.filter(isFailure), ({ to }) => to);
   return [...failed].flatMap(([to, some]) => (some.length >= mostFailures ? to : []));

@@ -8,6 +8,8 @@ import { formatRfc3339 } from '../std/rfc3339.ts';
 import { type ClusterState, type Progress, progressOf, type Stop } from './index.ts';
 
 interface Case {
+  readonly assigned?: string;
+  readonly cluster?: Partial<ClusterState>;
   readonly workload?: Partial<InventoryWorkload>;
   readonly activity?: Activity;
   readonly inventory?: Partial<ClusterInventory>;
@@ -19,9 +21,17 @@ const db = { namespace: 'shop', kind: 'StatefulSet', name: 'db' };
 const to = '1-26-0';
 
 /** One day after the edit. */
-function progress({ workload, activity = {}, inventory: more, settings, state }: Case): Progress {
+function progress({
+  workload,
+  activity = {},
+  inventory: more,
+  settings,
+  state,
+  assigned = to,
+  cluster,
+}: Case): Progress {
   const fleet = { ...defaultFleet, ownerLabel: 'team', mover: { ...defaultMover, ...settings } };
-  const rollouts = parseRollouts(`production: {${to}: 100}`, { fleet });
+  const rollouts = parseRollouts(`production: {${assigned}: 100}`, { fleet });
   assert.ok(rollouts.kind === 'valid');
   const inventory = {
     revisions: new Map([[to, {}]]),
@@ -31,7 +41,7 @@ function progress({ workload, activity = {}, inventory: more, settings, state }:
     ...more,
   };
   const mover = { seenAt: formatRfc3339(dayMs), waves: [], stops: [], isPaused: false, ...state };
-  const clusters = [{ name: '', inventory, rollouts: rollouts.value, fleet, mover }];
+  const clusters = [{ name: '', inventory, rollouts: rollouts.value, fleet, mover, ...cluster }];
   return progressOf({ clusters, unreachable: [], editedMs: 0, nowMs: dayMs });
 }
 
@@ -39,6 +49,12 @@ const settings = { pace: 10 * dayMs };
 const onDelete = { workload: { stuck: 'on-delete' }, settings } as const;
 const failed = (name: string): Stop => ({ ...db, name, to, because: 'move-failed', message: 'm', remedy: 'r' });
 const labelled = { namespaces: [{ name: 'shop', labels: new Map([['istio.io/rev', to]]) }] };
+const replacing = { ...settings, ways: ['replace'] } as const;
+const stopped = { settings: { pace: 0 }, state: { stops: ['a', 'b', 'c'].map(failed) } };
+const newer = { running: { '1-27-0': 3 } };
+const heldOn = (revision: string) => ({
+  holds: new Map([['shop', { namespace: 'shop', revision, untilMs: 9 * dayMs, because: '' }]]),
+});
 const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['OnDelete with a running mover', onDelete, undefined],
   ['OnDelete with the pace off', { ...onDelete, settings: {} }, 'on-delete'],
@@ -49,6 +65,19 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['a failed move', { settings, state: { stops: [failed('db')] } }, 'move-failed'],
   ['a failed move to another revision', { settings, state: { stops: [{ ...failed('db'), to: '1-27-0' }] } }, undefined],
   ['three other failures', { settings, state: { stops: ['a', 'b', 'c'].map(failed) } }, 'revision-stopped'],
+  ['an upgrade to a stopped revision', stopped, 'revision-stopped'],
+  ['a rollback to a stopped revision', { ...stopped, workload: newer }, undefined],
+  ['a slow rollback to a stopped revision', { ...stopped, settings, workload: newer }, 'revision-stopped'],
+  ['a hold on a stopped revision', { ...stopped, cluster: heldOn(to) }, undefined],
+  ['a hold on a revision without an injector', { cluster: heldOn('1-1-1') }, undefined],
+  [
+    'a failed move that is recorded',
+    { workload: { running: { [to]: 3 } }, state: { stops: [failed('db')] } },
+    'move-failed',
+  ],
+  ['a tag with a running mover', { settings, workload: { stuck: 'tag' } }, undefined],
+  ['a tag with only replace', { settings: replacing, workload: { kind: 'Deployment', stuck: 'tag' } }, 'tag'],
+  ['a pause with only replace', { settings: replacing, workload: { kind: 'Deployment', stuck: 'paused' } }, 'paused'],
   ['a bare pod whose namespace has the new label', { workload: { kind: 'Pod' }, inventory: labelled }, 'bare-pod'],
 ];
 for (const [title, given, expected] of reasons)
@@ -61,6 +90,7 @@ const nodes = (...days: readonly number[]) => ({ nodesCreatedMs: days.map((day) 
 const wave = { to, since: formatRfc3339(dayMs), namespaces: ['shop'] };
 const dates: readonly (readonly [string, Case, string])[] = [
   ['no observations', {}, 'on-time: nodes on day 44 of 44'],
+  ['a grace period of a century', { workload: { graceSeconds: 3e9 } }, 'on-time: nodes on day 44 of 45'],
   ['daily deploys', { activity: daily }, 'on-time: deploy on day 2 of 44'],
   ['deploys that keep the revision', { activity: { ...daily, deployedMs: dayMs } }, 'late: nodes on day 45 of 44'],
   [
@@ -96,4 +126,16 @@ test('virtual machines with a known revision count, and an upgrade waits for the
   const { state, doneBy, buckets, owners } = progress({ workload: { running: { [to]: 3 } }, inventory: { machines } });
   const share = { pods: 3, moved: 3, workloads: 2, movedWorkloads: 1, machines: 4, movedMachines: 2 };
   assert.deepEqual([state, dayOf(doneBy), buckets, owners], ['on-time', 14, { production: share }, { sales: share }]);
+});
+
+test('a tag in rollouts.yml stands for its revision', () => {
+  const inventory = { revisions: new Map([[to, { tags: ['stable'] }]]) };
+  assert.equal(progress({ assigned: 'stable', inventory, workload: { running: { [to]: 3 } } }).state, 'finished');
+});
+
+test('held virtual machines are stragglers, and their remedy quotes the context', () => {
+  const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: to, count: 2 }];
+  const cluster = { ...heldOn(to), name: 'eu 1' };
+  const { stragglers } = progress({ assigned: '1-27-0', inventory: { workloads: [], machines }, cluster });
+  assert.equal(stragglers[0]?.remedy, "wait, or run: fairway hold release -n shop --context 'eu 1'");
 });

@@ -1,4 +1,5 @@
 // Compares the running proxies of clusters with rollouts.yml.
+import { latestDateMs } from '../rollout/plan/index.ts';
 import { compareRevisions } from '../rollout/spec/index.ts';
 import { withoutUndefined } from '../std/json.ts';
 import { compareCodePoints } from '../std/order.ts';
@@ -47,6 +48,12 @@ export function missesDate({ expectedBy }: Remaining, doneBy: string | undefined
   return doneBy !== undefined && (expectedBy === undefined || Date.parse(expectedBy) > Date.parse(doneBy));
 }
 
+/** The revisions that workloads still have to reach, because the others would hide how far the upgrade is. At its end, all. */
+export function shownRevisions({ revisions, stragglers, remaining }: Progress): Progress['revisions'] {
+  const wanted = new Set([...stragglers, ...remaining].map(({ to }) => to));
+  return Object.fromEntries(Object.entries(revisions).filter(([name]) => wanted.size === 0 || wanted.has(name)));
+}
+
 function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
   const workloads = countWorkloads(cluster);
   const reasons = workloads.map(reasonFinder(cluster, nowMs));
@@ -66,7 +73,7 @@ function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
       reasons[index] ? { ...remaining, ...reasons[index] } : [],
     ),
     remaining: expected.map(({ workload: { remaining }, cause, atMs }) =>
-      Number.isFinite(atMs) ? { ...remaining, movesWith: cause, expectedBy: formatRfc3339(atMs) } : remaining,
+      atMs <= latestDateMs ? { ...remaining, movesWith: cause, expectedBy: formatRfc3339(atMs) } : remaining,
     ),
   };
 }
@@ -77,7 +84,7 @@ function latest(timesMs: readonly (number | undefined)[]): number | undefined {
 }
 
 function dateOf(ms: number | undefined): string | undefined {
-  return ms !== undefined && Number.isFinite(ms) ? formatRfc3339(ms) : undefined;
+  return ms !== undefined && ms <= latestDateMs ? formatRfc3339(ms) : undefined;
 }
 
 function sharesBy(

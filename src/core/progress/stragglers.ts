@@ -1,16 +1,18 @@
 // Why a workload needs help, and what to do. The first reason that applies counts:
 //
 //   its namespace is held on another revision       held, or the mover's stop on the way there
+//   a move has failed, whatever its pods record     move-failed
 //   the label of its namespace names another one    namespace-label
 //   it is stuck, and the mover has no way for it    the reason of `plan`
-//   the mover has stopped it or its revision        move-failed, move-refused, revision-stopped
+//   the mover has stopped it or its revision        move-refused, revision-stopped
 //   a running mover has a way for it                none
 //   it is stuck                                     the reason of `plan`
 //   its roll-out fails                              failing-rollout
-import type { Hold } from '../rollout/hold/index.ts';
+import { type Hold, releaseCommand } from '../rollout/hold/index.ts';
 import { labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
 import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
+import { shellFlag } from '../std/shell-flag.ts';
 import {
   losingNamespace,
   overridingLabel,
@@ -20,40 +22,48 @@ import {
   revisionKey,
   withoutOverriding,
 } from '../workload/index.ts';
-import { type ClusterState, moverCondition } from './cluster-state.ts';
-import { type Stop, stoppedRevisions } from './mover-state.ts';
+import { type ClusterState, effectiveHolds, moverCondition } from './cluster-state.ts';
+import { failureRemedy, isFailure, type Stop, stoppedRevisions } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
-import { type Counted, isBehind } from './workloads.ts';
+import { type Counted, isBack, isBehind } from './workloads.ts';
 
 type Reason = Pick<Straggler, 'because' | 'message' | 'remedy'>;
 
 /** The function returns undefined for a workload that has moved, or that moves without help. */
 export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: Counted) => Reason | undefined {
+  const holds = effectiveHolds(cluster);
+  const stops = (cluster.mover?.stops ?? []).filter((stop) => cluster.fleet.mover.pace !== 'off' || isFailure(stop));
+  const [stopOf, failureOf] = [stopFinder(stops), stopFinder(stops.filter(isFailure))];
+  const obstacleOf = obstacleFinder(cluster, stops, moverCondition(cluster, nowMs) === 'running');
+  return (workload) => {
+    const { namespace, to } = workload.remaining;
+    const hold = holds.get(namespace);
+    if (hold !== undefined && hold.revision !== to)
+      return stopOf(workload, hold.revision) ?? held(hold, workload, cluster);
+    if (workload.isMachines) return undefined;
+    return failureOf(workload, to) ?? (isBehind(workload) ? obstacleOf(workload, hold) : undefined);
+  };
+}
+
+/** For pods that are behind. A stopped revision stops neither holds nor rollbacks. */
+function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning: boolean) {
   const { mover } = cluster.fleet;
-  const condition = moverCondition(cluster, nowMs);
-  const stops = condition === undefined ? [] : (cluster.mover?.stops ?? []);
   const [stopOf, stopped, isKept] = [stopFinder(stops), stoppedRevisions(stops), keptTest(cluster)];
-  const ofBehind = (workload: Counted): Reason | undefined => {
+  return (workload: Counted, hold: Hold | undefined): Reason | undefined => {
     const { remaining, stuck } = workload;
     if (isKept(workload)) return { because: 'namespace-label', remedy: labelRemedy(workload, cluster) };
     const stop = stopOf(workload, remaining.to);
     if (!isMovable(mover, workload)) return stuck === undefined && stop !== undefined ? stop : ownReason(workload);
     if (stop !== undefined) return stop;
-    if (stopped.includes(remaining.to)) return revisionStopped;
-    return condition === 'running' ? undefined : ownReason(workload);
-  };
-  return (workload) => {
-    if (workload.isMachines) return undefined;
-    const hold = cluster.holds?.get(workload.remaining.namespace);
-    if (hold !== undefined && hold.revision !== workload.remaining.to)
-      return stopOf(workload, hold.revision) ?? held(hold, workload, cluster);
-    return isBehind(workload) ? ofBehind(workload) : undefined;
+    const isUrgent = hold !== undefined || (mover.pace === 0 && isBack(workload));
+    if (!isUrgent && stopped.includes(remaining.to)) return revisionStopped;
+    return isRunning ? undefined : ownReason(workload);
   };
 }
 
 const revisionStopped: Reason = {
   because: 'revision-stopped',
-  remedy: 'repair the workloads with move-failed, then set spec.paused of the Mesh to true and back to false',
+  remedy: `see the workloads with move-failed: ${failureRemedy}`,
 };
 
 function stopFinder(stops: readonly Stop[]): (workload: Counted, to: string) => Reason | undefined {
@@ -79,15 +89,15 @@ function ownReason({ stuck, activity: { failure } }: Counted): Reason | undefine
 
 function held(
   { namespace, revision, untilMs, because }: Hold,
-  { size, remaining }: Counted,
+  { size, remaining, isMachines }: Counted,
   cluster: ClusterState,
 ): Reason {
   const hasArrived = remaining.pods === size && remaining.from.every((each) => each === revision);
-  const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : ', but not all pods are there yet'}`;
+  const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : `, but not all ${isMachines ? 'VMs' : 'pods'} are there yet`}`;
   return {
     because: 'held',
     message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}`,
-    remedy: `wait, or run: fairway hold release -n ${namespace}${contextFlag(cluster)}`,
+    remedy: `wait, or run: ${releaseCommand(namespace)}${contextFlag(cluster)}`,
   };
 }
 
@@ -101,5 +111,5 @@ function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: Cluster
 }
 
 function contextFlag({ name }: ClusterState): string {
-  return name === '' ? '' : ` --context ${name}`;
+  return shellFlag('context', name);
 }

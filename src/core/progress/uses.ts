@@ -1,12 +1,17 @@
 // What still uses a revision, so that its control plane must stay.
 
 import { releaseCommand, untilText } from '../rollout/hold/index.ts';
-import { type ClusterInventory, type InventoryWorkload, labelledRevision } from '../rollout/inventory/index.ts';
+import {
+  type ClusterInventory,
+  type InventoryWorkload,
+  labelledRevision,
+  workloadKey,
+} from '../rollout/inventory/index.ts';
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
-import type { ClusterState } from './cluster-state.ts';
+import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 
 export interface Use {
   /** Absent for rollouts.yml, and if only one cluster was read. */
@@ -41,8 +46,8 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = useOf(revision, workload);
-    return use === undefined ? [] : [{ by: `${workload.namespace}/${workload.kind}/${workload.name}`, ...use }];
+    const use = useOf(revision, workload) ?? unfinishedUse(workload);
+    return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
     ...holdUses(revision, cluster),
@@ -64,8 +69,8 @@ function machineUses(revision: string, { machines = [], revisions }: ClusterInve
   });
 }
 
-function holdUses(revision: string, { holds }: ClusterState): readonly Use[] {
-  return [...(holds?.values() ?? [])]
+function holdUses(revision: string, cluster: ClusterState): readonly Use[] {
+  return [...effectiveHolds(cluster).values()]
     .filter((hold) => hold.revision === revision)
     .map((hold) => ({
       by: `hold of ${hold.namespace}`,
@@ -127,6 +132,15 @@ function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' |
   return workload.injected === revision
     ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
     : undefined;
+}
+
+/** A pod does not record which revision it leaves, so this applies to every revision. */
+function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
+  if (unfinishedMoves === 0) return undefined;
+  return {
+    how: `${pluralize(unfinishedMoves, 'pod')} with an unfinished move may use it`,
+    remedy: `wait for the mover, repeat \`fairway move\` in ${namespace}, or replace the pods`,
+  };
 }
 
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */

@@ -4,10 +4,11 @@ import {
   type ClusterInventory,
   type InventoryWorkload,
   machineGroups,
+  resolveTag,
   withOwners,
   workloadKey,
 } from '../rollout/inventory/index.ts';
-import { stuckAmong, tagTest } from '../rollout/plan/index.ts';
+import { isLowerVersion, stuckAmong, tagTest } from '../rollout/plan/index.ts';
 import type { Unreached } from '../rollout/reach/index.ts';
 import { createResolver, slots } from '../rollout/spec/index.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -39,7 +40,7 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const { bucket, revision } = assignment;
       const stuck = isMachines ? undefined : stuckAmong([workload], movement)[0]?.because;
       const activity = inventory.activity?.get(workloadKey(workload)) ?? {};
-      const remaining = remainingOf(workload, revision, name);
+      const remaining = remainingOf(workload, resolveTag(revision, inventory.revisions), name);
       return { kind, bucket, isMachines, size: sum(Object.entries(running)), remaining, injected, stuck, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
@@ -49,22 +50,28 @@ export function isBehind({ remaining }: Counted): boolean {
   return remaining.pods > 0;
 }
 
+export function isBack({ remaining: { from, to } }: Counted): boolean {
+  return from.every((each) => isLowerVersion(to, each));
+}
+
 /** Machines whose revision is unknown are left out, because they would never count as moved. */
 function machineWorkloads({ machines }: ClusterInventory): readonly InventoryWorkload[] {
   return machineGroups(machines?.filter(({ revision }) => revision !== undefined)).map((group) => {
     const { namespace = '', workload = '' } = group[0] ?? {};
-    const [kind = '', name = ''] = workload.split('/');
+    const [kind = '', ...name] = workload.split('/');
     const running = Object.fromEntries(group.map(({ revision = '', count }) => [revision, count]));
-    return { namespace, kind, name, running, pods: 0, outsideMesh: false };
+    return { namespace, kind, name: name.join('/'), running, pods: 0, outsideMesh: false };
   });
 }
 
 function remainingOf(workload: InventoryWorkload, to: string, cluster: string): Remaining {
-  const { namespace, kind, name, owner, running = {} } = workload;
+  const { namespace, kind, name, owner, running = {}, moving = {}, renewing = {} } = workload;
   const others = Object.entries(running).filter(([revision]) => revision !== to);
+  const arriving = sum(Object.entries(moving).filter(([revision]) => revision === to));
+  const from = Object.keys(arriving > 0 ? { ...running, ...renewing } : running).filter((revision) => revision !== to);
   const place = cluster === '' ? {} : { cluster };
   const identity = { ...place, namespace, kind, name, ...(owner === undefined || owner === '' ? {} : { owner }) };
-  return { ...identity, from: others.map(([revision]) => revision), to, pods: sum(others) };
+  return { ...identity, from, to, pods: sum(others) + arriving };
 }
 
 function sum(running: readonly (readonly [string, number])[]): number {

@@ -62,4 +62,4 @@ export {
 } from './proxy-revision.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
-export { type Controller, ownerOf, replacedKey, topControllers } from './top-controllers.ts';
+export { type Controller, limitName, ownerOf, replacedKey, topControllers } from './top-controllers.ts';

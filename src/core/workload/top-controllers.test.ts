@@ -17,3 +17,9 @@ for (const [title, metadata, expected] of [
     const { kind, name } = controllerOf({ metadata: { name: 'a', ...metadata } });
     assert.equal(`${kind}/${name}`, expected);
   });
+
+test('kind, name and uid of a controller have at most 253 characters', () => {
+  const owner = (length: number) => ({ kind: 'k'.repeat(length), name: 'n'.repeat(length), uid: 'u'.repeat(length) });
+  const ownerReferences = [{ ...owner(254), controller: true }];
+  assert.deepEqual(controllerOf({ metadata: { name: 'a', ownerReferences } }), owner(253));
+});

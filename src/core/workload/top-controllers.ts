@@ -1,4 +1,5 @@
 // The workload that a running pod belongs to.
+import { detachText } from '../std/detach.ts';
 import { parseObject, textAt } from '../std/json.ts';
 import type { Labels } from './labels.ts';
 
@@ -28,15 +29,29 @@ export function topControllers(replicaSets: readonly Owned[]): (pod: Owned) => C
   return ({ metadata }) => {
     const owner = ownerOf({ metadata });
     const top = owner?.kind === 'ReplicaSet' ? ownerOfSet.get(`${metadata.namespace}/${owner.name}`) : undefined;
-    return top ?? owner ?? formerDeployment({ metadata }) ?? { kind: 'Pod', name: metadata.name };
+    return named(top) ?? named(owner) ?? named(formerDeployment({ metadata })) ?? { kind: 'Pod', name: metadata.name };
   };
 }
 
 export function ownerOf({ metadata }: Owned): Controller | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller === true);
+  const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
+  if (owner === undefined) return undefined;
+  const { kind, name, uid } = owner;
+  return { kind: limitName(kind), name: limitName(name), uid: uid && limitName(uid) };
+}
+
+const maxNameLength = 253;
+
+/** The API server limits the names of objects, but not those in owner references and annotations. */
+export function limitName(name = ''): string {
+  return name.length > maxNameLength ? detachText(name.slice(0, maxNameLength)) : name;
+}
+
+function named(controller: Controller | undefined): Controller | undefined {
+  return controller?.kind === '' || controller?.name === '' ? undefined : controller;
 }
 
 function formerDeployment({ metadata }: Owned): Controller | undefined {
   const name = textAt(parseObject(metadata.annotations?.[replacedKey] ?? '') ?? {}, 'deployment');
-  return name === undefined ? undefined : { kind: 'Deployment', name };
+  return name === undefined ? undefined : { kind: 'Deployment', name: limitName(name) };
 }

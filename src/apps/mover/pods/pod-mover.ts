@@ -1,4 +1,5 @@
 // Performs the moves of one leader, in place or by replacing pods.
+import { failureRemedy } from '../../../core/progress/index.ts';
 import type { Move, MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import {
@@ -102,5 +103,5 @@ async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Prom
 }
 
 function failed(way: Way, because: string): MoveResult {
-  return { kind: 'failed', way, because, remedy: 'fix the cause, then pause and resume the Mesh' };
+  return { kind: 'failed', way, because, remedy: failureRemedy };
 }

@@ -20,7 +20,7 @@ import {
 
 export type Outcome =
   | { readonly kind: 'done' | 'gone' }
-  | { readonly kind: 'failed' | 'refused'; readonly because: string };
+  | { readonly kind: 'failed' | 'refused'; readonly because: string; readonly hint?: string };
 
 export type Step =
   | { readonly kind: 'wait' | 'delete' }

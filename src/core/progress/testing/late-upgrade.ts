@@ -31,7 +31,7 @@ export const lateUpgrade: MeshStatusInput = {
     movers: { '': 'running' },
     unreachable: [],
     stragglers: [{ ...remainingWorkload, ...stopOf('web'), pods: 2 }],
-    remaining: [remainingWorkload],
+    remaining: [{ ...remainingWorkload, expectedBy: '2027-01-09T00:00:00Z' }],
   },
   mover: {
     seenAt: '2027-01-05T00:00:00Z',

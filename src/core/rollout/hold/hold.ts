@@ -3,7 +3,7 @@ import { detachText } from '../../std/detach.ts';
 import { dayMs } from '../../std/duration.ts';
 import { asObject, objectAt, textAt } from '../../std/json.ts';
 import { maxRevisionLength, revisionNameProblem } from '../../std/revision-name.ts';
-import { parseRfc3339, parseTimestamp } from '../../std/rfc3339.ts';
+import { formatRfc3339, parseRfc3339, parseTimestamp } from '../../std/rfc3339.ts';
 
 export const holdName = 'fairway-hold';
 /** Lists the holds of all namespaces. RBAC can allow this without allowing other ConfigMaps. */
@@ -67,7 +67,7 @@ export function describeHold(hold: Hold): string {
 }
 
 export function untilText({ untilMs }: Hold): string {
-  return new Date(untilMs).toISOString().replace(/\.\d+/, '');
+  return formatRfc3339(untilMs);
 }
 
 export function releaseCommand(namespace: string): string {

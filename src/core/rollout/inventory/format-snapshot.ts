@@ -23,7 +23,7 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
     ),
     rows(
       'workloads',
-      workloads.map(({ pods, outsideMesh, ...rest }) => ({
+      workloads.map(({ pods, outsideMesh, moving: _moving, unfinishedMoves: _unfinished, ...rest }) => ({
         ...rest,
         replicas: pods,
         ...(outsideMesh ? { outsideMesh } : {}),

@@ -1,4 +1,5 @@
 // Public API of inventory: the namespaces and workloads that a plan is made for.
+export { workloadKey } from '../../workload/manifests/index.ts';
 export { formatSnapshot } from './format-snapshot.ts';
 export { fromManifests } from './from-manifests.ts';
 export {
@@ -9,8 +10,8 @@ export {
   type InventoryWorkload,
   joinInventories,
   labelledRevision,
+  resolveTag,
   withOwners,
-  workloadKey,
 } from './inventory.ts';
 export { countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
 export { type Namespace, parseNamespaces } from './namespaces.ts';

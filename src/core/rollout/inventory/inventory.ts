@@ -2,6 +2,7 @@
 
 import { compareCodePoints } from '../../std/order.ts';
 import { requestedByNamespace } from '../../workload/index.ts';
+import { workloadKey } from '../../workload/manifests/index.ts';
 import type { Unreached } from '../reach/index.ts';
 import type { Machines } from './machines.ts';
 import type { Namespace } from './namespaces.ts';
@@ -21,6 +22,13 @@ export interface InventoryWorkload {
   readonly running?: Readonly<Record<string, number>>;
   /** Pods that `fairway move` has moved, by the revision where they still renew their certificates. */
   readonly renewing?: Readonly<Record<string, number>>;
+  /**
+   * Those of `running` that the mover is moving. A pod records its new revision before it has that proxy.
+   * The file of a snapshot lacks this field and the next.
+   */
+  readonly moving?: Readonly<Record<string, number>>;
+  /** Pods whose move has not ended, so that they may run a proxy of any revision. */
+  readonly unfinishedMoves?: number;
   /** Why it does not move automatically, if the manifest or snapshot shows a reason. */
   readonly stuck?: Unreached;
   /** Its pods get no sidecar, for example because of hostNetwork. */
@@ -66,10 +74,6 @@ export interface Activity {
   readonly redeploys?: number;
   /** Set if its roll-out does not finish without help. */
   readonly failure?: { readonly message: string; readonly remedy: string } | undefined;
-}
-
-export function workloadKey({ namespace, kind, name }: Pick<InventoryWorkload, 'namespace' | 'kind' | 'name'>): string {
-  return `${namespace}/${kind}/${name}`;
 }
 
 /** Shared, because most namespaces of a long list have no labels. */
@@ -118,12 +122,13 @@ export function withOwners(inventory: Inventory, ownerLabel: string | undefined)
   };
 }
 
-/**
- * The revision that the label of a namespace stands for, which may not be installed. A tag wins over a revision of the same name, because
- * `istioctl tag set default` switches off the injector of the revision `default`.
- */
+/** The revision that the label of a namespace stands for, which may not be installed. */
 export function labelledRevision({ labels }: Namespace, revisions: ClusterInventory['revisions']): string | undefined {
   const requested = requestedByNamespace(Object.fromEntries(labels));
-  if (requested === undefined) return undefined;
+  return requested === undefined ? undefined : resolveTag(requested, revisions);
+}
+
+/** A tag wins over a revision of the same name, because `istioctl tag set default` switches off the injector of the revision `default`. */
+export function resolveTag(requested: string, revisions: ClusterInventory['revisions']): string {
   return [...revisions].find(([, { tags = [] }]) => tags.includes(requested))?.[0] ?? requested;
 }

@@ -1,6 +1,6 @@
 // Counts the virtual machines of a mesh by their WorkloadEntries.
 import { type JsonObject, nameOf, objectAt, textAt, textsAt } from '../../std/json.ts';
-import { revisionName } from '../../workload/index.ts';
+import { limitName, revisionName } from '../../workload/index.ts';
 
 /** The virtual machines of one workload that have the same revision. */
 export interface Machines {
@@ -32,12 +32,12 @@ function machineOf(entry: JsonObject, usual: string | undefined): Omit<Machines,
   const metadata = objectAt(entry, 'metadata');
   const namespace = textAt(metadata, 'namespace') ?? usual;
   const annotations = textsAt(metadata, 'annotations');
-  const group = annotations['istio.io/autoRegistrationGroup'];
+  const group = limitName(annotations['istio.io/autoRegistrationGroup']) || undefined;
   const istiod = annotations['istio.io/workloadController'];
   if (namespace === undefined || ((group ?? istiod) === undefined && !declaresProxy(entry))) return undefined;
   const workload = group === undefined ? `WorkloadEntry/${nameOf(metadata)}` : `WorkloadGroup/${group}`;
   // A pod of the Deployment istiod or istiod-REVISION.
-  const match = /^istiod(?:-(.+))?-\w+-\w{5}$/.exec(istiod ?? '');
+  const match = /^istiod(?:-(.+))?-\w+-\w{5}$/.exec(limitName(istiod));
   return { namespace, workload, revision: match === null ? undefined : revisionName(match[1] ?? '') };
 }
 

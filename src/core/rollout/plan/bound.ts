@@ -1,6 +1,6 @@
 // How long the moves of an edit take at most.
 import { completionBound, type Fleet, type MovingPods, type PromisedBound, promisedBound } from '../fleet/index.ts';
-import { countMachines, type Inventory, machineGroups } from '../inventory/index.ts';
+import { countMachines, type Inventory, machineGroups, workloadKey } from '../inventory/index.ts';
 import { movableSizes } from '../reach/index.ts';
 import type { BucketChange } from './buckets.ts';
 import { isLowerVersion } from './lower-version.ts';
@@ -8,8 +8,8 @@ import type { Move } from './moves.ts';
 import type { StuckWorkload } from './obstacles.ts';
 import { longestDrainMs, meshedIn } from './scale.ts';
 
-/** The last date of ECMAScript. Kubernetes accepts grace periods that are longer. */
-export const latestDateMs = 8.64e15;
+/** The last date of RFC 3339. */
+export const latestDateMs = Date.UTC(9999, 11, 31);
 
 interface Edit {
   /** The moves that end on a revision. */
@@ -27,7 +27,7 @@ export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets,
   const workloads = meshedIn(inventory, names).map(({ namespace, kind, name, pods }) => ({
     kind,
     size: pods,
-    stuck: reasons.get(`${namespace}/${kind}/${name}`),
+    stuck: reasons.get(workloadKey({ namespace, kind, name })),
   }));
   const sizes = movableSizes(fleet.mover, workloads);
   const groups = machineGroups(inventory.machines?.filter(({ namespace }) => names.has(namespace)));

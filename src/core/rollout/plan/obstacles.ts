@@ -2,9 +2,9 @@
 
 import { hasVersion } from '../../std/revision-name.ts';
 import { membershipOf, type OverridingLabel, overridingLabel } from '../../workload/index.ts';
-import type { FleetKind } from '../fleet/index.ts';
-import type { Inventory, InventoryWorkload, Namespace } from '../inventory/index.ts';
-import { isWatchedKind, type UnreachedWorkload, unreachedBecause } from '../reach/index.ts';
+import type { FleetKind, FleetMover } from '../fleet/index.ts';
+import { type Inventory, type InventoryWorkload, type Namespace, workloadKey } from '../inventory/index.ts';
+import { isMovable, isWatchedKind, type UnreachedWorkload, unreachedBecause } from '../reach/index.ts';
 import type { Side } from './side.ts';
 
 /** A workload that does not move automatically, although this edit or an earlier one moves its namespace. */
@@ -20,17 +20,20 @@ export interface Shadowed extends OverridingLabel {
 interface Movement {
   readonly kinds: readonly FleetKind[];
   readonly isTag: (label: string) => boolean;
+  /** If given, the workloads that it moves are not stuck. */
+  readonly mover?: FleetMover;
 }
 
 /** `workloads` are those that should move. */
 export function stuckAmong(
   workloads: readonly InventoryWorkload[],
-  { kinds, isTag }: Movement,
+  { kinds, isTag, mover }: Movement,
 ): readonly StuckWorkload[] {
   return workloads.flatMap(({ namespace, kind, name, stuck, pods, revision }) => {
     const hasTag = revision !== undefined && isTag(revision);
     const because = stuck ?? unreachedBecause({ kind, isWatched: isWatchedKind(kind, kinds), hasTag });
-    return because === undefined ? [] : [{ workload: `${namespace}/${kind}/${name}`, pods, because }];
+    if (mover !== undefined && isMovable(mover, { kind, stuck: because })) return [];
+    return because === undefined ? [] : [{ workload: workloadKey({ namespace, kind, name }), pods, because }];
   });
 }
 

@@ -145,9 +145,9 @@ test('plan: a namespace that is now excluded keeps its revision, which is a warn
   assert.match(`${problems[0]?.message}`, /now excludes shop: their workloads keep the label/);
 });
 
-test('plan: a grace period beyond the last date gives that date', () => {
+test('plan: a grace period counts for at most a day', () => {
   const some = ofShop({ ...web, graceSeconds: 9e12 });
-  assert.equal(plan({ from: oldSide, to: newSide, inventory: some, nowMs: 0 }).doneByMs, 8.64e15);
+  assert.equal(plan({ from: oldSide, to: newSide, inventory: some, nowMs: 0 }).bound.drainMs, 86_400_000);
 });
 
 const reasons: readonly (readonly [from: [string, string?], to: [string, string?], expected: string])[] = [
@@ -337,3 +337,10 @@ for (const [mover, kind, revision, expected] of [
     const { doneByMs } = plan({ from: oldSide, to, inventory: moved[kind], nowMs: 0 });
     assert.equal(new Date(doneByMs).toISOString(), `1970-${expected}.000Z`);
   });
+
+test('plan: workloads that the mover moves are not stuck', () => {
+  const to = side('production: {1-25-2: 100}\n', undefined, 'mover: {pace: 7d}');
+  const some = ofShop({ ...web, stuck: 'on-delete' }, { ...web, name: 'api', stuck: 'selector' });
+  const { stuck } = plan({ from: oldSide, to, inventory: some, nowMs: 0 });
+  assert.deepEqual(stuck, [{ workload: 'shop/Deployment/api', pods: 3, because: 'selector' }]);
+});

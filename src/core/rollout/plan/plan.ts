@@ -68,7 +68,7 @@ export function plan({ from, to, inventory, nowMs }: PlanInput): Plan {
   // A namespace that fairway.yml now excludes keeps its revision.
   const arriving = moves.filter((move) => move.to !== undefined);
   const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
-  const stuck = stuckAmong([...meshedIn(movable, arrivingNames), ...late], { kinds: to.fleet.kinds, isTag });
+  const stuck = stuckAmong([...meshedIn(movable, arrivingNames), ...late], { ...to.fleet, isTag });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
   const needless = moves.filter((move) => move.needless).length;

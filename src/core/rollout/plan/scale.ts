@@ -1,4 +1,5 @@
 // Counts workloads, pods and owners of a set of namespaces. Workloads outside the mesh do not count.
+import { dayMs } from '../../std/duration.ts';
 import {
   countMachines,
   type Inventory,
@@ -45,10 +46,10 @@ export function sizeOf(
   return machines.length === 0 ? size : { ...size, machines: countMachines(machines) };
 }
 
-/** The longest grace period of the pods; Kubernetes' default if it is unknown. */
+/** The longest grace period of the pods; Kubernetes' default if it is unknown. At most a day, because one owner must not set the date of all. */
 export function longestDrainMs(inventory: Inventory, namespaces: ReadonlySet<string>): number {
   const seconds = meshedIn(inventory, namespaces).map(({ graceSeconds = 30 }) => graceSeconds);
-  return 1000 * seconds.reduce((most, each) => Math.max(most, each), 30);
+  return Math.min(dayMs, 1000 * seconds.reduce((most, each) => Math.max(most, each), 30));
 }
 
 /** The workloads in the mesh of these namespaces. */

@@ -9,10 +9,13 @@ interface Candidate {
 }
 
 /** The labels of these pods must stay as they are. */
-const unmovable: ReadonlySet<Unreached | undefined> = new Set(['selector', 'tag', 'gateway'] as const);
+const unmovable: ReadonlySet<Unreached | undefined> = new Set(['selector', 'gateway'] as const);
+/** A new pod would keep the tag, and the mover replaces no pod of a paused Deployment. */
+const irreplaceable: ReadonlySet<Unreached | undefined> = new Set(['tag', 'paused'] as const);
 
 export function isMovable({ pace, ways }: FleetMover, { kind, stuck }: Candidate): boolean {
-  return pace !== 'off' && !unmovable.has(stuck) && (ways.includes('in-place') || kind === 'Deployment');
+  if (pace === 'off' || unmovable.has(stuck)) return false;
+  return ways.includes('in-place') || (kind === 'Deployment' && !irreplaceable.has(stuck));
 }
 
 /** The pods of each workload that the mover moves. Undefined if others wait for a deploy or a new node, and so decide the date. */

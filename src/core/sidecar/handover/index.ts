@@ -49,6 +49,7 @@ export {
   type Destination,
   drainedMetadata,
   isDrained,
+  isGoingBack,
   isOriginal,
   type Metadata,
   type MoveRecord,

@@ -25,8 +25,12 @@ export interface MoveRecord {
   readonly restartsMs?: readonly number[];
 }
 
+interface Annotated {
+  readonly metadata: Pick<Pod['metadata'], 'annotations'>;
+}
+
 /** Undefined if the pod was never moved, or if the annotation is invalid: everyone who can change the pod can write it. */
-export function recordOf({ metadata }: Pod): MoveRecord | undefined {
+export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
   const data = parseObject(metadata.annotations?.[recordKey] ?? '') ?? {};
   const from = objectAt(data, 'from');
   const [revision, image] = [textAt(data, 'revision'), textAt(data, 'image')];
@@ -56,6 +60,12 @@ export function isDrained(pod: Pod): boolean {
 /** Whether a pod gets the proxy that it was created with. */
 export function isOriginal(record: MoveRecord | undefined, to: Pick<MoveRecord, 'revision' | 'image'>): boolean {
   return record !== undefined && record.from.revision === to.revision && record.from.image === to.image;
+}
+
+/** A move back to the original proxy removes the record when it ends. Until then, nothing names the revision that the pod leaves. */
+export function isGoingBack(pod: Annotated): boolean {
+  const record = recordOf(pod);
+  return record !== undefined && isOriginal(record, record);
 }
 
 /** What a pod that is moved looks like from outside: its image, its control plane and its label. */
