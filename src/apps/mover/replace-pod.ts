@@ -105,7 +105,7 @@ async function newPodRefusal(
       return { because: 'a new pod would get no proxy', hint: '`fairway doctor` lists the injectors' };
     if (revisionName(revision) === to) return undefined;
     const label = set.spec.template.metadata.labels?.[revisionKey];
-    const { because, hint } = sourceOf(pod, { namespace, label, revision: to });
+    const { because, hint } = await sourceOf(cluster, pod, { namespace, label, revision: to });
     return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

@@ -61,7 +61,7 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
   const { label, value } = overridingLabel(labels) ?? {};
   if (label !== undefined && requestedByNamespace(labels) !== revision)
     throw new UsageError(`a hold cannot take effect: the label ${label}=${value} of namespace ${namespace} wins`, {
-      hint: `ask an administrator to check that ${revision} is installed, and to run: ${relabelCommand(namespace, revision)}`,
+      hint: `ask an administrator to check that ${revision} is installed, and to run: ${relabelCommand(namespace, revision, labels)}`,
     });
   if (pod.kind === 'rejected' || pod.label !== revision) return;
   if (pod.injected !== undefined)

@@ -88,7 +88,7 @@ test('status prints the command that changes the label of a namespace, if the ne
   const old = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/app-0', 'StatefulSet/app', '1-24-5')];
   const { stdout } = await status([...old, set('cart/app', 'RollingUpdate')], 1);
   assert.match(stdout, /^1-25-2: 0 of 1 pod, 0 %; next: change the label of 1 namespace\n/);
-  assert.match(stdout, /kubectl label namespace cart istio-injection- istio\.io\/rev=1-25-2 --overwrite\n/);
+  assert.match(stdout, /kubectl label namespace cart istio\.io\/rev=1-25-2 --overwrite\n/);
 });
 
 test('the JSON of status has the published schema', async () => {

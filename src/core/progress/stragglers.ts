@@ -107,7 +107,8 @@ function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: Cluster
   if (!inventory.revisions.has(to)) return overridingLabelHint;
   const before = namespaceLabels?.get(namespace) ?? {};
   const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
-  return selecting.length > 0 ? reselectHint(selecting) : `${relabelCommand(namespace, to)}${contextFlag(cluster)}`;
+  if (selecting.length > 0) return reselectHint(selecting);
+  return `${relabelCommand(namespace, to, namespaceLabels?.get(namespace))}${contextFlag(cluster)}`;
 }
 
 function contextFlag({ name }: ClusterState): string {

@@ -37,7 +37,6 @@ export {
 } from './membership.ts';
 export {
   adoptHint,
-  labelWorkloadsHint,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,
