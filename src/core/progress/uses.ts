@@ -125,7 +125,10 @@ function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' |
   if (moved > 0)
     return {
       how: `${pluralize(moved, 'moved pod')} with certificates from it`,
-      remedy: 'replace the pods, for example with `kubectl rollout restart`',
+      remedy:
+        workload.injected === revision
+          ? 'deploy it with `fairway mutate`, because new pods still request this revision'
+          : 'replace the pods, for example with `kubectl rollout restart`',
     };
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };

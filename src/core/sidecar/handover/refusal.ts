@@ -3,7 +3,16 @@ import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, revisionKey } from '../../workload/index.ts';
 import { configOf } from './destination.ts';
 import { memoryRefusal, type PodMetrics, type Refusal } from './memory.ts';
-import { bridgeStatusOf, bridgesOf, hasEnded, hasRunningBridge, isPodReady, type Pod, proxyOf } from './pod.ts';
+import {
+  bridgeStatusOf,
+  bridgesOf,
+  hasEnded,
+  hasRunningBridge,
+  isPodReady,
+  type Pod,
+  proxyOf,
+  proxyStatusOf,
+} from './pod.ts';
 import { isDrained } from './record.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
@@ -74,6 +83,7 @@ export function busyBecause(pod: Pod, nowMs: number, isUrgent: boolean): string 
   if (annotations[moverKey] !== undefined) return undefined;
   if (bridgesOf(pod).some(({ name }) => ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < longestMoveMs))
     return '`fairway move` may still be moving it';
+  if ((proxyStatusOf(pod)?.restartCount ?? 0) > 0) return undefined;
   const startingMs = isUrgent ? 60_000 : 600_000;
   return !isPodReady(pod) && ageMs(creationTimestamp) < startingMs ? 'it is starting' : undefined;
 }
