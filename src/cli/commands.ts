@@ -106,6 +106,11 @@ export const commandGroups: readonly { readonly heading: string; readonly entrie
         summary: 'Find problems with sidecar injection in a cluster',
         load: () => import('./doctor/command.ts'),
       },
+      {
+        name: 'mover',
+        summary: 'Move pods and virtual machines to the revision of their namespace',
+        load: () => import('./mover/command.ts'),
+      },
     ],
   },
   {
@@ -115,11 +120,6 @@ export const commandGroups: readonly { readonly heading: string; readonly entrie
         name: 'artifact',
         summary: 'Build and publish what virtual machines install for a revision',
         load: () => import('./artifact/command.ts'),
-      },
-      {
-        name: 'mover',
-        summary: 'Move pods and virtual machines to the revision of their namespace',
-        load: () => import('./mover/command.ts'),
       },
     ],
   },

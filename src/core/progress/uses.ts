@@ -126,7 +126,7 @@ function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' |
     return {
       how: `${pluralize(moved, 'moved pod')} with certificates from it`,
       remedy:
-        workload.injected === revision
+        workload.revision === revision
           ? 'deploy it with `fairway mutate`, because new pods still request this revision'
           : 'replace the pods, for example with `kubectl rollout restart`',
     };
