@@ -16,7 +16,9 @@ if (files.length === 0) {
 }
 /** Most suites use something that exists once per machine. The files of netns and vm have their own network namespaces. */
 const filesAtOnce = suite === 'netns' || suite === 'vm' ? 2 : 1;
-const isolation = unit || suite === 'istiod' ? ['--test-isolation=none'] : [`--test-concurrency=${filesAtOnce}`];
+// With its own process, the time limit of a test would apply to the whole file of `mover`.
+const isolation =
+  unit || suite === 'istiod' || suite === 'mover' ? ['--test-isolation=none'] : [`--test-concurrency=${filesAtOnce}`];
 // A failed test can leave servers or timers behind, which must not keep the run alive.
 const ends = ['--import', './scripts/ends.ts', `--test-timeout=${10 * 60 * 1000}`];
 // Many suites spend most CPU time on starting programs from sources, so Node keeps the compiled code.

@@ -141,7 +141,6 @@ test('an owner with the role edit creates, lists and releases a hold, which Kris
   const access = ['-n', team, '--kubeconfig', kubeconfigOf(team, 'default')];
   const metadata = { name: 'web', namespace: team, labels: { 'istio.io/rev': 'b-2' } };
   const newPod = async () => labelAndInjected(await createPod(connection, team, { ...metadata, name: 'new' }, true));
-  await serveAlone();
   const body = { metadata, spec: { containers: [{ name: 'istio-proxy', image: 'proxy' }] } };
   await connection.send({ method: 'POST', path: `/api/v1/namespaces/${team}/pods`, body });
   const set = await fairway('hold', ...access, '--revision', 'a-1', '--because', 'INC-1');
@@ -163,7 +162,6 @@ test('an owner with the role edit creates, lists and releases a hold, which Kris
   assert.equal((await fairway('hold', 'release', ...access)).status, 0);
   await until('the end of the hold', async () => (await newPod()).join() === 'b-2,b-2');
   kubectl(['-n', team, 'delete', 'pod', 'web']);
-  await stopReplicas();
 });
 
 test('if Krispr comes after the injectors, pods get the sidecar of their old label', async () => {

@@ -41,3 +41,9 @@ async function renewLease({ renew, isLeader, sleep, log }: Election, stop: Abort
     await sleep(renewMs);
   }
 }
+
+/** The same function, which fails after the leadership has ended. */
+export function fenced<A, R>(call: (argument: A) => Promise<R>, leadership: AbortSignal): (argument: A) => Promise<R> {
+  return (argument) =>
+    leadership.aborted ? Promise.reject(new Error('this replica is no longer the leader')) : call(argument);
+}

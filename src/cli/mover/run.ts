@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { pino } from 'pino';
 import type { Connection } from '../../adapters/kube/connect.ts';
-import { whileLeader } from '../../apps/mover/leadership.ts';
+import { fenced, whileLeader } from '../../apps/mover/leadership.ts';
 import { observeMachines } from '../../apps/mover/machines/pass.ts';
 import { leadMachines } from '../../apps/mover/machines/serve.ts';
 import { createMoverMetrics, type MoverMetrics, serveMetrics } from '../../apps/mover/metrics.ts';
@@ -112,10 +112,12 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
   const { cluster, cloud, metrics, log, nowMs, stop } = server;
   const elector = processElector(logged(cluster, log), { namespace, lease: 'fairway-mover' }, nowMs);
   await whileLeader({ ...server, ...elector }, stop, async (signal) => {
-    const leader = { ...server, sleep: (ms: number) => wait(ms, undefined, { signal }).catch(() => {}) };
+    const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});
+    const [send, podHttp] = [fenced(cluster.send, signal), fenced(cluster.podHttp, signal)];
+    const leader = { ...server, sleep, cluster: { ...cluster, send } };
     metrics.setLeader(true);
     await Promise.all([
-      leadPods({ ...leader, ...podSources(server), podHttp: cluster.podHttp, instance: hostname() }, signal),
+      leadPods({ ...leader, ...podSources(leader), podHttp, instance: hostname() }, signal),
       cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs }, signal),
     ]);
     metrics.setLeader(false);

@@ -38,7 +38,7 @@ namespace cart        istio-injection=enabled                          \`fairway
 shop/Deployment/web   new pods request it                              deploy it with \`fairway mutate\`
 cart/Deployment/cart  new pods get it from the label of the namespace  \`fairway adopt\` shows the next safe step
 shop/StatefulSet/db   1 running pod                                    fairway move -n shop, or replace the pods
-shop/Job/moved        1 moved pod with certificates from it            replace the pods, for example with \`kubectl rollout restart\`
+shop/Job/moved        1 moved pod with certificates from it            deploy it with \`fairway mutate\`, because new pods still request this revision
 `,
   );
   const share = await check('1-26-0', ...injectors, namespace('shop'), pod('shop/a', 'Job/a', '1-25-2'));

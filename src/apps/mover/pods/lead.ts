@@ -13,6 +13,7 @@ import {
   passMs,
   type Schedule,
 } from '../../../core/progress/moves/index.ts';
+import { fenced } from '../leadership.ts';
 import { isMeshPaused, type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
@@ -25,9 +26,9 @@ export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'clust
   readonly cleanUp: (context: PodMoverContext) => Promise<void>;
 }
 
-/** Resolves after `leadership` has aborted. From then on no request is sent, and the next leader continues the moves. */
+/** Resolves after `leadership` has aborted. The requests of `context` must be `fenced`, because the next leader continues the moves. */
 export async function leadPods(context: LeadContext, leadership: AbortSignal): Promise<void> {
-  const own = fenced(context, leadership);
+  const own = { ...context, sleep: fenced(context.sleep, leadership) };
   const leader = new Leader(own);
   const repeat = async (work: () => Promise<void>, everyMs: number, failure: string): Promise<void> => {
     for (let dueMs = 0; !leadership.aborted; await context.sleep(passMs)) {
@@ -119,18 +120,4 @@ class Leader {
     this.#context.metrics.observe(pass);
     this.#published = { text, atMs: passedMs };
   }
-}
-
-function fenced(context: LeadContext, leadership: AbortSignal): LeadContext {
-  const fence =
-    <A, R>(call: (argument: A) => Promise<R>) =>
-    (argument: A): Promise<R> =>
-      leadership.aborted ? Promise.reject(new Error('this replica is no longer the leader')) : call(argument);
-  const { cluster, podHttp, sleep } = context;
-  return {
-    ...context,
-    cluster: { ...cluster, send: fence(cluster.send) },
-    podHttp: fence(podHttp),
-    sleep: fence(sleep),
-  };
 }

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { moverKey, revisionKey } from '../../workload/index.ts';
+import { bridgePrefix, type Pod, proxyName } from './pod.ts';
+import { presentMetadata, recordKey } from './record.ts';
+import { busyBecause, moverRefusal, podRefusal } from './refusal.ts';
+import { injectedPod } from './testing/pod.ts';
+
+const time = '2027-01-04T00:00:00Z';
+const ready = injectedPod('old');
+const unready: Pod = {
+  ...ready,
+  metadata: { ...ready.metadata, creationTimestamp: time },
+  status: { phase: 'Running' },
+};
+const crashed: Pod = { ...unready, status: { containerStatuses: [{ name: proxyName, restartCount: 1 }] } };
+const name = `${bridgePrefix}1`;
+const bridged: Pod = {
+  ...ready,
+  spec: { ...ready.spec, ephemeralContainers: [{ name }] },
+  status: { ephemeralContainerStatuses: [{ name, state: { running: { startedAt: time } } }] },
+};
+const annotated = (pod: Pod, key: string, value: string): Pod => ({
+  ...pod,
+  metadata: { name: 'web', annotations: { [key]: value } },
+});
+
+for (const [title, pod, minutes, isUrgent, waits] of [
+  ['that is starting', unready, 5, false, true],
+  ['that does not get ready during a rollback', unready, 5, true, false],
+  ['whose proxy has crashed', crashed, 0, false, false],
+  ['with a new bridge of `fairway move`', bridged, 5, true, true],
+  ['with an old bridge', bridged, 31, false, false],
+  ['with its own bridge', annotated(bridged, moverKey, 'bridged'), 5, false, false],
+] as const)
+  test(`the mover ${waits ? 'waits' : 'does not wait'} for a pod ${title}`, () => {
+    assert.equal(busyBecause(pod, Date.parse(time) + minutes * 60_000, isUrgent) !== undefined, waits);
+  });
+
+test('a pod that is not ready moves only back, and only if it runs', () => {
+  const refusals = [
+    podRefusal(unready),
+    podRefusal(unready, undefined, true),
+    podRefusal({ ...unready, status: { phase: 'Pending' } }, undefined, true),
+  ];
+  assert.deepEqual(
+    refusals.map((each) => each?.because),
+    ['it is not ready', undefined, 'it is not ready'],
+  );
+});
+
+test('`fairway move` leaves a pod to the mover while that moves it', () => {
+  assert.match(moverRefusal(annotated(ready, moverKey, 'moving'))?.because ?? '', /the mover/);
+  assert.equal(moverRefusal(annotated(ready, moverKey, 'bridged')), undefined);
+});
+
+test('a continued move that fails also undoes the metadata of the interrupted one', () => {
+  const record = {
+    revision: 'new',
+    image: 'proxyv2:new',
+    from: { revision: 'old', image: 'proxyv2:old', label: 'old' },
+  };
+  const { labels, annotations } = presentMetadata(annotated(ready, recordKey, JSON.stringify(record)));
+  assert.deepEqual([labels[revisionKey], annotations[recordKey]], ['old', null]);
+});
