@@ -236,6 +236,7 @@ function rewrite({ request }: Context, pod: JsonObject, original: JsonObject): r
 function applyFixes(context: Context, { pod, original, template }: Stage): readonly string[] {
   const { request, mesh } = context;
   fixLabels(pod, template);
+  dropSecondSources(pod);
   const annotations = annotationsOf(pod);
   const annotated = textAt(annotations, 'status.sidecar.istio.io/port');
   const statusPort = Number(annotated ?? statusPortOf(mesh));
@@ -251,6 +252,13 @@ function applyFixes(context: Context, { pod, original, template }: Stage): reado
   });
   setDrainDeadline(pod);
   return [...warnings, ...podWarnings(pod, proxyConfigOf(mesh))];
+}
+
+/** A volume can have only one source. Another one, such as the CSI driver of SPIRE, replaces the template's emptyDir. */
+function dropSecondSources(pod: JsonObject): void {
+  for (const volume of objectsAt(objectAt(pod, 'spec'), 'volumes'))
+    if (Object.entries(volume).some(([key, value]) => key !== 'name' && key !== 'emptyDir' && value !== null))
+      delete volume['emptyDir'];
 }
 
 /** Sets cluster and network at the end of the proxy's environment, in order, and replaces values from the templates. */

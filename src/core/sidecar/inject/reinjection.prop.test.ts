@@ -71,6 +71,7 @@ test('injection with another revision or sidecar type replaces the first one com
 const userVolumes: readonly JsonObject[] = [
   { name: 'istio-data', emptyDir: { sizeLimit: '1Gi' } },
   { name: 'istio-envoy', emptyDir: { medium: 'Memory', sizeLimit: '8Mi' } },
+  { name: 'workload-socket', csi: { driver: 'csi.spiffe.io' } },
 ];
 for (const volume of userVolumes)
   test(`later injections keep the user's volume ${JSON.stringify(volume)}`, () => {
