@@ -57,7 +57,7 @@ export class Observer {
     const isReady = own.isReady && ownStatus?.ready === true && ownStatus.started !== false;
     const isNew = own.isNew && !isDrained(pod);
     const readyMs = this.#readyMs(ownStatus, isReady);
-    return { own: { ...own, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
+    return { own: { ...own, isServing: own.isReady, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
   }
 
   /** Counts from the last time when it was not ready. */

@@ -19,16 +19,7 @@ export {
   trafficQuery,
 } from './envoy-facts.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
-export {
-  type Began,
-  type HandoverFacts,
-  type HandoverPolicy,
-  nextStep,
-  type ProxyFacts,
-  type Step,
-  stepKey,
-  usualPolicy,
-} from './next-step.ts';
+export { type Began, type HandoverFacts, nextStep, type ProxyFacts, type Step, stepKey } from './next-step.ts';
 export {
   bridgeStatusOf,
   bridgesOf,
@@ -44,6 +35,7 @@ export {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
+export { type HandoverPolicy, usualPolicy } from './policy.ts';
 export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './publication.ts';
 export {
   type Destination,

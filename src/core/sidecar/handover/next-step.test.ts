@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { usualPolicy } from './next-step.ts';
+import {} from './next-step.ts';
+import { usualPolicy } from './policy.ts';
 import { type Pod, podWithOldProxy, simulateHandover, startMs } from './testing/simulate-handover.ts';
 
 const complete = [
@@ -113,4 +114,13 @@ test('a proxy accepts connections at every moment, and a later call finishes wha
       assert.deepEqual([pod.own.isNew, pod.bridges], [true, []]);
     }),
   );
+});
+
+test('a proxy that serves before the kubelet reports it as ready is closed before it restarts', () => {
+  const serving = { name: 'bridge', isNew: true, isReady: true, readyMs: 60_000, isOpen: true, active: 0, quietMs: 0 };
+  const facts = { own: { ...serving, name: 'own', isNew: false, isReady: false, isServing: true }, bridges: [serving] };
+  assert.deepEqual(nextStep(facts, { began: new Map(), policy: usualPolicy, nowMs: 0 }), {
+    kind: 'close',
+    proxy: 'own',
+  });
 });

@@ -6,6 +6,7 @@
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
+import type { HandoverPolicy } from './policy.ts';
 
 export interface ProxyFacts {
   /** The name of its container. */
@@ -14,6 +15,8 @@ export interface ProxyFacts {
   readonly isNew: boolean;
   /** Whether Envoy has started and had its configuration since. */
   readonly isReady: boolean;
+  /** Whether Envoy is ready, also if the kubelet does not report that yet. Default: `isReady`. */
+  readonly isServing?: boolean;
   /** How long it has been ready. */
   readonly readyMs: number;
   /** Whether Envoy accepts connections, or will when it has started. */
@@ -34,39 +37,6 @@ export interface HandoverFacts {
   /** Why a bridge of this call ended by itself; undefined if none did. */
   readonly failure?: string | undefined;
 }
-
-export interface HandoverPolicy {
-  /** The time in which a proxy must get ready. */
-  readonly startMs: number;
-  /** How much longer that may take for the pod's own proxy, because the kubelet first waits until the old container ends. */
-  readonly graceMs: number;
-  /** After this time the old container, which has nothing more to do, is asked to end at once. */
-  readonly endMs: number;
-  /** How long a new proxy must have been ready before the old one closes its ports. */
-  readonly proofMs: number;
-  /** How long the pod's own proxy must be ready after its restart before the bridge closes its ports and Services are restored. */
-  readonly settleMs: number;
-  /**
-   * If no request begins for this time, all clients have reconnected to the other proxy. On a busy node, Envoy reads requests seconds after
-   * they arrived.
-   */
-  readonly quietMs: number;
-  /** How long a closed proxy waits for clients to reconnect. */
-  readonly drainMs: number;
-  /** How long a closed proxy keeps connections that do not end. */
-  readonly connectionsMs: number;
-}
-
-export const usualPolicy: HandoverPolicy = {
-  startMs: 60_000,
-  graceMs: 30_000,
-  endMs: 10_000,
-  proofMs: 10_000,
-  settleMs: 2000,
-  quietMs: 3000,
-  drainMs: 10_000,
-  connectionsMs: 600_000,
-};
 
 export type Step =
   | { readonly kind: 'start-bridge' }
@@ -181,9 +151,10 @@ function retireAll(bridges: readonly ProxyFacts[], clock: Clock): Step | undefin
 }
 
 /** Drains and closes a proxy; undefined when it serves nothing more or its time is over. */
-function retire({ name, isReady, isOpen, active, quietMs }: ProxyFacts, clock: Clock): Step | undefined {
+function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
+  const { name, isReady, isServing = isReady, isOpen, active, quietMs } = proxy;
   const { began, policy } = clock;
-  if (!isReady) return undefined;
+  if (!isServing) return undefined;
   if (isOpen && !began.has(`close ${name}`)) return { kind: 'close', proxy: name };
   const isClosing = isWithin(`close ${name}`, policy.drainMs, clock);
   if (isOpen) return isClosing ? { kind: 'wait', until: 'its ports are closed' } : undefined;

@@ -1,0 +1,34 @@
+// The time limits of a handover.
+
+export interface HandoverPolicy {
+  /** The time in which a proxy must get ready. */
+  readonly startMs: number;
+  /** How much longer that may take for the pod's own proxy, because the kubelet first waits until the old container ends. */
+  readonly graceMs: number;
+  /** After this time the old container, which has nothing more to do, is asked to end at once. */
+  readonly endMs: number;
+  /** How long a new proxy must have been ready before the old one closes its ports. */
+  readonly proofMs: number;
+  /** How long the pod's own proxy must be ready after its restart before the bridge closes its ports and Services are restored. */
+  readonly settleMs: number;
+  /**
+   * If no request begins for this time, all clients have reconnected to the other proxy. On a busy node, Envoy reads requests seconds after
+   * they arrived.
+   */
+  readonly quietMs: number;
+  /** How long a closed proxy waits for clients to reconnect. */
+  readonly drainMs: number;
+  /** How long a closed proxy keeps connections that do not end. */
+  readonly connectionsMs: number;
+}
+
+export const usualPolicy: HandoverPolicy = {
+  startMs: 60_000,
+  graceMs: 30_000,
+  endMs: 10_000,
+  proofMs: 10_000,
+  settleMs: 2000,
+  quietMs: 3000,
+  drainMs: 10_000,
+  connectionsMs: 600_000,
+};
