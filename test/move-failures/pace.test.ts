@@ -51,7 +51,7 @@ const move = (name: string, ...flags: readonly string[]) =>
 test('--at-most counts the pods of all namespaces', async () => {
   await startWorkloads({ namespace: await newNamespace('move-other'), revision: older }, []);
   const { text } = await new RunningMove('-A', '--to', newer, '--at-most', '2', '--dry-run').result();
-  assert.equal(text.match(/would move/g)?.length, 2, text);
+  assert.equal(text.match(/: would move from /g)?.length, 2, text);
 });
 
 describe('the pace of a move', { concurrency: true }, () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import {} from './next-step.ts';
+import { nextStep } from './next-step.ts';
 import { usualPolicy } from './policy.ts';
 import { type Pod, podWithOldProxy, simulateHandover, startMs } from './testing/simulate-handover.ts';
 
