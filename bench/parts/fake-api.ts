@@ -41,6 +41,7 @@ function start(): void {
     },
   };
   const server = createServer((request, response) => answer(request, response, { kinds, cluster }));
+  server.keepAliveTimeout = 90_000; // as a real API server
   server.listen(0, '127.0.0.1', () => process.stdout.write(`${(server.address() as AddressInfo).port}\n`));
   process.stdin.resume().on('end', () => process.exit());
 }

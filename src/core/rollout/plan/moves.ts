@@ -40,13 +40,25 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
     to: sharesByBucket(to.rollouts),
     sameSalt: from?.fleet.salt === to.fleet.salt,
   };
+  const formerBuckets = from && bucketsIfSamePatterns(from.rollouts, to.rollouts);
   const moves: Move[] = [];
   for (const [namespace, assignment] of resolved) {
-    const move = moveOf(before?.resolve(namespace), assignment, sides);
+    const bucket = formerBuckets?.get(bucketOf(assignment));
+    const former = bucket === undefined ? before?.resolve(namespace) : before?.resolveIn(namespace, bucket);
+    const move = moveOf(former, assignment, sides);
     if (move === undefined) continue;
     moves.push({ namespace, ...move, ...sizeOf(workloads.get(namespace) ?? [], machines.get(namespace)) });
   }
   return moves;
+}
+
+/** The old buckets by name. Most edits change only shares, so that each namespace keeps its bucket. */
+function bucketsIfSamePatterns(from: Rollouts, to: Rollouts): ReadonlyMap<string | undefined, Bucket> | undefined {
+  const namesOf = ({ buckets, defaultBucket }: Rollouts) =>
+    JSON.stringify([...buckets, defaultBucket].map(({ name }) => name));
+  return namesOf(from) === namesOf(to)
+    ? new Map([...from.buckets, from.defaultBucket].map((each) => [each.name, each]))
+    : undefined;
 }
 
 interface Sides {

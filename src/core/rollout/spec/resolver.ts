@@ -51,6 +51,8 @@ export interface ResolverInput {
 
 export interface Resolver {
   readonly resolve: (namespace: string) => Assignment;
+  /** The same without matching, for a namespace whose bucket is known. */
+  readonly resolveIn: (namespace: string, bucket: Bucket) => Assignment;
   /** Every bucket whose pattern matches, the longest pattern first, without the default bucket. */
   readonly matching: (namespace: string) => readonly Bucket[];
   readonly ownership: (bucket: Bucket) => Ownership;
@@ -83,7 +85,10 @@ export function createResolver({ rollouts, lock, fleet, slotOf = slots(fleet?.sa
     const bucket = first ?? rollouts.defaultBucket;
     return assign(namespace, bucket, ownership(bucket), slotOf(namespace));
   };
-  return { resolve, matching: matcher.all, ownership, slotOf };
+  const resolveIn = (namespace: string, bucket: Bucket): Assignment =>
+    outside(namespace, fleet?.exclude ?? [], bucket.pattern?.literal) ??
+    assign(namespace, bucket, ownership(bucket), slotOf(namespace));
+  return { resolve, resolveIn, matching: matcher.all, ownership, slotOf };
 }
 
 /** The control plane's namespace has a revision only if a pattern is its name (`isNamed`): patterns such as `.*` mean applications. */
