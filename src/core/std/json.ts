@@ -87,6 +87,8 @@ export function put<T>(target: Record<string, T>, key: string, value: T): void {
 
 /** Parses JSON text that holds an object; undefined for any other text. */
 export function parseObject(text: string): JsonObject | undefined {
+  // Callers pass '' for a missing annotation, and an exception is slow.
+  if (text === '') return undefined;
   try {
     const data: unknown = JSON.parse(text);
     return isObject(data) ? data : undefined;

@@ -49,11 +49,9 @@ export function tagTest(sides: readonly Side[]): (label: string) => boolean {
   return (label) => !revisions.has(label) && !hasVersion(label);
 }
 
-/** The namespaces whose pods may have a sidecar. */
-export function sidecarNamespaces({ namespaces }: Inventory): readonly Namespace[] {
-  return namespaces.filter(
-    ({ name, labels }) => membershipOf({ namespace: { name, labels: Object.fromEntries(labels) } }).kind !== 'out',
-  );
+/** Whether pods of the namespace may have a sidecar. */
+export function hasSidecars({ name, labels }: Namespace): boolean {
+  return membershipOf({ namespace: { name, labels: Object.fromEntries(labels) } }).kind !== 'out';
 }
 
 export function shadowedBy(namespaces: readonly Namespace[]): readonly Shadowed[] {

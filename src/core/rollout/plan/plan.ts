@@ -12,12 +12,12 @@ import { type LatePair, latePairs, lateWorkloads } from './late.ts';
 import { type Move, movesOf } from './moves.ts';
 import { getsNativeSidecars } from './native.ts';
 import {
+  hasSidecars,
   type Relabel,
   relabelsAmong,
   type Shadowed,
   type StuckWorkload,
   shadowedBy,
-  sidecarNamespaces,
   stuckAmong,
   tagTest,
 } from './obstacles.ts';
@@ -124,18 +124,21 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
 
 /** What follows rollouts.yml. The labels of a namespace can keep its pods from that, but not its virtual machines. */
 function followersOf(inventory: Inventory, { resolve }: Resolver) {
-  const all = new Map(inventory.namespaces.map(({ name }) => [name, resolve(name)]));
   const ofMachines = new Set(inventory.machines?.map(({ namespace }) => namespace));
-  for (const [name, assignment] of all) if (isUnassigned(assignment)) all.delete(name);
-  const withSidecars = sidecarNamespaces(inventory).filter(({ name }) => all.has(name));
+  const resolved = new Map<string, Assignment>();
+  const withSidecars = inventory.namespaces.filter((namespace) => {
+    const [assignment, hasPods] = [resolve(namespace.name), hasSidecars(namespace)];
+    if (isUnassigned(assignment)) return false;
+    if (hasPods || ofMachines.has(namespace.name)) resolved.set(namespace.name, assignment);
+    return hasPods;
+  });
   const shadowed = shadowedBy(withSidecars);
-  const ofPods = new Set(withSidecars.map(({ name }) => name));
-  const only = (names: ReadonlySet<string>): ReadonlyMap<string, Assignment> =>
-    names.size === all.size ? all : new Map([...all].filter(([name]) => names.has(name) || ofMachines.has(name)));
-  const resolved = only(ofPods);
-  for (const { namespace } of shadowed) ofPods.delete(namespace);
-  const following = only(ofPods);
-  return { shadowed, resolved, following, movable: { ...inventory, workloads: meshedIn(inventory, ofPods) } };
+  const kept = new Set(shadowed.map(({ namespace }) => namespace));
+  const following =
+    kept.size === 0 ? resolved : new Map([...resolved].filter(([name]) => !kept.has(name) || ofMachines.has(name)));
+  const ofPods = () => new Set(withSidecars.map(({ name }) => name)).difference(kept);
+  const workloads = inventory.workloads.length === 0 ? [] : meshedIn(inventory, ofPods());
+  return { shadowed, resolved, following, movable: { ...inventory, workloads } };
 }
 
 function unassignedIn({ workloads }: Inventory, { resolve }: Resolver): readonly string[] {

@@ -14,7 +14,9 @@ export function slots(salt: string): SlotOf {
   const known = new Map<string, number>();
   const head = encodeUtf8(salt);
   return (namespace) => {
-    const slot = known.get(namespace) ?? hash(head, encodeUtf8(namespace)) % slotCount;
+    const before = known.get(namespace);
+    if (before !== undefined) return before;
+    const slot = hash(head, encodeUtf8(namespace)) % slotCount;
     known.set(namespace, slot);
     return slot;
   };
