@@ -122,6 +122,8 @@ async function listen(
       new Promise((resolve) => {
         server.close(() => resolve());
         endCalls();
+        // A connection that is in its TLS handshake has no session yet, and would keep the server open.
+        server.on('session', (session) => session.close());
       }),
   };
 }
