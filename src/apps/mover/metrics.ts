@@ -1,6 +1,6 @@
 // The metrics of the mover. No label names a workload or a namespace, so that the number of time series stays small.
 import { Counter, collectDefaultMetrics, Gauge, Histogram, type OpenMetricsContentType, Registry } from 'prom-client';
-import { type MeshStatusInput, stoppedRevisions } from '../../core/progress/index.ts';
+import { isFailure, type MeshStatusInput, stoppedRevisions } from '../../core/progress/index.ts';
 import { type Way, ways } from '../../core/rollout/fleet/index.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import { serveHealth } from '../shared/health.ts';
@@ -138,7 +138,7 @@ const passGauges: readonly PassGauge[] = [
     name: 'fairway_mover_failed_workloads',
     help: 'Workloads whose move to the revision has failed.',
     labelNames: ['revision'],
-    read: ({ mover }) => mover.stops.map(({ because, to }) => [Number(because === 'move-failed'), { revision: to }]),
+    read: ({ mover }) => mover.stops.map((stop) => [Number(isFailure(stop)), { revision: stop.to }]),
   },
   {
     name: 'fairway_mover_revision_stopped',

@@ -5,6 +5,7 @@
 // between it and the control plane's slice, which says that the pod is not ready.
 import {
   hasRunningBridge,
+  isDeleted,
   isPodReady,
   needsRenewal,
   type Pod,
@@ -186,10 +187,6 @@ export class RestartGate {
 
 function publishing([service]: readonly Service[]): Permission {
   return { kind: 'later', until: `Service ${service?.metadata.name} publishes the pod` };
-}
-
-function isDeleted({ metadata }: Pod): boolean {
-  return metadata.deletionTimestamp !== undefined;
 }
 
 function publishedFor({ metadata }: Service): string | undefined {

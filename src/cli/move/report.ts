@@ -103,13 +103,9 @@ export class Report {
   static total(reports: readonly Report[]): string {
     const sum = (of: (report: Report) => number): number => reports.reduce((total, each) => total + of(each), 0);
     const planned = sum((each) => each.#planned);
+    const moved = sum((each) => each.#moved);
     const parts = [
-      planned > 0
-        ? `${pluralize(planned, 'pod')} would move`
-        : `${pluralize(
-            sum((each) => each.#moved),
-            'pod',
-          )} moved`,
+      planned > 0 ? `${pluralize(planned, 'pod')} would move` : `${pluralize(moved, 'pod')} moved`,
       `${sum((each) => each.#current.length)} had the revision already`,
       `${sum((each) => each.#unmoved) - planned} left`,
     ];

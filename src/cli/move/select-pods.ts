@@ -1,6 +1,6 @@
 // Selects the pods that a call of `fairway move` names: by their workloads, by labels, or all of a namespace.
 import { selectingOf } from '../../core/admission/injectors/index.ts';
-import { hasEnded, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
+import { isOver, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { controllerKey, proxyRevision, type Selecting } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -33,6 +33,7 @@ export async function selectPods(
   const query = selector === undefined ? '' : `?labelSelector=${encodeURIComponent(selector)}`;
   const pods = await list<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`);
   const named = new Set(workloads.map(keyOf));
+  // CronJobs and roll-outs leave pods that are over. Such a pod is reported only if the command names it.
   const meshed = pods.filter(
     (pod) => proxyOf(pod) !== undefined && (!isOver(pod) || named.has(`pod/${pod.metadata.name}`)),
   );
@@ -62,11 +63,6 @@ export async function meshedNamespaces(cluster: Cluster, selector: string | unde
   });
   if (names.size === 0) throw new UsageError('no pod with a proxy was found', { hint: 'kubectl get pods -A' });
   return [...names].sort();
-}
-
-/** CronJobs keep pods that have ended, and after a roll-out the old pods are still ending. Such a pod is reported only if the command names it. */
-function isOver(pod: Pod): boolean {
-  return pod.metadata.deletionTimestamp !== undefined || hasEnded(pod);
 }
 
 function keyOf(workload: string): string {

@@ -31,18 +31,11 @@ function editFleet(path: string, revision: string, states: ClusterStates, io: Io
   if (unread !== undefined)
     throw new UsageError(unread, { hint: `use --all-contexts, or check each cluster and edit ${path} by hand` });
   // If fairway.yml lists one revision, it must list all.
-  const added = states.shared.fleet.revisions === undefined ? revisionsOf(states) : [];
+  const added =
+    states.shared.fleet.revisions === undefined ? revisionsOf(states).filter((name) => name !== revision) : [];
   const file = resolve(io.cwd, path);
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
-  replaceFile(
-    path,
-    markRetired(
-      text,
-      revision,
-      added.filter((name) => name !== revision),
-    ),
-    io,
-  );
+  replaceFile(path, markRetired(text, revision, added), io);
 }
 
 function revisionsOf({ shared, clusters }: ClusterStates): readonly string[] {

@@ -22,7 +22,7 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
   return found.map(({ metadata }) => ({ name: metadata.name, labels: metadata.labels ?? {} }));
 }
 
-/** All of them, but only their names, ages and controllers. Deployments keep ten old ones each, which here share what is equal. */
+/** All of them, but only their names, ages and controllers. To save memory, the ReplicaSets of one Deployment share their owner. */
 export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
   return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {

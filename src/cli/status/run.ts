@@ -72,7 +72,7 @@ function parseTime(text: string): number {
   });
 }
 
-export async function readSelections(cluster: ApiServer) {
+async function readSelections(cluster: ApiServer) {
   const namespaces = await namespacesOf(cluster);
   const { selections } = await readLabelUsers(cluster, namespaces);
   return { selections, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };

@@ -94,7 +94,7 @@ function workLeft(workloads: readonly Counted[]): Work {
   return { sizes: workloads.map(({ remaining }) => remaining.pods), isBack: workloads.every(isBack) };
 }
 
-/** After the mean time between its deploys, or after as long again as it has had none. */
+/** From now: the mean time between its deploys, or the time since its last deploy if that is longer. */
 function nextDeployMs({ activity, injected, remaining }: Counted, { sinceMs, nowMs }: Times): number {
   const { createdMs, redeploys = 0, deployedMs } = activity;
   if (createdMs === undefined || redeploys === 0) return never;

@@ -4,8 +4,8 @@ import { isUrgent, type Move, type MoveResult } from '../../../core/progress/mov
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import {
   busyBecause,
-  hasEnded,
   hasRunningBridge,
+  isOver,
   type Pod,
   recordOf,
   usualPolicy,
@@ -52,7 +52,7 @@ export class PodMover {
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move) : choice;
   }
 
-  /** Goes back, or on to the recorded revision. The pace and the limits have allowed no other one. */
+  /** Finishes the move that the pod records, or takes it back. A move to a third revision has to wait for its turn. */
   async #resume(client: PodClient, pod: Pod, { namespace, to: wanted }: Move): Promise<MoveResult> {
     const to = wanted === recordOf(pod)?.from.revision ? wanted : revisionName(proxyRevision(pod.metadata) ?? '');
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'] });
@@ -93,10 +93,6 @@ export class PodMover {
     if (outcome.kind === 'refused') return refused('replace', outcome);
     return outcome.kind === 'done' ? { kind: 'moved', way: 'replace' } : gone;
   }
-}
-
-function isOver(pod: Pod): boolean {
-  return pod.metadata.deletionTimestamp !== undefined || hasEnded(pod);
 }
 
 async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {

@@ -19,7 +19,7 @@ export function build(io: Io): Command {
     .summary('Print the manifests that install the mover')
     .description('Print the manifests that install the mover, with rights for the ways in fairway.yml.')
     .requiredOption('--image <image>', 'image of Fairway', parseImage)
-    .option('--proxy-image <prefix...>', 'images of proxies that moves in place may use, or their beginnings', addImage)
+    .option('--proxy-image <prefix...>', 'allowed proxy images, or prefixes of them', addImage)
     .option('--machines <place...>', 'where virtual machines are: ec2:REGION or gce:PROJECT', addCloud)
     .option('--account-annotation <key=value...>', 'annotations of the service account', addAnnotation)
     .option('--dry-run', 'install a mover that only logs what it would do')

@@ -3,6 +3,7 @@ import {
   type Account,
   accountWithRoles,
   groupResourceOf,
+  holdsRole,
   type InstallOptions,
   type KubeObject,
   leaseRules,
@@ -12,7 +13,6 @@ import {
 import { meshResource } from '../../../core/progress/index.ts';
 import { hashKey } from '../../../core/progress/replace/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
-import { holdName } from '../../../core/rollout/hold/index.ts';
 import { watchedTypes } from '../../../core/rollout/reach/index.ts';
 import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
 import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
@@ -59,7 +59,7 @@ const observeRules: Role['rules'] = [
     resources: ['mutatingwebhookconfigurations'],
     verbs: ['list', 'watch'],
   },
-  { apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: ['list', 'watch'] },
+  ...holdsRole.rules,
 ];
 
 const reportRules: Role['rules'] = [

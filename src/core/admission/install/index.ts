@@ -14,7 +14,7 @@ export {
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
 export { groupResourceOf, resourceOf } from './resource.ts';
-export { type Account, accountWithRoles, leaseRules, type Role, rulesByGroup } from './rights.ts';
+export { type Account, accountWithRoles, holdsRole, leaseRules, type Role, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 export { memoryOptions, priorityClass } from './workload.ts';

@@ -124,7 +124,7 @@ const configurationRules = {
   resources: ['mutatingwebhookconfigurations'],
 };
 
-const holdsRole: Role = {
+export const holdsRole: Role = {
   purpose: 'holds',
   rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: watchVerbs }],
 };

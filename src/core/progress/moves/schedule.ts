@@ -32,7 +32,7 @@ export interface Schedule {
   readonly proven: ReadonlySet<string>;
   /** The moves so far have used up `proxiesPerMinute` until then. */
   readonly spentUntilMs: number;
-  /** Of the last move. Urgent moves of other namespaces come before its own, so that it cannot delay them. */
+  /** The namespace that had the last turn. Its urgent moves wait for those of other namespaces. */
   readonly lastNamespace?: string | undefined;
 }
 
@@ -90,15 +90,24 @@ function candidates(rules: MoveRules, schedule: Schedule, pending: readonly Pend
       each.pods.entries().find(([id]) => (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
       [];
     if (uid === undefined || name === undefined) return [];
-    // Production goes back first and forward last. Large workloads take longest.
-    const isLast = (each.bucket === rules.fleet.defaultBucket) !== isUrgent(each);
-    const turn = [each.namespace === schedule.lastNamespace && isUrgent(each), triedOf(uid, each)?.count ?? 0].map(
-      Number,
-    );
-    const rank = [Number(!isUrgent(each)), ...turn, reasons.indexOf(each.reason), Number(isLast), -each.pods.size];
+    const rank = rankOf(each, triedOf(uid, each)?.count ?? 0, rules, schedule);
     return { rank, move: { pod: { uid, name }, beganMs: nowMs, ...each } };
   });
   return ranked.sort((a, b) => compareRanks(a.rank, b.rank)).map(({ move }) => move);
+}
+
+/** Lower ranks begin first. A later number counts only if the earlier ones are equal. */
+function rankOf(pending: Pending, tries: number, { fleet }: MoveRules, { lastNamespace }: Schedule): readonly number[] {
+  const hadLastTurn = isUrgent(pending) && pending.namespace === lastNamespace;
+  const isProduction = pending.bucket === fleet.defaultBucket;
+  return [
+    Number(!isUrgent(pending)),
+    Number(hadLastTurn),
+    tries,
+    reasons.indexOf(pending.reason),
+    Number(isUrgent(pending) ? !isProduction : isProduction), // production goes back first and forward last
+    -pending.pods.size, // large workloads take longest
+  ];
 }
 
 function compareRanks(a: readonly number[], b: readonly number[]): number {
@@ -106,22 +115,21 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
   return (a[index] ?? 0) - (b[index] ?? 0);
 }
 
-/** A proxy that does not start has failed by then. */
+/** After this time, a move no longer counts as one of the first tries of a revision. */
 const proofMs = 120_000;
 
 function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedule): boolean {
   const { namespace, kind, name, to, pod, beganMs } = move;
   // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
-  const rivals = isUrgent(move) ? running.filter(isUrgent) : running;
-  const isNeighbour = (each: Move): boolean => each.namespace === namespace;
-  if (rivals.length >= mostRunning || rivals.filter(isNeighbour).length >= mostRunning / 2) return false;
-  if (
-    running.filter(isNeighbour).some((each) => each.pod.uid === pod.uid || (each.name === name && each.kind === kind))
-  )
-    return false;
+  const counted = isUrgent(move) ? running.filter(isUrgent) : running;
+  const isInNamespace = (each: Move): boolean => each.namespace === namespace;
+  const isSameWorkload = (each: Move): boolean =>
+    each.pod.uid === pod.uid || (each.name === name && each.kind === kind);
+  if (counted.length >= mostRunning || counted.filter(isInNamespace).length >= mostRunning / 2) return false;
+  if (running.filter(isInNamespace).some(isSameWorkload)) return false;
   if (isUrgent(move) || proven.has(to)) return true;
   const room = mostFailures - running.filter((each) => each.to === to && beganMs - each.beganMs < proofMs).length;
-  return room > 0 && room > stops.filter((stop) => isFailure(stop) && stop.to === to).length;
+  return room > stops.filter((stop) => isFailure(stop) && stop.to === to).length;
 }
 
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */

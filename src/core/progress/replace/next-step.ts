@@ -5,10 +5,10 @@
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
-import { hasEnded, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { ownerOf, selects } from '../../workload/index.ts';
-import { countOthers, type Deployment, isDeleted, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
+import { countOthers, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
 import {
   hashKey,
   type Replacement,

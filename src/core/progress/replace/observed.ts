@@ -1,5 +1,5 @@
 // The parts of a Deployment and its ReplicaSets that a replacement reads, as the API server returns them.
-import { isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import { isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
 import type { JsonObject } from '../../std/json.ts';
 import { type Labels, ownerOf, type Selector } from '../../workload/index.ts';
 
@@ -64,10 +64,6 @@ export function countOthers(pod: Pod, replicas: Replicas): number {
 }
 
 type Named = Pick<Pod, 'metadata'>;
-
-export function isDeleted({ metadata }: Named): boolean {
-  return metadata.deletionTimestamp !== undefined;
-}
 
 function isOwnedBy(object: Named, kind: string, { metadata }: Named): boolean {
   const owner = ownerOf(object);

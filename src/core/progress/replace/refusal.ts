@@ -1,8 +1,8 @@
 // Why a pod cannot be replaced before it is evicted.
-import { isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
+import { isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
 import { asList, isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
-import { countOthers, type Deployment, isDeleted, type Observed, type ReplicaSet, setsOf } from './observed.ts';
+import { countOthers, type Deployment, type Observed, type ReplicaSet, setsOf } from './observed.ts';
 import { hashKey, isRecordable } from './record.ts';
 
 const hint = 'restart the workload, or add in-place to mover.ways in fairway.yml';

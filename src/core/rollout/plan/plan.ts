@@ -126,12 +126,13 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
 function followersOf(inventory: Inventory, { resolve }: Resolver) {
   const ofMachines = new Set(inventory.machines?.map(({ namespace }) => namespace));
   const resolved = new Map<string, Assignment>();
-  const withSidecars = inventory.namespaces.filter((namespace) => {
+  const withSidecars: Inventory['namespaces'][number][] = [];
+  for (const namespace of inventory.namespaces) {
     const [assignment, hasPods] = [resolve(namespace.name), hasSidecars(namespace)];
-    if (isUnassigned(assignment)) return false;
+    if (isUnassigned(assignment)) continue;
+    if (hasPods) withSidecars.push(namespace);
     if (hasPods || ofMachines.has(namespace.name)) resolved.set(namespace.name, assignment);
-    return hasPods;
-  });
+  }
   const shadowed = shadowedBy(withSidecars);
   const kept = new Set(shadowed.map(({ namespace }) => namespace));
   const following =

@@ -28,6 +28,8 @@ export {
   endOfBridge,
   hasEnded,
   hasRunningBridge,
+  isDeleted,
+  isOver,
   isPodReady,
   type Pod,
   proxyListOf,

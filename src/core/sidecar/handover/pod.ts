@@ -144,3 +144,12 @@ export function variableOf(container: Container | undefined, name: string): stri
 export function hasEnded({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
+
+export function isDeleted({ metadata }: Pick<Pod, 'metadata'>): boolean {
+  return metadata.deletionTimestamp !== undefined;
+}
+
+/** Whether the pod has ended or is being deleted. */
+export function isOver(pod: Pod): boolean {
+  return isDeleted(pod) || hasEnded(pod);
+}

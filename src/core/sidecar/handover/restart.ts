@@ -125,7 +125,7 @@ export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
   if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === recordOf(pod)?.image)
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const leftMs = Math.min(secondLastRestartMs(pod), nowMs) + backOffMs - nowMs;
-  // A proxy that keeps crashing keeps the pod from being ready, so a delay cannot do harm.
+  // A pod whose proxy is in a crash loop is not ready anyway, so a delay does no harm.
   if (leftMs > 0 && proxyStatusOf(pod)?.state?.waiting === undefined) {
     const minutes = Math.ceil(leftMs / 60_000);
     return `the kubelet would delay the third restart of the proxy within 10 minutes; run the command again in ${minutes} minutes`;

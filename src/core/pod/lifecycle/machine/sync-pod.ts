@@ -10,7 +10,7 @@ import { kubeletQueue, requeue } from '../sync/requeue.ts';
 import { deleteIfDone } from './delete-if-done.ts';
 import { advanceKills } from './kill-containers.ts';
 import { planSteps, repeatedRestartMs } from './plan-steps.ts';
-import { addProbes, resetKeptStarted, sendDueProbes, stopMainProbes } from './probe-workers.ts';
+import { addProbes, sendDueProbes, stopMainProbes } from './probe-workers.ts';
 import { endIfResized, evaluateResize } from './resize-containers.ts';
 import { runStep } from './run-step.ts';
 import type { Step, SyncPass } from './state.ts';
@@ -24,13 +24,12 @@ import {
   type TransitionContext,
   updateSchedule,
 } from './transition-context.ts';
-import { deadlineMs, isStatic, probeChanged, refreshStatus, setStatus, writeStatus } from './update-status.ts';
+import { deadlineMs, isStatic, refreshStatus, setStatus, writeStatus } from './update-status.ts';
 
 /** Does all work that is due now: kills, steps, passes, probes. */
 export function runDueWork(context: TransitionContext): void {
   if (context.state.resize.retryMs <= context.nowMs) evaluateResize(context);
   for (;;) {
-    if (resetKeptStarted(context)) probeChanged(context, 'startup');
     advanceKills(context);
     if (context.state.pass !== undefined) {
       if (!runSteps(context)) break;
