@@ -7,6 +7,7 @@ import { TransientError } from '../../core/std/errors.ts';
 import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { hintFor } from './failure-hint.ts';
 import { readText } from './read-text.ts';
+import { responseTo } from './response-to.ts';
 
 /** `options` has the credentials. It is called for each request, because tokens expire. */
 export interface Server {
@@ -48,28 +49,13 @@ export function transport(server: Server): Transport {
   const plain = server.url.protocol === 'http:';
   const agentOptions = { keepAlive: true, keepAliveMsecs: keepAliveMs };
   const agent = plain ? new PlainAgent(agentOptions) : new Agent(agentOptions);
+  let isOpen = true;
   const open: Open = (request, options, signal) => {
-    const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
     const send = plain ? plainRequest : secureRequest;
-    const sent = send(new URL(join(server.url, request.path)), {
-      agent,
-      ...options,
-      method: request.method,
-      headers: headersOf(request, options, body),
-    });
-    sent.on('response', (response) => {
-      // An abort between two reads emits an error without another listener. The next read reports it.
-      response.on('error', () => {});
-      resolve(response);
-    });
-    // Destroyed without an error, because a socket without a listener would throw it.
-    const stop = (): void => void sent.destroy();
-    signal.addEventListener('abort', stop, { once: true });
-    sent.on('close', () => signal.removeEventListener('abort', stop));
-    sent.on('error', reject).end(body);
-    if (signal.aborted) stop();
-    return promise;
+    const all = { agent, ...options, method: request.method, headers: headersOf(request, options, body) };
+    const start = () => send(new URL(join(server.url, request.path)), all).end(body);
+    return responseTo(start, signal, () => isOpen);
   };
   return {
     send: (request) => sendOnce(open, request, server),
@@ -78,7 +64,10 @@ export function transport(server: Server): Transport {
       void readStream(async () => open(request, await server.options(), abort.signal), listener, abort.signal);
       return { abort: () => abort.abort() };
     },
-    close: () => agent.destroy(),
+    close: () => {
+      isOpen = false;
+      agent.destroy();
+    },
   };
 }
 

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { TransientError } from '../../core/std/errors.ts';
+import { transport } from './transport.ts';
+
+const get = { method: 'GET', path: '/api' } as const;
+
+/** A server that answers some requests on each connection, and closes it when the next one arrives. */
+async function closingAfter(answers: number, context: TestContext) {
+  const counts = new Map<unknown, number>();
+  const server = createServer(({ socket }, response) => {
+    const earlier = counts.get(socket) ?? 0;
+    counts.set(socket, earlier + 1);
+    if (earlier < answers) response.end('{}\n');
+    else socket.destroy();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const client = transport({ url, options: async () => ({}) });
+  context.after(() => {
+    client.close();
+    server.close();
+  });
+  return { client, requestsByConnection: () => [...counts.values()] };
+}
+
+test('a GET is repeated for each kept connection that the server has closed', async (context) => {
+  const { client, requestsByConnection } = await closingAfter(1, context);
+  await Promise.all([client.send(get), client.send(get)]);
+  assert.equal((await client.send(get)).status, 200);
+  assert.deepEqual(requestsByConnection(), [2, 2, 1]);
+});
+
+test('a watch is repeated if the server has closed the kept connection', async (context) => {
+  const { client } = await closingAfter(1, context);
+  await client.send(get);
+  assert.deepEqual(await new Promise((end) => client.stream(get, { value: () => {}, end })), { kind: 'closed' });
+});
+
+test('a write is not repeated, because the server may have received it', async (context) => {
+  const { client, requestsByConnection } = await closingAfter(1, context);
+  await client.send(get);
+  await assert.rejects(client.send({ ...get, method: 'POST', body: {} }), TransientError);
+  assert.deepEqual(requestsByConnection(), [2]);
+});
+
+test('a GET on a new connection is not repeated', async (context) => {
+  const { client, requestsByConnection } = await closingAfter(0, context);
+  await assert.rejects(client.send(get), TransientError);
+  assert.deepEqual(requestsByConnection(), [1]);
+});
