@@ -45,13 +45,13 @@ annotate_problems() {
   sed -nE 's/%/%25/g; s/^([^:,]+):([0-9]+):([0-9]+): (error|warning): (.*)$/::\4 title=Fairway,file=\1,line=\2,col=\3::\5/p' "$work/log"
 }
 
-# Shows each line that a diff adds at the line before it, which the pull request has.
+# Shows each line that a diff adds at the line before it, which the pull request has. For the runner, a carriage return also ends a line.
 annotate_diff() {
   awk '
-    /^\+\+\+ b\// { file = substr($0, 7); gsub(/%/, "%25", file); gsub(/:/, "%3A", file); gsub(/,/, "%2C", file); next }
+    /^\+\+\+ b\// { file = substr($0, 7); gsub(/%/, "%25", file); gsub(/\r/, "%0D", file); gsub(/:/, "%3A", file); gsub(/,/, "%2C", file); next }
     /^@@ / { split($2, range, ","); line = -range[1] - 1; next }
     /^[ -]/ { line++ }
-    /^\+/ { text = substr($0, 2); gsub(/%/, "%25", text); sub(/^ +/, "", text)
+    /^\+/ { text = substr($0, 2); gsub(/%/, "%25", text); sub(/\r$/, "", text); gsub(/\r/, "%0D", text); sub(/^ +/, "", text)
             printf "::error title=Fairway,file=%s,line=%d::`fairway mutate --write` adds %s\n", file, line, text }
   ' "$work/out"
 }

@@ -244,3 +244,9 @@ test('action: manifests can have several lines', () => {
   const env = { MODE: 'mutate', MANIFESTS: 'ok\nbad\n' };
   assert.equal(run('production: {1-25-2: 100}\n', { files, env }).status, 1);
 });
+
+test('action: a carriage return in a manifest cannot start a command of the runner', () => {
+  const pod = '{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: a, annotations: {a: "\r::add-mask::a"}}}\n';
+  const env = { MODE: 'mutate', MANIFESTS: 'pod.yaml' };
+  assert.match(run('production: {1-25-2: 100}\n', { files: { 'pod.yaml': pod }, env }).stdout, /"%0D::add-mask::a/);
+});
