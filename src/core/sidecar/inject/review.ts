@@ -1,6 +1,6 @@
 // Injects the pod of an admission request. The admission server calls it.
 
-import { clone, isObject, type JsonObject, objectAt, textAt } from '../../std/json.ts';
+import { clone, isObject, type JsonObject, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { decide } from './decide.ts';
 import { InjectError } from './error.ts';
 import { inject } from './inject.ts';
@@ -9,6 +9,7 @@ import { ownerOf } from './owner.ts';
 import type { InjectRequest } from './params.ts';
 import { diff, type PatchOperation } from './patch.ts';
 import { type ProxyConfigs, podLayers } from './proxy-configs.ts';
+import { keepWebhookChanges } from './reinvocation.ts';
 
 /** The server's data in addition to the request. */
 export interface ReviewContext extends Omit<InjectRequest, 'pod' | 'owner' | 'namespace' | 'layers'> {
@@ -46,7 +47,8 @@ function injectPod(object: JsonObject, requested: string, context: ReviewContext
   const metadata = objectAt(object, 'metadata');
   const namespace = requested || (textAt(metadata, 'namespace') ?? '');
   if (!textAt(metadata, 'namespace')) metadata['namespace'] = namespace;
-  // It is large and not needed.
+  const managedFields = objectsAt(metadata, 'managedFields');
+  // It is large, and templates do not need it.
   delete metadata['managedFields'];
   const pod = context.openshift === true ? clone(object) : object;
   const decision = decide(context.config, pod, namespace, context.compat);
@@ -54,6 +56,7 @@ function injectPod(object: JsonObject, requested: string, context: ReviewContext
   if (context.openshift === true) dropAssignedUser(pod);
   const layers = podLayers(context.proxyConfigs, pod, context);
   const result = inject({ ...context, pod, namespace, owner: ownerOf(pod), layers });
+  keepWebhookChanges(result, managedFields);
   const patch = diff(result.before, result.pod);
   return { kind: 'injected', patch, warnings: [...decision.warnings, ...result.warnings] };
 }

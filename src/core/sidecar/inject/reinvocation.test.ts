@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
+import { addEnv, containersOf, findProxy, setContainers } from './container.ts';
+import { defaultConfigText, defaultValuesText, inject, injectReview, ownerOf, parseInjector } from './index.ts';
+import { annotationsOf } from './previous-injection.ts';
+
+const values = defaultValuesText({ image: 'proxy:1.26.0', discovery: 'istiod:15012', revision: 'new' });
+const config = parseInjector({ config: defaultConfigText(), values, mesh: '' });
+const context = { config, revision: 'new', nativeSidecars: true, proxyEnv: {}, compat: 'fairway' } as const;
+
+/** A pod after the injector and a later webhook. `sent` has the annotations of its creator. */
+function changedPod({ sent = {}, revision = 'new' } = {}): JsonObject {
+  const metadata = { name: 'web', namespace: 'shop' };
+  const plain = { metadata, spec: { containers: [{ name: 'app', image: 'app' }] } };
+  const { pod } = inject({ ...context, revision, pod: plain, namespace: 'shop', owner: ownerOf(plain) });
+  objectAt(pod, 'metadata')['managedFields'] = [{ fieldsV1: { 'f:metadata': { 'f:annotations': sent } } }];
+  for (const container of containersOf(pod, 'initContainers'))
+    Object.assign(container, { image: `mirror/${nameOf(container)}`, resources: { requests: { cpu: '7m' } } });
+  const proxy = findProxy(pod) ?? {};
+  addEnv(proxy, 'ROLE', 'reader');
+  proxy['imagePullPolicy'] = 'Always';
+  proxy['volumeMounts'] = [...objectsAt(proxy, 'volumeMounts'), { name: 'token', mountPath: '/token' }];
+  objectAt(proxy, 'securityContext')['seccompProfile'] = { type: 'RuntimeDefault' };
+  return pod;
+}
+
+function patchOf(object: JsonObject): string {
+  const result = injectReview({ object, namespace: 'shop' }, context);
+  assert.ok(result.kind === 'injected');
+  return JSON.stringify(result.patch);
+}
+
+test('a reinvocation keeps what other webhooks changed in the injected containers', () =>
+  assert.equal(patchOf(changedPod()), '[]'));
+
+test('a reinvocation follows the containers and annotations that other webhooks added', () => {
+  const pod = changedPod();
+  const added = { name: 'late', image: 'late', readinessProbe: { httpGet: { port: 81 } } };
+  setContainers(pod, 'containers', [...containersOf(pod, 'containers'), added]);
+  annotationsOf(pod)['sidecar.istio.io/proxyCPU'] = '321m';
+  const patch = patchOf(pod);
+  assert.match(patch, /ISTIO_KUBE_APP_PROBERS/);
+  assert.match(patch, /321m/);
+  assert.doesNotMatch(patch, /proxy:1\.26\.0/);
+});
+
+test('a proxy from the manifest or from another revision is replaced', () => {
+  assert.match(patchOf(changedPod({ sent: { 'f:sidecar.istio.io/status': {} } })), /proxy:1\.26\.0/);
+  assert.match(patchOf(changedPod({ revision: 'old' })), /proxy:1\.26\.0/);
+});
