@@ -84,3 +84,15 @@ for (const [name, spec, codes] of rows)
     );
     assert.ok(found.every(({ hint }) => hint?.includes('native sidecar')));
   });
+
+test('a native sidecar whose start goes through a classic proxy is an error', () => {
+  const codesOf = (fields: JsonObject) =>
+    classicProxyRisks({ containers: [{ name: 'istio-proxy' }], initContainers: [{ name: 'sql', ...fields }] }).map(
+      ({ severity, code }) => `${severity} ${code}`,
+    );
+  const get = (path: string) => ({ httpGet: { path, port: 15020 } });
+  const error = ['error proxy-starts-late'];
+  assert.deepEqual(codesOf({ startupProbe: get('/app-health/sql/startupz') }), error);
+  assert.deepEqual(codesOf({ lifecycle: { postStart: get('/app-lifecycle/sql/poststartz') } }), error);
+  assert.deepEqual(codesOf({ startupProbe: get('/up'), readinessProbe: get('/app-health/sql/readyz') }), []);
+});

@@ -15,7 +15,22 @@ export function classicProxyRisks(spec: JsonObject, path = 'spec'): readonly Pro
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
   const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, at })];
-  return [...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
+  return [
+    ...lateStartRisks(spec, path),
+    ...holdRisk(spec, proxy, at),
+    ...(endless.length > 0 ? endless : early.slice(0, 1)),
+  ];
+}
+
+/** Istio's injector also sends the probes and hooks of native sidecars through the agent. */
+function lateStartRisks(spec: JsonObject, path: string): readonly Problem[] {
+  return objectsAt(spec, 'initContainers').flatMap((container, index): readonly Problem[] => {
+    const handlers = [objectAt(container, 'startupProbe'), objectAt(objectAt(container, 'lifecycle'), 'postStart')];
+    const paths = handlers.map((handler) => textAt(objectAt(handler, 'httpGet'), 'path') ?? '');
+    if (!paths.some((each) => /^\/app-(?:health|lifecycle)\/.*\/(?:startupz|poststartz)$/.test(each))) return [];
+    const message = `the startup probe or postStart hook of ${nameOf(container)} goes through the proxy, which starts only after it, so the pod never starts`;
+    return [{ code: 'proxy-starts-late', severity: 'error', message, hint, path: `${path}.initContainers[${index}]` }];
+  });
 }
 
 /** https://github.com/istio/istio/issues/6324. An application can end the proxy with a request to its agent. */

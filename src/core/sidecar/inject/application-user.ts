@@ -1,20 +1,26 @@
-// Finds applications that run as the proxy's user. The traffic of that user is not redirected to the proxy, so they are not in the mesh.
-import { type JsonObject, type JsonValue, nameOf, objectAt, objectsAt } from '../../std/json.ts';
-import { findProxy, proxyName } from './container.ts';
+// Finds applications that run as the proxy's user or group. Their traffic is not redirected to the proxy, so they are not in the mesh.
+import { type JsonObject, type JsonValue, nameOf, objectAt } from '../../std/json.ts';
+import { containersOf, findProxy, proxyName } from './container.ts';
 
-/** A warning for each container of the application. An init container may run as that user, to have a network before the proxy is ready. */
+const fields = [
+  ['runAsUser', 'user'],
+  ['runAsGroup', 'group'],
+] as const;
+
+/** A warning for each container of the application. An init container may have these ids, to have a network before the proxy is ready. */
 export function sharedUserWarnings(pod: JsonObject): readonly string[] {
-  const proxyUser = userOf(findProxy(pod) ?? {});
-  if (proxyUser === undefined) return [];
-  const spec = objectAt(pod, 'spec');
-  return objectsAt(spec, 'containers')
-    .filter((container) => nameOf(container) !== proxyName && (userOf(container) ?? userOf(spec)) === proxyUser)
-    .map((container) => {
-      const name = nameOf(container);
-      return `container ${name} runs as user ${JSON.stringify(proxyUser)}, whose traffic does not go through the proxy: set another runAsUser`;
-    });
+  const proxy = findProxy(pod) ?? {};
+  const sidecars = containersOf(pod, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
+  const apps = [...sidecars, ...containersOf(pod, 'containers')].filter((each) => nameOf(each) !== proxyName);
+  return apps.flatMap((app) =>
+    fields.flatMap(([field, noun]) => {
+      const id = idOf(app, field) ?? idOf(objectAt(pod, 'spec'), field);
+      if (id === undefined || id !== idOf(proxy, field)) return [];
+      return `container ${nameOf(app)} runs as ${noun} ${JSON.stringify(id)}, whose traffic does not go through the proxy: set another ${field}`;
+    }),
+  );
 }
 
-function userOf(owner: JsonObject): JsonValue | undefined {
-  return objectAt(owner, 'securityContext')['runAsUser'];
+function idOf(owner: JsonObject, field: string): JsonValue | undefined {
+  return objectAt(owner, 'securityContext')[field];
 }

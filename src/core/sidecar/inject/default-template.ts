@@ -59,7 +59,7 @@ export interface DefaultValues {
 const sidecar = `{{- $notes := .ObjectMeta.Annotations }}
 {{- $proxy := .Values.global.proxy }}
 {{- $cni := .Values.pilot.cni.enabled }}
-{{- $native := eq (index $notes "sidecar.istio.io/nativeSidecar" | default (printf "%t" .NativeSidecars)) "true" }}
+{{- $native := ne (index $notes "sidecar.istio.io/nativeSidecar" | default (printf "%t" .NativeSidecars)) "false" }}
 {{- $mode := annotation .ObjectMeta "sidecar.istio.io/interceptionMode" .ProxyConfig.InterceptionMode }}
 {{- $tproxy := eq $mode "TPROXY" }}
 {{- $lowPorts := eq (annotation .ObjectMeta "sidecar.istio.io/capNetBindService" "false") "true" }}

@@ -705,3 +705,28 @@ for (const hook of ['{}', '1', '{"foo": {}}', '{"sleep": {"seconds": 1}, "exec":
       () => run(podOf({ annotations: { 'fairway.dev/proxy-lifecycle': `{"preStop": ${hook}}` } })),
       InjectError,
     ));
+
+test('the start of a native sidecar of the application does not wait for a classic proxy', () => {
+  const check = { httpGet: { port: 9801 } };
+  const early = { startupProbe: check, lifecycle: { postStart: check } };
+  const sidecar = { name: 'sql', image: 'sql', restartPolicy: 'Always', readinessProbe: check, ...early };
+  const pod = podOf({ spec: { initContainers: [sidecar] } });
+  const classic = run(pod, { nativeSidecars: false });
+  const readinessProbe = { httpGet: { path: '/app-health/sql/readyz', port: 15020 } };
+  assert.deepEqual(specOf(classic.pod).initContainers?.[0], { ...sidecar, readinessProbe });
+  assert.equal(classic.warnings.filter((text) => text.includes('before a classic proxy')).length, 2);
+  assert.match(JSON.stringify(specOf(run(pod).pod).initContainers?.at(-1)), /startupz/);
+});
+
+test("an application or its native sidecar with the proxy's user or group gets a warning", () => {
+  const warningsOf = (spec: JsonObject): string => run(podOf({ spec })).warnings.join();
+  assert.match(warningsOf({ securityContext: { runAsGroup: 1337 } }), /app runs as group 1337.*another runAsGroup/);
+  const init = { name: 'sql', image: 'sql', securityContext: { runAsUser: 1337 } };
+  assert.match(warningsOf({ initContainers: [{ ...init, restartPolicy: 'Always' }] }), /sql runs as user 1337/);
+  assert.equal(warningsOf({ initContainers: [init] }), '');
+});
+
+test('the annotation nativeSidecar: "True" gives a native sidecar', () => {
+  const { pod } = run(podOf({ annotations: { 'sidecar.istio.io/nativeSidecar': 'True' } }));
+  assert.equal(proxyOf(pod)['restartPolicy'], 'Always');
+});

@@ -15,7 +15,7 @@ import {
   textAt,
 } from '../../std/json.ts';
 import { type AgentSetting, agentName, supports } from './agent-version.ts';
-import { addEnv, containersOf, findProxy, proxyName } from './container.ts';
+import { addEnv, containersOf, findContainer, findProxy, proxyName } from './container.ts';
 import type { Compat } from './params.ts';
 import { podType } from './schema/schema.ts';
 
@@ -51,7 +51,8 @@ export function rewriteProbes(pod: JsonObject, options: RewriteOptions): readonl
     const ports = namedPorts(container);
     for (const handler of handlersOf(container)) {
       const entry = entryOf(handler, ports, options.meshPort);
-      const reason = tooNewFor(proxy, handler, options.compat) ?? whyUnsupported(entry, options);
+      const unusable = tooNewFor(proxy, handler, options.compat) ?? tooEarly(pod, container, handler, options.compat);
+      const reason = unusable ?? whyUnsupported(entry, options);
       if (reason !== undefined) {
         warnings.push(`container ${nameOf(container)}: ${handler.key} ${reason}; it is not rewritten`);
         continue;
@@ -76,6 +77,17 @@ function tooNewFor(proxy: JsonObject, handler: Handler, compat: Compat): string 
   if (needed.every((setting) => supports(proxy, setting, compat))) return undefined;
   const effect = kind === 'tcpSocket' ? 'always succeeds' : 'fails if the pod accepts only mTLS';
   return `is not supported by ${agentName(proxy)} and ${effect}`;
+}
+
+/** The kubelet starts a classic proxy only after all native sidecars have started, so the pod would never start. */
+function tooEarly(pod: JsonObject, container: JsonObject, handler: Handler, compat: Compat): string | undefined {
+  const { parent, key, hasTimeout } = handler;
+  if (compat === 'istio' || (key !== 'startupProbe' && key !== 'postStart')) return undefined;
+  const isEarlier =
+    containersOf(pod, 'initContainers').includes(container) &&
+    findContainer(pod, 'containers', proxyName) !== undefined;
+  if (!isEarlier || kindIn(objectAt(parent, key), hasTimeout) === undefined) return undefined;
+  return 'runs before a classic proxy starts, so add its port to traffic.sidecar.istio.io/excludeInboundPorts';
 }
 
 function whyUnsupported(entry: Entry, { compat, statusPort }: RewriteOptions): string | undefined {
