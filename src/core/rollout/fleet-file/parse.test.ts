@@ -142,3 +142,13 @@ for (const [file, ...expected] of rows) {
     }
   });
 }
+
+for (const setting of [
+  'exclude: [db-*]',
+  'clusters: {eu: {exclude: [db-*]}}',
+  'admission: {unlabelled: {db-*: label}}',
+])
+  test(`a pattern that looks like a glob is a warning: ${setting}`, () => {
+    const { kind, problems } = parseFleet(setting);
+    assert.deepEqual([kind, problems.map(({ hint }) => hint)], ['valid', ['did you mean db-.*?']]);
+  });

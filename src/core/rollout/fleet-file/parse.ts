@@ -26,6 +26,7 @@ import {
   type FleetShutdownGuard,
   type UnlabelledRule,
 } from '../fleet/index.ts';
+import { globProblem } from '../spec/index.ts';
 import { moverOf, moverSchema } from './mover.ts';
 import { bucketReferences, entryOf, keysOf } from './nodes.ts';
 import { type FleetFile, fleetSchema } from './schema.ts';
@@ -49,7 +50,7 @@ export function parseFleet(text: string, named: Named = {}): Parsed<Fleet> {
   }
   const found = [...namedProblems(root, named), ...duplicateProblems(root, named)];
   const all = [...problems, ...found];
-  if (found.length > 0) return parsed<Fleet>(undefined, all);
+  if (found.some(({ severity }) => severity !== 'warning')) return parsed<Fleet>(undefined, all);
   return parsed({ ...fleetOf(checked.data), bucketReferences: bucketReferences(root, named) }, all);
 }
 
@@ -119,7 +120,8 @@ function exitProblems(root: SpecNode, named: Named): Problem[] {
 
 function patternProblems(node: SpecNode, text: string, named: Named): Problem[] {
   const compiled = compilePattern(text);
-  if (compiled.kind === 'pattern') return [];
+  const glob = globProblem(text);
+  if (compiled.kind === 'pattern') return glob === undefined ? [] : [problemAt(node, glob, named)];
   const message = `pattern ${JSON.stringify(text)}: ${compiled.message}`;
   return [problemAt(node, { code: 'pattern-invalid', message, hint: compiled.hint }, named)];
 }
