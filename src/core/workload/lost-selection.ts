@@ -52,14 +52,30 @@ interface Others {
   readonly versions: ProxyVersions;
 }
 
-/** A copy of the configuration for the new revision replaces the one for the old revision. */
-function losesPods(selecting: Selecting, pods: ChangedPods, { all, versions }: Others): boolean {
-  const selectorFor = (one: Selecting) => withRevisions(one, pods, versions);
-  if (!isNear(selecting, pods.namespace) || !loses(selectorFor(selecting), pods)) return false;
+function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boolean {
+  if (!isNear(selecting, pods.namespace) || !loses(withRevisions(selecting, pods, others.versions), pods)) return false;
+  return !isReplaced(selecting, pods, others);
+}
+
+/**
+ * A copy of the configuration for the new revision replaces the one for the old revision. Its name differs only in numbers. Other names
+ * count if the pods get as many objects as they lose.
+ */
+function isReplaced(selecting: Selecting, pods: ChangedPods, { all, versions }: Others): boolean {
   const purpose = purposeOf(selecting);
-  return (
-    purpose === undefined || !all.some((one) => purposeOf(one) === purpose && selects(selectorFor(one), pods.after))
-  );
+  if (purpose === undefined) return false;
+  const similar = all.filter((one) => purposeOf(one) === purpose);
+  const stemsWith = (labels: Labels): ReadonlySet<string> =>
+    new Set(similar.filter((one) => selects(withRevisions(one, pods, versions), labels)).map(stemOf));
+  const after = stemsWith(pods.after);
+  if (after.has(stemOf(selecting))) return true;
+  // Pods without the label are assumed to have had the revision of this object.
+  const before = stemsWith({ [revisionKey]: selecting.selector.matchLabels?.[revisionKey] ?? '', ...pods.before });
+  return before.size > 0 && after.size >= before.size;
+}
+
+function stemOf({ name }: Selecting): string {
+  return name.replaceAll(/[-.]?v?\d+/g, '');
 }
 
 /** Equal for an object and its copy for another revision. Undefined for selectors that no copy replaces. */
@@ -89,7 +105,8 @@ function withRevisions(
 function isNear({ kind, crossesNamespaces, namespace }: Selecting, ofPods: string | undefined): boolean {
   // Istio's objects in its own namespace are for the whole mesh, and so are Gateways and the subsets of a host.
   const isGlobal = namespace === controlPlaneNamespace || kind === 'Gateway' || kind === 'DestinationRule';
-  return crossesNamespaces || isGlobal || namespace === ofPods;
+  // A manifest without a namespace can be applied to any.
+  return crossesNamespaces || isGlobal || namespace === undefined || namespace === ofPods;
 }
 
 /** Pods without the label get the one of their injector, which is not known here, so only the other labels count. */

@@ -14,6 +14,9 @@ const selecting: ReadonlySet<string> = new Set([
   'endpointSelector',
 ]);
 
+/** These select peers in any namespace: the clients of an Istio route, and the lists in Cilium's rules. */
+const ofPeers: ReadonlySet<string> = new Set(['sourceLabels', 'fromEndpoints', 'toEndpoints']);
+
 /** The keys of parts that select namespaces. */
 const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespaces']);
 
@@ -35,9 +38,15 @@ function selectorsBelow(value: unknown, path: readonly string[]): readonly PodSe
     const inner = value[key];
     const at = [...path, key];
     if (ofNamespaces.has(key)) return [];
+    if (ofPeers.has(key)) return peerSelectors(inner, at);
     if (!isObject(inner) || !isSelector(at)) return selectorsBelow(inner, at);
     return [{ path: at, selector: selectorOf(inner), crossesNamespaces }];
   });
+}
+
+function peerSelectors(value: unknown, path: readonly string[]): readonly PodSelector[] {
+  if (Array.isArray(value)) return value.flatMap((item, index) => peerSelectors(item, [...path, String(index)]));
+  return [{ path, selector: workloadSelector(value), crossesNamespaces: true }];
 }
 
 /** A subset of a DestinationRule selects by a plain map of labels. */

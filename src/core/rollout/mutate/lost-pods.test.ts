@@ -230,3 +230,31 @@ test('if the new version is unknown, the warning says what to check', () => {
   assert.equal(found.length, 1);
   assert.match(found[0]?.message ?? '', /version matches \^1\\\.25\.\*: check whether this includes next/);
 });
+
+test('other configuration for the new revision does not hide the one without a copy', () => {
+  const named = (name: string, text: string) => text.replace(/\bname: [\w-]+/, `name: ${name}`);
+  const lost = (...texts: string[]) =>
+    warnings(texts.join('---\n')).map((each) => /login|stats/.exec(JSON.stringify(each))?.[0]);
+  const patch = (name: string, version: string) => named(name, filter([version]));
+  const policy = (name: string, revision: string) =>
+    named(name, bound('security.istio.io/v1 AuthorizationPolicy', { labels: `istio.io/rev: ${revision}` }));
+  assert.deepEqual(lost(patch('login', '1.25'), patch('stats', '1.2[56]')), ['login']);
+  assert.deepEqual(lost(patch('login', '^1.25'), patch('stats-25', '1.25'), patch('stats-26', '1.26')), ['login']);
+  assert.deepEqual(lost(policy('login', '1-25-2'), policy('stats', '1-25-2'), policy('stats-26', '1-26-0')), ['login']);
+  assert.deepEqual(lost(policy('login', '1-25-2'), policy('renamed', '1-26-0')), []);
+});
+
+const clients: readonly (readonly [what: string, text: string])[] = [
+  [
+    'a route',
+    object('networking.istio.io/v1 VirtualService', `{http: [{match: [{sourceLabels: {${pinned}}}]}]}`, 'bank'),
+  ],
+  ['a policy of Cilium', object('cilium.io/v2 CiliumNetworkPolicy', `{ingress: [{fromEndpoints: [${matching}]}]}`)],
+  [
+    'a Service without a namespace',
+    `apiVersion: v1\nkind: Service\nmetadata: {name: x}\nspec: {selector: {${pinned}}}\n`,
+  ],
+];
+for (const [what, text] of clients)
+  test(`${what} that selects the old revision is reported`, () =>
+    assert.equal(warnings(text)[0]?.code, 'selector-loses-pods'));
