@@ -171,6 +171,11 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     [],
   ],
   [
+    'a retired revision, in an ambient namespace',
+    { workloads: workload('old'), namespaces: [{ name: 'shop', labels: { 'istio.io/dataplane-mode': 'ambient' } }] },
+    ['revision-in-use'],
+  ],
+  [
     'no label, in an ambient namespace',
     {
       workloads: workload(undefined),

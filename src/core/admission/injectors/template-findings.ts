@@ -17,18 +17,21 @@ export interface Injection {
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
   const { key: path, selectsRevision, revision, isOutside } = workload;
   const selector = selectsRevision ? [selectorProblem] : [];
-  if (isOutside === true || isOff(injection.labelsOf(workload.namespace))) return at(path, selector);
+  const { kind, because } = membershipOf({ namespace: { labels: injection.labelsOf(workload.namespace) } });
+  if (isOutside === true) return at(path, selector);
+  // Injectors follow a revision label in ambient namespaces too, but Krispr does not correct it there.
+  if (because === 'ambient' && revision !== undefined) {
+    const hint = `change the label ${revisionKey} in its manifest: Fairway does not change workloads of ambient namespaces`;
+    const found = unusable(revision, workload, { ...injection, hasKrispr: false });
+    return at(path, [...selector, ...found.map((problem) => ({ ...problem, hint }))]);
+  }
+  if (kind === 'out') return at(path, selector);
   const label = revision === undefined ? unselected(workload, injection) : unusable(revision, workload, injection);
   return at(path, [...selector, ...label]);
 }
 
 function at(path: string, problems: readonly Problem[]): readonly Problem[] {
   return problems.map((problem) => ({ ...problem, path }));
-}
-
-/** No pod of the namespace gets a sidecar, whatever its labels are. */
-function isOff(labels: Labels): boolean {
-  return membershipOf({ namespace: { labels } }).kind === 'out';
 }
 
 /** A revision that is retired, or that no injector serves. */

@@ -5,9 +5,12 @@ import {
   injectionKey,
   injectKey,
   keysOf,
+  minorOf,
   overridingLabel,
   revisionKey,
   type Selector,
+  versionOfImage,
+  versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
 import { isUnassigned, unassigned } from '../../reach/index.ts';
@@ -39,6 +42,8 @@ export interface RevisionLabelOptions {
 
 const path = ['metadata', 'labels', revisionKey];
 const injectPath = ['metadata', 'labels', injectKey];
+const imageKey = 'sidecar.istio.io/proxyImage';
+const imagePath = ['metadata', 'annotations', imageKey];
 
 const defaults: Required<Omit<RevisionLabelOptions, 'revisionOf'>> = {
   labelsOf: () => undefined,
@@ -64,7 +69,7 @@ export function revisionLabel(options: RevisionLabelOptions): Mutator {
 function verdictOf(subject: Subject, settings: Required<RevisionLabelOptions>): Verdict {
   const selector = selectorOf(subject);
   const outside = outsideMesh(subject, settings.labelsOf) ?? selectorProblem(selector);
-  if (outside !== undefined) return outside;
+  if (outside !== undefined) return withAmbientProxy(outside, subject, settings.revisionOf);
   const assignment = settings.revisionOf(subject.namespace);
   const invalid = hasBuckets(assignment) ? invalidNamespace(subject.namespace) : undefined;
   if (invalid !== undefined) return invalid;
@@ -72,6 +77,18 @@ function verdictOf(subject: Subject, settings: Required<RevisionLabelOptions>): 
   const { revision } = assignment;
   const kept = settings.overwriteJobs ? undefined : keptJob(subject, revision);
   return kept ?? { kind: 'applies', remarks: remarksOf(subject, selector, { ...settings, revision }) };
+}
+
+/** Injectors ignore the ambient mode, so a workload with a revision label has a proxy there too. Gateways are such workloads. */
+function withAmbientProxy(verdict: Verdict, subject: Subject, revisionOf: RevisionOf): Verdict {
+  if (verdict.kind !== 'skips' || verdict.remark.code !== 'ambient') return verdict;
+  const present = textOf(subject.at('template', path)) ?? '';
+  const assignment = revisionOf(subject.namespace);
+  if (present === '' || assignment.kind !== 'assigned' || assignment.revision === present) return verdict;
+  if (textOf(subject.at('template', injectPath)) === 'false') return verdict;
+  const message = `ambient workloads are not changed, but its label ${revisionKey} requests a proxy of ${present}`;
+  const hint = `set the label to ${assignment.revision} yourself, or remove it if the pods need no proxy`;
+  return { kind: 'skips', remark: { ...warning('ambient-proxy', message), hint } };
 }
 
 /** Whether the name of the namespace decides. */
@@ -178,6 +195,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
   return [
     ...remarks,
     ...placeholder(subject, revision),
+    ...pinnedProxy(subject, revision),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),
@@ -192,6 +210,16 @@ function placeholder(subject: Subject, revision: string): readonly Remark[] {
   return [
     { ...warning('label-placeholder', message), hint: 'run this after the program that replaces the placeholder' },
   ];
+}
+
+/** The injector of each revision uses the image in the annotation, so only the control plane changes. */
+function pinnedProxy(subject: Subject, revision: string): readonly Remark[] {
+  const image = textOf(subject.at('template', imagePath));
+  if (image === undefined) return [];
+  const [pinned, wanted] = [versionOfImage(image), versionOfRevision(revision)];
+  if (pinned === undefined || wanted === undefined || minorOf(pinned) === minorOf(wanted)) return [];
+  const message = `its annotation ${imageKey} keeps the proxy at ${pinned}, also with revision ${revision}`;
+  return [{ ...warning('proxy-pinned', message), hint: `remove the annotation, or name an image of ${wanted}` }];
 }
 
 /** A cluster may have the Job of the last deploy, with the label of that time. */
