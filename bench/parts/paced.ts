@@ -1,13 +1,12 @@
 // Sends reviews at a fixed rate, whether or not earlier responses have arrived; waiting for a slow response would hide
 // it. vegeta, a Go program, generates the load, because the garbage collection of a load generator in Node dominated
 // the 99th percentile of a server that responds in one or two milliseconds.
-import { spawn, spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
+import { promisify } from 'node:util';
 import { goTool } from './go-tool.ts';
 import type { Bodies, Target } from './load.ts';
 
@@ -32,7 +31,11 @@ export async function paced(target: Target, bodies: Bodies, pace: Pace): Promise
     const ca = join(folder, 'ca.crt');
     const results = join(folder, 'results');
     writeFileSync(ca, target.ca);
-    await attack(vegeta, targets(target, bodies, pace), [...flags(pace), `-root-certs=${ca}`, `-output=${results}`]);
+    // Generating the reviews during the measurement would take a fifth of a core from the server.
+    const reviews = join(folder, 'reviews');
+    await writeFile(reviews, targets(target, bodies, pace), { flush: true });
+    const files = [`-targets=${reviews}`, `-root-certs=${ca}`, `-output=${results}`];
+    await promisify(execFile)(vegeta, ['attack', ...flags(pace), ...files]);
     return latencies(spawnSync(vegeta, ['report', '-type=json', results], { encoding: 'utf8' }).stdout, pace);
   } finally {
     rmSync(folder, { recursive: true });
@@ -44,7 +47,7 @@ function flags({ perSecond, seconds, connections }: Pace): readonly string[] {
   return ['-format=json', '-lazy', `-rate=${perSecond}`, `-duration=${seconds}s`, ...sockets];
 }
 
-/** Generates one line per review when it is consumed. */
+/** One line per review. */
 function* targets({ serverName, port, path }: Target, bodies: Bodies, { perSecond, seconds }: Pace): Generator<string> {
   const to = {
     method: 'POST',
@@ -53,16 +56,6 @@ function* targets({ serverName, port, path }: Target, bodies: Bodies, { perSecon
   };
   for (let i = 0; i < perSecond * seconds; i++)
     yield `${JSON.stringify({ ...to, body: bodies(i).toString('base64') })}\n`;
-}
-
-async function attack(vegeta: string, lines: Iterable<string>, args: readonly string[]): Promise<void> {
-  const child = spawn(vegeta, ['attack', ...args], { stdio: ['pipe', 'ignore', 'pipe'] });
-  try {
-    const [said] = await Promise.all([text(child.stderr), pipeline(Readable.from(lines), child.stdin)]);
-    if (said !== '') throw new Error(`vegeta: ${said}`);
-  } finally {
-    child.kill();
-  }
 }
 
 interface Report {

@@ -2,6 +2,7 @@
 // answer depends only on the review and the route's dependencies (configuration, nodes, settings). Reviewers that read
 // the clock must not use this cache. Its number of entries and their size are limited. Only answers to repeated reviews
 // are cached, because the garbage collection of unused entries would cost more than the cache saves.
+import { crc32 } from 'node:zlib';
 import { textCache } from '../../core/std/text-cache.ts';
 import type { ReviewResult } from './review-result.ts';
 
@@ -36,7 +37,7 @@ const maxAnswerLength = 100_000;
 const bodyStart = /^\{"kind":"AdmissionReview","apiVersion":"admission\.k8s\.io\/v1","request":\{"uid":"([\w-]{1,64})"/;
 
 export function answerCache(): AnswerCache {
-  const entries = textCache<Entry>(maxEntries);
+  const entries = textCache<Entry>(maxEntries, (text) => crc32(text) | 0);
   // `set` follows `get` with the same body.
   let last: { readonly body: string; readonly parts: BodyParts | undefined } | undefined;
   const partsOf = (body: string): BodyParts | undefined => {

@@ -25,7 +25,10 @@ interface Choice {
   readonly selector: string | undefined;
 }
 
-/** The chosen pods that have a proxy. @throws UsageError if a workload has no pods */
+/**
+ * The chosen pods that have a proxy. CronJobs and roll-outs leave pods that are over: these count only if the command names them.
+ * @throws UsageError if a workload has no pods
+ */
 export async function selectPods(
   cluster: Cluster,
   { namespace, workloads, selector }: Choice,
@@ -33,7 +36,6 @@ export async function selectPods(
   const query = selector === undefined ? '' : `?labelSelector=${encodeURIComponent(selector)}`;
   const pods = await list<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`);
   const named = new Set(workloads.map(keyOf));
-  // CronJobs and roll-outs leave pods that are over. Such a pod is reported only if the command names it.
   const meshed = pods.filter(
     (pod) => proxyOf(pod) !== undefined && (!isOver(pod) || named.has(`pod/${pod.metadata.name}`)),
   );

@@ -64,8 +64,11 @@ export function textsAt(parent: JsonObject, key: string): Record<string, string>
 export function clone<T extends JsonValue>(value: T): T {
   if (Array.isArray(value)) return value.map(clone) as T;
   if (!isObject(value)) return value;
-  const copy: JsonObject = {};
-  for (const key of Object.keys(value)) put(copy, key, clone(value[key] ?? null));
+  const copy: JsonObject = { ...value };
+  for (const key in copy) {
+    const member = copy[key] ?? null;
+    if (typeof member === 'object') put(copy, key, clone(member));
+  }
   return copy as T;
 }
 

@@ -16,10 +16,3 @@ export function seenFilter(size: number): SeenFilter {
     return false;
   };
 }
-
-/** A 32-bit hash of a text. */
-export function hashText(text: string): number {
-  let hash = 1;
-  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;
-  return hash;
-}

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { textCache } from './text-cache.ts';
 
+const hashText = (text: string): number => Number(/\d+/.exec(text)?.[0] ?? 0) + 1;
+
 test('a value is stored when its text is set for the second time', () => {
-  const cache = textCache<number>(16);
+  const cache = textCache<number>(16, hashText);
   cache.set('a', 1);
   assert.equal(cache.get('a'), undefined);
   cache.set('a', 2);
@@ -12,7 +14,7 @@ test('a value is stored when its text is set for the second time', () => {
 });
 
 test('texts with equal hashes are kept apart', () => {
-  const cache = textCache<number>(16);
+  const cache = textCache<number>(16, hashText);
   for (const _twice of [1, 2]) cache.set('Aa', 1);
   assert.equal(cache.get('BB'), undefined);
   cache.set('BB', 2);
@@ -20,7 +22,7 @@ test('texts with equal hashes are kept apart', () => {
 });
 
 test('the least recently used entry is removed', () => {
-  const cache = textCache<number>(16);
+  const cache = textCache<number>(16, hashText);
   for (let i = 0; i < 100; i++) {
     for (const _twice of [1, 2]) cache.set(`text ${i}`, i);
     cache.get('text 0');

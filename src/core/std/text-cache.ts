@@ -1,7 +1,7 @@
 // A bounded LRU cache with long texts as keys. It stores a value only when its text appears for the second time (see
 // seen-filter.ts). A `get` and the `set` after it hash the text once, because texts are long and most lookups are
 // misses.
-import { hashText, seenFilter } from './seen-filter.ts';
+import { seenFilter } from './seen-filter.ts';
 
 export interface TextCache<T> {
   readonly get: (text: string) => T | undefined;
@@ -9,8 +9,11 @@ export interface TextCache<T> {
   readonly set: (text: string, value: T) => void;
 }
 
-/** @param size the maximum number of entries, a power of two */
-export function textCache<T>(size: number): TextCache<T> {
+/**
+ * @param size the maximum number of entries, a power of two
+ * @param hashText returns a signed 32-bit number
+ */
+export function textCache<T>(size: number, hashText: (text: string) => number): TextCache<T> {
   const entries = new Map<number, { readonly text: string; readonly value: T }>();
   const seenBefore = seenFilter(size);
   const last = { text: '', hash: hashText('') };

@@ -42,10 +42,8 @@ function changesTo({ text: old, places }: KnownText, text: string): readonly Cha
   const changes: Change[] = [];
   let [from, to, next] = [0, 0, 0];
   for (;;) {
-    while (from < old.length && old.charCodeAt(from) === text.charCodeAt(to)) {
-      from++;
-      to++;
-    }
+    const length = commonLength(old.slice(from), text.slice(to));
+    [from, to] = [from + length, to + length];
     if (from === old.length && to === text.length) return changes;
     while ((places[next]?.end ?? from) < from) next++;
     const place = places[next++];
@@ -56,6 +54,15 @@ function changesTo({ text: old, places }: KnownText, text: string): readonly Cha
     changes.push({ place, value: read.value });
     [from, to] = [place.end, read.end];
   }
+}
+
+/** The length of the common beginning. Comparing pieces is much faster than comparing each character. */
+function commonLength(a: string, b: string): number {
+  let length = 0;
+  for (let step = 512; step >= 1; step /= 8)
+    while (length + step <= a.length && a.slice(length, length + step) === b.slice(length, length + step))
+      length += step;
+  return length;
 }
 
 function tryAgain(text: string, place: Place, start: number): ReturnType<typeof readAgain> {

@@ -84,7 +84,7 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
   }
   if (!isObject(value)) return value;
   if (Object.hasOwn(value, '$patch')) return undefined;
-  for (const key of Object.keys(value)) {
+  for (const key in value) {
     const inner = value[key] ?? null;
     const clean = inner === null ? undefined : withoutDirectives(inner);
     if (clean === undefined) delete value[key];

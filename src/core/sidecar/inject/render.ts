@@ -55,7 +55,8 @@ export function render(input: RenderInput): Rendered {
   for (const name of chosenTemplates(request, input.pod)) {
     const patch = renderOne(request, name, data);
     if (request.compat === 'fairway') joinProxies(template, patch);
-    template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, '') : merge(template, clone(patch));
+    const copy = clone(patch);
+    template = first && !hasDirectives(patch) ? normalize(wholePod(), copy, '') : merge(template, copy);
     first = false;
     moveOwnProxy(input, template, pod);
     pod = merge(pod, patch);
@@ -115,7 +116,8 @@ function parseRendered(name: string, text: string): JsonObject {
 /** Whether a value contains directives of a strategic merge patch, such as `$patch`. */
 function hasDirectives(value: JsonValue): boolean {
   if (Array.isArray(value)) return value.some(hasDirectives);
-  return isObject(value) && Object.keys(value).some((key) => key.startsWith('$') || hasDirectives(value[key] ?? null));
+  if (isObject(value)) for (const key in value) if (key[0] === '$' || hasDirectives(value[key] ?? null)) return true;
+  return false;
 }
 
 function merge(pod: JsonObject, patch: JsonObject): JsonObject {

@@ -37,7 +37,7 @@ function sizeOf(value: JsonValue): number {
   if (typeof value !== 'object' || value === null) return 1;
   let size = 1;
   if (Array.isArray(value)) for (const item of value) size += Math.max(minItemSize, sizeOf(item));
-  else for (const key of Object.keys(value)) size += sizeOfMember(key, value[key] ?? null);
+  else for (const key in value) size += sizeOfMember(key, value[key] ?? null);
   return size;
 }
 
