@@ -63,6 +63,7 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     site.setStoreFault('hang');
     assert.deepEqual(globSync(['versions/*', 'cache/*.part'], { cwd: disk }), ['versions/1-25-2']);
   },
+  // The store's clock is changed, because Envoy does not start with libfaketime.
   'a machine whose clock is two years behind the store downloads, but does not accept older metadata': async ({
     site,
     machine,
@@ -90,8 +91,7 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     await until('the second half', () => /from byte [1-9]/.test(site.storeLog));
   },
   'a daemon that is killed in each further state finishes the change': async ({ machine }) => {
-    // `staged` is too short for a signal; core/vm/host tests the restart in it.
-    for (const state of ['verifying', 'testing', 'joining', 'draining']) {
+    for (const state of ['verifying', 'staged', 'testing', 'joining', 'draining']) {
       await machine.logs(new RegExp(`now ${state}`));
       await machine.killDaemon();
     }

@@ -22,7 +22,11 @@ function machine({ isFull = false, isOnly = true }: { readonly isFull?: boolean;
   });
   const write: typeof fake.files.write = (path, content) =>
     disk.isFull && path === stateFile ? `${path}: no space left on device` : fake.files.write(path, content);
-  const processes = { ...fake.processes, claim: () => Promise.resolve(isOnly) };
+  const spawn: typeof fake.processes.spawn = (program) => ({
+    ...fake.processes.spawn(program),
+    ...(program.path.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: 0 }) }),
+  });
+  const processes = { ...fake.processes, spawn, claim: () => Promise.resolve(isOnly) };
   const host = { ...fake, files: { ...fake.files, write }, processes };
   const start = (env: Readonly<Record<string, string>> = {}, ...args: readonly string[]): Promise<number> =>
     runMxagent({ args, env, host, self: ['mxagent'], openStore: () => assert.fail('no store is configured') });

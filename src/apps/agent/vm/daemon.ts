@@ -146,7 +146,6 @@ export class Daemon {
     this.#feed(
       result.kind === 'installed' ? { kind: 'fetched', revision } : { ...result, kind: 'fetch-failed', revision },
     );
-    this.#feed({ kind: 'tick' }); // a staged version need not wait for the next poll
   }
 
   /** Proxies that still drain need their versions too. */

@@ -1,7 +1,8 @@
 // Public API of the host: how a virtual machine changes its proxy.
-export { dueAtMs, type Step, transition } from './machine.ts';
+export { type Step, transition } from './machine.ts';
 export { type HostReport, reportHost, reportPort } from './report.ts';
 export {
+  dueAtMs,
   type HostEffect,
   type HostInput,
   type HostPolicy,

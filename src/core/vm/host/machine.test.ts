@@ -117,3 +117,15 @@ test('after a restart during the drain, the new proxy must get ready again', () 
   const [, effects] = run(onOld, ...toNew, { kind: 'resume' }, ready('1-26-0'));
   assert.deepEqual(effects.slice(-2), ['start 1-26-0', 'intercept 1-26-0, drain 1-25-2']);
 });
+
+test('a machine without a proxy reports the failure of its first one, and tries again after two minutes', () => {
+  const [failed] = run(newHost, tag('1-25-2'), fetched('1-25-2'), tick, exited('1-25-2'), tag('1-25-2'), tick);
+  assert.deepEqual(
+    [failed.phase.at, failed.failed?.revision, dueAtMs(usualHostPolicy, failed)],
+    ['idle', '1-25-2', 123_000],
+  );
+  const [retried, effects] = transition(usualHostPolicy, failed, tick, 123_000);
+  assert.deepEqual(effects, [{ kind: 'fetch', revision: '1-25-2' }]);
+  const [served] = run(retried, fetched('1-25-2'), tick, ready('1-25-2'));
+  assert.deepEqual([served.serving, served.failed], ['1-25-2', undefined]);
+});

@@ -14,12 +14,19 @@
 // The old proxy serves until the new one has proved twice that it works. If the new one ends while the old one drains,
 // the old revision starts once more.
 import { revisionNameProblem } from '../../std/revision-name.ts';
-import type { HostEffect, HostInput, HostPolicy, HostState, Phase } from './state.ts';
+import { dueAtMs, type HostEffect, type HostInput, type HostPolicy, type HostState, type Phase } from './state.ts';
 
 export type Step = readonly [HostState, readonly HostEffect[]];
 type FetchInput = Extract<HostInput, { kind: 'downloaded' | 'fetched' | 'fetch-failed' }>;
 
 export function transition(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {
+  const [next, effects] = onInput(policy, state, input, nowMs);
+  // A machine without any proxy has nothing to lose, and its control plane may only have been down.
+  const isStuck = next !== state && next.phase.at === 'idle' && next.serving === undefined && next.failed !== undefined;
+  return [isStuck ? { ...next, phase: { at: 'idle', retryAtMs: nowMs + policy.startMs } } : next, effects];
+}
+
+function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {
   switch (input.kind) {
     case 'tag':
       return onTag(state, input.text);
@@ -38,13 +45,6 @@ export function transition(policy: HostPolicy, state: HostState, input: HostInpu
     case 'resume':
       return onResume(state, nowMs);
   }
-}
-
-/** When the next `tick` is due; undefined if none is. */
-export function dueAtMs(policy: HostPolicy, { phase }: HostState): number | undefined {
-  if (phase.at === 'downloading') return phase.retryAtMs;
-  if (phase.at === 'staged') return phase.sinceMs;
-  return phase.at === 'testing' || phase.at === 'joining' ? phase.sinceMs + policy.startMs : undefined;
 }
 
 /** A missing or invalid tag changes nothing. */
@@ -155,6 +155,7 @@ function fail(state: HostState, because: string): Step {
 function onTick(policy: HostPolicy, state: HostState, nowMs: number): Step {
   const { phase } = state;
   if (nowMs < (dueAtMs(policy, state) ?? Number.POSITIVE_INFINITY)) return [state, []];
+  if (phase.at === 'idle') return begin({ ...state, phase: idle, failed: undefined });
   if (phase.at === 'staged') return startStaged(state, phase.revision, nowMs);
   if (phase.at !== 'downloading') return fail(state, `it was not ready after ${policy.startMs / 1000} s`);
   return [{ ...state, phase: { ...phase, retryAtMs: undefined } }, [{ kind: 'fetch', revision: phase.revision }]];

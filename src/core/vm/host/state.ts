@@ -6,7 +6,7 @@ export interface HostState {
   readonly serving?: string | undefined;
   /** The last valid request. */
   readonly requested?: string | undefined;
-  /** The last revision that did not work here. It is not tried again until another one has been requested. */
+  /** The last revision that did not work here. While a proxy serves, it is not tried again until another one has been requested. */
   readonly failed?: Failure | undefined;
   readonly phase: Phase;
 }
@@ -17,7 +17,8 @@ export interface Failure {
 }
 
 export type Phase =
-  | { readonly at: 'idle' }
+  /** With `retryAtMs`, the machine's first proxy has failed. */
+  | { readonly at: 'idle'; readonly retryAtMs?: number }
   /** With `retryAtMs`, the last attempt failed, for example because the disk is full. */
   | {
       readonly at: 'downloading' | 'verifying';
@@ -74,3 +75,10 @@ export interface HostPolicy {
 export const usualHostPolicy: HostPolicy = { startMs: 120_000, retryMs: 5000, longestRetryMs: 600_000 };
 
 export const newHost: HostState = { phase: { at: 'idle' } };
+
+/** When the next `tick` is due; undefined if none is. */
+export function dueAtMs(policy: HostPolicy, { phase }: HostState): number | undefined {
+  if (phase.at === 'idle' || phase.at === 'downloading') return phase.retryAtMs;
+  if (phase.at === 'staged') return phase.sinceMs;
+  return phase.at === 'testing' || phase.at === 'joining' ? phase.sinceMs + policy.startMs : undefined;
+}
