@@ -1,6 +1,6 @@
 // Counts the running proxies of each workload.
 import { type InventoryWorkload, workloadKey } from '../../core/rollout/inventory/index.ts';
-import { isGoingBack } from '../../core/sidecar/handover/index.ts';
+import { isGoingBack, startKey } from '../../core/sidecar/handover/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
 import { maxRevisionLength, revisionNameProblem } from '../../core/std/revision-name.ts';
 import {
@@ -51,7 +51,8 @@ export async function readRunning(
 
 function addProxy(workload: Running, metadata: Named['metadata'], recorded: string): void {
   const [proxy, injected] = [validName(recorded), validName(injectedRevision(metadata) ?? recorded)];
-  const mark = metadata.annotations?.[moverKey];
+  // Until its bridge has started, a pod of `fairway move` has only its old proxy.
+  const mark = metadata.annotations?.[startKey] === undefined ? metadata.annotations?.[moverKey] : 'moving';
   increment(proxy, workload.counts);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
   if (mark === 'moving') workload.moving = increment(proxy, workload.moving);

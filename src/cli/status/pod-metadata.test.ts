@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import { startKey } from '../../core/sidecar/handover/index.ts';
 import { gatewayNameKey, injectionStatusKey, movedProxyKey, moverKey, replacedKey } from '../../core/workload/index.ts';
 import { capture } from '../testing/capture.ts';
 import { injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
@@ -36,6 +37,7 @@ for (const [title, object] of Object.entries({
   'a long former Deployment': barePod('1-25-2', { [replacedKey]: `{"deployment":"${long}"}` }),
   'a Gateway without a name': barePod('1-25-2', {}, { [gatewayNameKey]: '' }),
   'a move that has begun': barePod('1-25-2', { [moverKey]: 'moving', [movedProxyKey]: '{"revision":"1-26-0"}' }),
+  'a bridge that has not started': barePod('1-25-2', { [startKey]: '}', [movedProxyKey]: '{"revision":"1-26-0"}' }),
 }))
   test(`a pod with ${title} has not moved, and the progress is valid and small`, async () => {
     const { stdout } = await run('status -o json', object);

@@ -1,4 +1,5 @@
 // The running pods with a proxy, in little memory: replicas differ only in their names, so they share all other metadata.
+import { startKey } from '../../sidecar/handover/index.ts';
 import {
   type Controller,
   gatewayNameKey,
@@ -74,7 +75,7 @@ export class PodIndex {
 function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): Replicas['metadata'] {
   const { namespace, deletionTimestamp } = metadata;
   const [owner, injected] = [ownerOf({ metadata }), injectedRevision(metadata)];
-  const annotations = pick(metadata.annotations, [revisionKey, moverKey, replacedKey]);
+  const annotations = pick(metadata.annotations, [revisionKey, moverKey, replacedKey, startKey]);
   if (injected !== undefined)
     annotations[injectionStatusKey] = JSON.stringify({ revision: injected.slice(0, longest) });
   if (injected !== revision) annotations[movedProxyKey] = JSON.stringify({ revision: revision.slice(0, longest) });

@@ -1,6 +1,8 @@
 // Whether the pod's own proxy may restart while a bridge serves the pod. The pod is not ready for about a second then.
+
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { revisionKey, selects } from '../../workload/index.ts';
+import { startKey } from './bridge.ts';
 import { hasEnded, isPodReady, type Pod, proxyListOf, proxyOf, proxyStatusOf, variableOf } from './pod.ts';
 import { recordKey, recordOf } from './record.ts';
 
@@ -148,5 +150,5 @@ function secondLastRestartMs(pod: Pod): number {
 /** Records that a handover restarts the pod's own proxy now. */
 export function restartedMetadata(pod: Pod, nowMs: number): object {
   const record = { ...recordOf(pod), restartsMs: [nowMs] };
-  return { annotations: { [recordKey]: JSON.stringify(record) } };
+  return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }
