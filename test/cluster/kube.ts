@@ -79,8 +79,9 @@ export function kubeconfigOf(namespace: string, account: string): string {
 
 /** Returns the standard output of kubectl. @throws Error with its standard error if it fails */
 export function kubectl(args: readonly string[], input = ''): string {
-  const done = spawnSync('kubectl', args, { input, env: environment(), encoding: 'utf8' });
-  if (done.status !== 0) throw new Error(`kubectl ${args.join(' ')}: ${done.stderr}`);
+  const done = spawnSync('kubectl', args, { input, env: environment(), encoding: 'utf8', maxBuffer: 2 ** 28 });
+  if (done.status !== 0)
+    throw new Error(`kubectl ${args.join(' ')}: ${done.stderr || (done.error?.message ?? done.signal)}`);
   return done.stdout;
 }
 
