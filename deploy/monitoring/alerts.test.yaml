@@ -115,3 +115,15 @@ tests:
             exp_annotations:
               summary: The certificate of the admission server expires within two days.
               runbook: docs/runbooks/admission-certificate-expiring.md
+  - interval: 1m
+    input_series:
+      - { series: 'fairway_mover_failed_passes_total{pod="a"}', values: 0 1+0x18 2+1x40 }
+    alert_rule_test:
+      - { alertname: FairwayMoverErrors, eval_time: 39m, exp_alerts: [] }
+      - alertname: FairwayMoverErrors
+        eval_time: 41m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The mover keeps failing to read its rules, the cluster or the cloud.
+              runbook: docs/runbooks/mover-errors.md

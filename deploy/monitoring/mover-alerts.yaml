@@ -44,3 +44,10 @@ groups:
         annotations:
           summary: The Mesh has been paused for a day.
           runbook: docs/runbooks/mover-paused.md
+      - alert: FairwayMoverErrors
+        expr: sum without (instance, pod) (increase(fairway_mover_failed_passes_total[5m])) > 0
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: The mover keeps failing to read its rules, the cluster or the cloud.
+          runbook: docs/runbooks/mover-errors.md
