@@ -1,5 +1,5 @@
 // Starts an admission server that knows the owners of 150,000 pods, and measures its latency at 500 reviews per second.
-import { memoryOptions } from '../../src/core/admission/install/index.ts';
+import { admissionOptions } from '../../src/core/admission/install/index.ts';
 import { chartTexts, istioSource } from '../../test/istio/chart.ts';
 import type { Row } from '../measure.ts';
 import { type Bodies, connect } from './load.ts';
@@ -21,7 +21,7 @@ export async function withLargeCluster(measure: (fairway: Fairway) => Promise<Ro
     cluster: { deployments, replicaSetsEach, configMaps },
     flags: ['--inject', revision],
     // The flags of the Deployment from `fairway admission manifests`.
-    nodeFlags: memoryOptions.split(' '),
+    nodeFlags: admissionOptions.split(' '),
   });
   try {
     await waitUntil(async () => (await fairway.metric('fairway_admission_owners')) === owners, 'all owners');

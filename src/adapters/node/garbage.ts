@@ -9,6 +9,14 @@ export function collectGarbage(): void {
   collector()();
 }
 
+/**
+ * For a server that keeps nothing of a request. If some objects survive a collection by chance, V8 puts all later ones from the same place in the
+ * code into the old generation. After one start in four, that caused a pause of 25 ms every 1,000 injections.
+ */
+export function allocateYoung(): void {
+  process.getBuiltinModule('node:v8').setFlagsFromString('--no-allocation-site-pretenuring');
+}
+
 const collectEveryBytes = 4 * 2 ** 20;
 /** Bun frees buffers early itself. */
 const isNode = process.versions['bun'] === undefined;

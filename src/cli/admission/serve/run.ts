@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { pino } from 'pino';
 import type { Connection } from '../../../adapters/kube/connect.ts';
-import { collectGarbage } from '../../../adapters/node/garbage.ts';
+import { allocateYoung, collectGarbage } from '../../../adapters/node/garbage.ts';
 import { type ConfigMapFiles, configMapFiles } from '../../../apps/admission/config-map.ts';
 import type { RulePorts } from '../../../apps/admission/follow-rules.ts';
 import type { LeaderElector } from '../../../apps/admission/leader-elector.ts';
@@ -141,6 +141,7 @@ async function serveWebhooks(
       ? startAuthority(authorityOptions(flags, { cluster: connection, nowMs: io.nowMs, log: rules.log }))
       : undefined;
   try {
+    allocateYoung();
     const running = await serveAdmission(webhookSettings(flags), {
       ...rules,
       ...certificatePorts(authority, flags, io.cwd),

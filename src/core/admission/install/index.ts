@@ -17,4 +17,4 @@ export { groupResourceOf, resourceOf } from './resource.ts';
 export { type Account, accountWithRoles, holdsRole, leaseRules, type Role, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
-export { memoryOptions, priorityClass } from './workload.ts';
+export { admissionOptions, memoryOptions, priorityClass } from './workload.ts';

@@ -132,13 +132,16 @@ function mounts({ tlsSecret, clientCa }: InstallOptions) {
  */
 export const memoryOptions = '--max-old-space-size=512 --max-semi-space-size=8';
 
+/** V8 optimizes most functions at once, after about 10,000 reviews. With its four threads, that delays answers by 100 ms on two cores. */
+export const admissionOptions = `${memoryOptions} --v8-pool-size=1`;
+
 function container(options: InstallOptions): KubeObject {
   const volumeMounts = mounts(options).map(({ mount }) => mount);
   return {
     name: 'admission',
     image: options.image,
     args: serverArguments(options),
-    env: [{ name: 'NODE_OPTIONS', value: memoryOptions }],
+    env: [{ name: 'NODE_OPTIONS', value: admissionOptions }],
     ports: [
       ...(options.mode === 'webhook' ? [{ name: 'webhook', containerPort: ports.webhook }] : []),
       { name: 'metrics', containerPort: ports.metrics },

@@ -378,7 +378,7 @@ spec:
             - --tls-key=/etc/fairway-tls/tls.key
           env:
             - name: NODE_OPTIONS
-              value: --max-old-space-size=512 --max-semi-space-size=8
+              value: --max-old-space-size=512 --max-semi-space-size=8 --v8-pool-size=1
           ports:
             - name: webhook
               containerPort: 8443

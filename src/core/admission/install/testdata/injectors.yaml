@@ -619,7 +619,7 @@ spec:
             - --inject=1-26-0
           env:
             - name: NODE_OPTIONS
-              value: --max-old-space-size=512 --max-semi-space-size=8
+              value: --max-old-space-size=512 --max-semi-space-size=8 --v8-pool-size=1
           ports:
             - name: webhook
               containerPort: 8443

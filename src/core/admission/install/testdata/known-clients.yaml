@@ -504,7 +504,7 @@ spec:
             - --client-ca=/etc/fairway-client-ca/ca.crt
           env:
             - name: NODE_OPTIONS
-              value: --max-old-space-size=512 --max-semi-space-size=8
+              value: --max-old-space-size=512 --max-semi-space-size=8 --v8-pool-size=1
           ports:
             - name: webhook
               containerPort: 8443
