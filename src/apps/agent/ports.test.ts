@@ -7,7 +7,7 @@ import { createDnsProxy } from './dns/dns.ts';
 import { createPorts } from './ports.ts';
 import { fakeHost } from './testing/fake-host.ts';
 
-function startAgent(dnsProblem?: string) {
+function startAgent(...dnsProblems: string[]) {
   const fake = fakeHost();
   const handlers = new Map<number, RequestHandler>();
   const open = new Set<number>();
@@ -17,14 +17,17 @@ function startAgent(dnsProblem?: string) {
     return Promise.resolve({ port, close: () => open.delete(port), end: () => open.delete(port) });
   };
   const proxy = { isReady: false, readiness: () => Promise.resolve({ ready: proxy.isReady, reason: 'not ready' }) };
-  const dns = { start: () => Promise.resolve(dnsProblem ?? void open.add(15_053)), close: () => open.delete(15_053) };
+  const dns = {
+    start: () => Promise.resolve(dnsProblems.shift() ?? void open.add(15_053)),
+    close: () => open.delete(15_053),
+  };
   const options = { port: 15_020, privatePort: 15_201, probes: { probes: new Map() }, metrics: { targets: [] } };
   const context = { host: { ...fake, net: { ...fake.net, serve } }, log: () => undefined };
   const ports = createPorts(options as never, context, { proxy, dns, xds: {} } as never);
   void ports.status.start();
   const check = async (port: number) =>
     (await handlers.get(port)?.({ path: '/healthz/ready' } as ServerRequest))?.status;
-  return { ports, proxy, open, check };
+  return { fake, ports, proxy, open, check };
 }
 
 test('shared ports are open from the first successful check until the handover', async () => {
@@ -38,10 +41,21 @@ test('shared ports are open from the first successful check until the handover',
   assert.equal(await check(15_020), 200, 'a request that was accepted before');
 });
 
-test('an agent that cannot share a port does not get ready', async () => {
-  const { proxy, check } = startAgent('the port is in use');
+test('an agent that cannot share a port gets ready only when that port is free', async () => {
+  const { fake, proxy, open, check } = startAgent('the port is in use');
   proxy.isReady = true;
-  assert.equal(await check(15_201), 503);
+  const [status] = await Promise.all([check(15_201), fake.advance(1000)]);
+  assert.deepEqual([status, ...open], [503, 15_201]);
+  assert.deepEqual([await check(15_201), ...open], [200, 15_201, 15_020, 15_053]);
+});
+
+test('a check that ends after the handover opens no port', async () => {
+  const { ports, proxy, open, check } = startAgent();
+  proxy.isReady = true;
+  const checked = check(15_201);
+  ports.handOver();
+  await checked;
+  assert.deepEqual([...open], [15_201]);
 });
 
 test('the DNS port closes only after forwarded queries have their answers', async () => {

@@ -6,6 +6,9 @@ import type { Context, Part } from './part.ts';
 import type { StatusOptions } from './status/options.ts';
 import { createStatusServer, type ReportedParts, type StatusServer } from './status/status.ts';
 
+/** mxagent checks more often, and each failed attempt is logged. */
+const listenAgainMs = 1000;
+
 export interface Ports {
   readonly status: StatusServer;
   /** What listens before the proxy is ready. */
@@ -33,9 +36,10 @@ function sharePorts(options: StatusOptions, context: Context, parts: Parts): Por
   const shared = serverAt(options.port, () => (isHandedOver ? Promise.resolve({ ready: true }) : proxy.readiness()));
   const own = serverAt(options.privatePort, async () => {
     const verdict = await proxy.readiness();
-    if (!verdict.ready) return verdict;
+    if (!verdict.ready || isHandedOver) return verdict;
     opening ??= startAll([shared, dns], context);
     const reason = await opening;
+    if (reason !== undefined) opening = undefined; // the next check tries again
     return reason === undefined ? verdict : { ready: false, reason };
   });
   const handOver = (): void => {
@@ -46,11 +50,14 @@ function sharePorts(options: StatusOptions, context: Context, parts: Parts): Por
   return { status: { ...own, stop }, early: undefined, handOver };
 }
 
-async function startAll(parts: readonly (Part | undefined)[], { log }: Context): Promise<string | undefined> {
-  for (const part of parts) {
+/** If one part cannot start, those before it stop. */
+async function startAll(parts: readonly (Part | undefined)[], { host, log }: Context): Promise<string | undefined> {
+  for (const [index, part] of parts.entries()) {
     const problem = await part?.start();
     if (problem === undefined) continue;
+    for (const started of parts.slice(0, index)) started?.stop();
     log('error', 'cannot share a port; stop the program that uses it', { problem });
+    await new Promise<void>((resolve) => host.clock.after(listenAgainMs, resolve));
     return problem;
   }
   return undefined;
