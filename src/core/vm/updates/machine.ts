@@ -79,11 +79,13 @@ export function updateOf(machine: Machine): UpdateState {
   const { report } = machine;
   if (!isUpdating(machine)) return 'none';
   if (report === undefined) return 'silent';
-  if (!report.isIdle) return 'running';
   const revision = revisionOf(machine);
+  const hasFailed = report.failed?.revision === revision;
+  // A machine without a proxy repeats its attempt. Its group must stay stopped meanwhile.
+  if (!report.isIdle) return hasFailed && report.serving === undefined ? 'failed' : 'running';
   if (report.serving === revision) return 'arrived';
   if (report.pinned !== undefined) return 'pinned';
-  return report.failed?.revision === revision ? 'failed' : 'running';
+  return hasFailed ? 'failed' : 'running';
 }
 
 /** Undefined if the text is not a report. */
