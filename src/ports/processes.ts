@@ -20,6 +20,7 @@ export interface HostProcesses {
   readonly areShared: () => boolean;
   /** Whether a process of another container runs. Only for pods whose containers share their processes. */
   readonly othersRun: () => boolean;
+  /** The negative PID of a child means its process group. */
   readonly kill: (pid: number, signal: 'SIGTERM' | 'SIGKILL') => void;
   /** Kills all processes whose working folder is this one. */
   readonly killIn: (folder: string) => void;

@@ -115,6 +115,15 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     await machine.logs(/1-27-0 failed[^]*connecting to the control plane/);
     assert.deepEqual([machine.report().failed?.revision, machine.status().proxies], ['1-27-0', proxies]);
   },
+  'a tag that changes while intercept.sh fails leaves the old proxy running': async ({ machine }) => {
+    const { proxies } = machine.status();
+    machine.setTag('1-28-0');
+    await machine.logs(/these rules are wrong/);
+    machine.setTag('1-26-0');
+    await machine.logs(/1-28-0 failed: .*intercept.sh/);
+    await until('one proxy', () => machine.status().proxies.length === 1);
+    assert.deepEqual([machine.report().serving, machine.status().proxies], ['1-26-0', proxies]);
+  },
 };
 
 const diskBytes = 2 ** 20;
@@ -125,6 +134,7 @@ test('a single machine loses no request during faults', async (t) => {
   await site.publish('1-25-2', '1.39.3');
   await site.publish('1-26-0', '1.40.0');
   await site.publish('1-27-0', '1.40.0', failsAfterTrial);
+  await site.publish('1-28-0', '1.40.0', { 'intercept.sh': '#!/bin/sh\necho these rules are wrong\nexit 1\n' });
   const disk = mountDisk(t);
   const machine = await site.addMachine({
     env: { MXAGENT_STATE_FOLDER: disk, ISTIO_META_DNS_CAPTURE: 'true', CAPTURE_ALL_DNS: 'true' },

@@ -103,3 +103,21 @@ test('systemd learns that the daemon has started and still works', async () => {
   const sent = fake.ran.filter((command) => command.startsWith('systemd-notify'));
   assert.deepEqual(sent, ['systemd-notify --ready', 'systemd-notify WATCHDOG=1', 'systemd-notify WATCHDOG=1']);
 });
+
+test('an intercept.sh that hangs delays no other effect, and is killed with its children after a minute', async () => {
+  const { fake } = machine({});
+  void runMxagent({ args: ['run'], env: {}, host: fake, self: [], openStore: () => assert.fail('no store') });
+  await fake.advance(9000);
+  assert.ok(fake.ran.some((command) => command.includes('try 1-26-0')));
+  assert.equal(fake.signals.length, 0, 'the old proxy does not drain');
+  await fake.advance(60_000);
+  assert.match(fake.signals.join(), /^\d+ SIGKILL -4711$/);
+});
+
+test('a first proxy whose intercept.sh hangs is reported as failed', async () => {
+  const { fake } = machine({});
+  fake.files.remove(stateFile);
+  void runMxagent({ args: ['run'], env: {}, host: fake, self: [], openStore: () => assert.fail('no store') });
+  await fake.advance(70_000);
+  assert.match(JSON.stringify((await fake.ask({ path: '/status' }))?.body), /intercept.sh did not end within 60 s/);
+});

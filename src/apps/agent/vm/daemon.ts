@@ -1,5 +1,4 @@
 // The daemon: feeds the state machine of core/vm/host, writes each new state to the disk, then performs its effects.
-import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import {
   dueAtMs,
   type HostEffect,
@@ -12,10 +11,10 @@ import {
 } from '../../../core/vm/host/index.ts';
 import type { ArtifactSource } from '../../../ports/artifacts.ts';
 import type { Context } from '../part.ts';
+import { replaceRules } from './interception.ts';
 import { versionPath } from './layout.ts';
 import { Proxies } from './proxies.ts';
 import { serveReport } from './report.ts';
-import { proxyEnvironment } from './running.ts';
 import { readPin, readState, writeState } from './state-file.ts';
 import type { ReadTag } from './tag.ts';
 import { Trial, type TrialOptions } from './trial.ts';
@@ -37,10 +36,8 @@ export class Daemon {
   readonly #trial: Trial;
   #state: HostState;
   #pinned: string | undefined;
-  /** Effects are performed one after the other. */
-  #effects: Promise<void> = Promise.resolve();
-  /** So are downloads and removals of versions, because they use the same files. Other effects do not wait for them. */
-  #versionChanges: Promise<void> = Promise.resolve();
+  /** The tasks of a queue run one after the other. Changes of versions and of rules can take long, so other effects do not wait for them. */
+  readonly #queues = { effects: Promise.resolve(), versions: Promise.resolve(), rules: Promise.resolve() };
   /** Why the last state could not be written. */
   #problem: string | undefined;
   #lastMessage = '';
@@ -88,9 +85,7 @@ export class Daemon {
       this.#lastMessage = '';
     }
     this.#state = next;
-    this.#effects = this.#effects
-      .then(() => this.#performAll(effects))
-      .catch((error: unknown) => log('error', 'unexpected error', { problem: String(error) }));
+    for (const effect of effects) this.#enqueue('effects', () => this.#perform(effect));
   }
 
   /** Keeps the last written state, as if the daemon had been killed before this input, and continues from there later. */
@@ -105,36 +100,31 @@ export class Daemon {
     });
   }
 
-  async #performAll(effects: readonly HostEffect[]): Promise<void> {
-    for (const effect of effects) {
-      if (effect.kind === 'intercept' && !(await this.#intercept(effect.revision))) return;
-      if (effect.kind === 'drain') await this.#proxies.drain(effect.revision);
-      this.#perform(effect);
-    }
-  }
-
-  #perform(effect: HostEffect): void {
+  #perform(effect: HostEffect): Promise<void> | void {
     switch (effect.kind) {
       case 'fetch':
-        return this.#changeVersions(() => this.#fetch(effect.revision));
+        return this.#enqueue('versions', () => this.#fetch(effect.revision));
       case 'start':
         return this.#proxies.start(effect.revision);
       case 'test':
         return void this.#trial.start(effect.revision);
+      case 'intercept':
+        return this.#intercept(effect.revision);
+      case 'drain':
+        return this.#proxies.drain(effect.revision);
       case 'stop':
         this.#trial.stop();
         return void this.#proxies.stop(effect.revision);
       case 'keep':
-        return this.#changeVersions(() => this.#keep(effect.revisions));
+        return this.#enqueue('versions', () => this.#keep(effect.revisions));
       case 'log':
         return this.#logOnce(effect);
-      default:
     }
   }
 
-  #changeVersions(change: () => Promise<void>): void {
-    this.#versionChanges = this.#versionChanges
-      .then(change)
+  #enqueue(queue: 'effects' | 'versions' | 'rules', task: () => Promise<void> | void): void {
+    this.#queues[queue] = this.#queues[queue]
+      .then(task)
       .catch((error: unknown) => this.#context.log('error', 'unexpected error', { problem: String(error) }));
   }
 
@@ -160,22 +150,18 @@ export class Daemon {
     this.#lastMessage = message;
   }
 
-  async #intercept(revision: string): Promise<boolean> {
-    const { host, log } = this.#context;
+  /** A proxy that has ended or drains meanwhile gets no rules, and its result is not used. */
+  #intercept(revision: string): void {
     const slot = this.#proxies.slotOf(revision);
-    if (slot === undefined) return true;
-    const { ended } = host.processes.spawn({
-      path: `${versionPath(this.#options.folders, revision)}/${artifactFiles.intercept}`,
-      args: [],
-      env: proxyEnvironment(this.#options.folders, revision, slot),
-      user: undefined,
+    const isCurrent = (): boolean => this.#proxies.slotOf(revision) === slot;
+    this.#enqueue('rules', async () => {
+      await this.#queues.effects; // the last change of rules may have begun a drain
+      if (slot === undefined || !isCurrent()) return;
+      const because = await replaceRules(this.#context.host, this.#options.folders, { revision, slot });
+      if (because !== undefined) await pause(this.#context, interceptAgainMs);
+      if (!isCurrent()) return;
+      this.#feed(because === undefined ? { kind: 'intercepted', revision } : { kind: 'exited', revision, because });
     });
-    const end = await ended;
-    if (end.kind === 'code' && end.code === 0) return true;
-    log('error', 'the interception rules were not replaced', { revision, end: JSON.stringify(end) });
-    await pause(this.#context, interceptAgainMs);
-    this.#feed({ kind: 'exited', revision, because: 'its interception rules cannot be used' });
-    return false;
   }
 }
 

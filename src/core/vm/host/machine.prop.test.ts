@@ -9,6 +9,7 @@ interface Proxy {
   readonly isApart: boolean;
   isDraining: boolean;
   isReady: boolean;
+  awaitsRules?: boolean;
 }
 
 function newMachine() {
@@ -34,11 +35,16 @@ function newMachine() {
       if (present.length === 0) feed({ kind: 'drained', revision: effect.revision });
     }
   };
+  const beginRules = (revision: string): void => {
+    for (const each of proxies) if (each.revision === revision) each.awaitsRules = true;
+  };
   const feed = (input: HostInput): void => {
     nowMs += 1000;
     const [next, effects] = transition(usualHostPolicy, state, input, nowMs);
     state = next;
-    for (const effect of effects) carryOut(effect);
+    for (const effect of effects)
+      if (effect.kind === 'intercept') beginRules(effect.revision);
+      else carryOut(effect);
   };
   return {
     feed,
@@ -63,6 +69,13 @@ function newMachine() {
       proxy.isReady = true;
       feed({ kind: 'ready', revision: proxy.revision });
     },
+    intercept: (isGood: boolean) => {
+      const proxy = proxies.find((each) => each.awaitsRules === true && !each.isDraining);
+      if (proxy === undefined) return;
+      proxy.awaitsRules = false;
+      const { revision } = proxy;
+      feed(isGood ? { kind: 'intercepted', revision } : { kind: 'exited', revision, because: 'a fault' });
+    },
     end: (index: number) => {
       const proxy = proxies[index % Math.max(1, proxies.length)];
       if (proxy === undefined) return;
@@ -82,6 +95,7 @@ function newMachine() {
     /** The daemon is killed and starts again; its proxies go on, unless the machine restarts. */
     restart: (isMachine: boolean) => {
       downloads.clear();
+      for (const each of proxies) each.awaitsRules = false;
       if (isMachine) proxies = [];
       feed({ kind: 'resume' });
     },
@@ -92,6 +106,7 @@ const event = fc.oneof(
   fc.record({ kind: fc.constant('request' as const), text: fc.constantFrom('1-24-5', '1-25-2', '1-26-0', '', 'NO') }),
   fc.record({ kind: fc.constant('download' as const), isGood: fc.boolean() }),
   fc.record({ kind: fc.constant('getReady' as const) }),
+  fc.record({ kind: fc.constant('intercept' as const), isGood: fc.boolean() }),
   fc.record({ kind: fc.constant('end' as const), index: fc.nat(3) }),
   fc.record({ kind: fc.constant('wait' as const) }),
   fc.record({ kind: fc.constant('restart' as const), isMachine: fc.boolean() }),
@@ -101,7 +116,7 @@ type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
 
 function perform(machine: ReturnType<typeof newMachine>, next: Event): void {
   if (next.kind === 'request') machine.request(next.text);
-  else if (next.kind === 'download') machine.download(next.isGood);
+  else if (next.kind === 'download' || next.kind === 'intercept') machine[next.kind](next.isGood);
   else if (next.kind === 'end') machine.end(next.index);
   else if (next.kind === 'restart') machine.restart(next.isMachine);
   else machine[next.kind]();
@@ -109,7 +124,7 @@ function perform(machine: ReturnType<typeof newMachine>, next: Event): void {
 
 test('from its first proxy on, the machine always has one that accepts connections', () => {
   fc.assert(
-    fc.property(fc.array(event, { maxLength: 120, size: 'max' }), (events) => {
+    fc.property(fc.array(event, { maxLength: 240, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) {
         perform(machine, each);
@@ -122,13 +137,14 @@ test('from its first proxy on, the machine always has one that accepts connectio
 
 test('without further faults, the machine gets the requested revision', () => {
   fc.assert(
-    fc.property(fc.array(event, { maxLength: 80, size: 'max' }), (events) => {
+    fc.property(fc.array(event, { maxLength: 160, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) perform(machine, each);
       machine.request('1-27-1');
       for (let i = 0; i < 40; i++) {
         machine.download(true);
         machine.getReady();
+        machine.intercept(true);
         machine.endDrained();
         if (['downloading', 'staged'].includes(machine.state().phase.at)) machine.wait();
       }

@@ -22,16 +22,17 @@ function run(start: HostState, ...inputs: readonly HostInput[]): readonly [HostS
 const tag = (text?: string): HostInput => ({ kind: 'tag', text });
 const fetched = (revision: string): HostInput => ({ kind: 'fetched', revision });
 const ready = (revision: string): HostInput => ({ kind: 'ready', revision });
+const intercepted = (revision: string): HostInput => ({ kind: 'intercepted', revision });
 const exited = (revision: string, because = 'exit code 1'): HostInput => ({ kind: 'exited', revision, because });
 const drained = (revision: string): HostInput => ({ kind: 'drained', revision });
 const tick: HostInput = { kind: 'tick' };
 const downloaded: HostInput = { kind: 'downloaded', revision: '1-26-0' };
 const onOld: HostState = { ...newHost, serving: '1-25-2', requested: '1-25-2' };
-const toNew = [tag('1-26-0'), fetched('1-26-0'), tick, ready('1-26-0'), ready('1-26-0')];
+const toNew = [tag('1-26-0'), fetched('1-26-0'), tick, ready('1-26-0'), ready('1-26-0'), intercepted('1-26-0')];
 
 test('a new machine starts its first proxy, and takes over connections only when it is ready', () => {
-  const [state, effects] = run(newHost, tag('1-25-2'), fetched('1-25-2'), tick, ready('1-25-2'));
-  assert.deepEqual(effects, ['fetch 1-25-2', '', 'start 1-25-2', 'intercept 1-25-2, keep 1-25-2']);
+  const [state, effects] = run(newHost, tag('1-25-2'), fetched('1-25-2'), tick, ready('1-25-2'), intercepted('1-25-2'));
+  assert.deepEqual(effects, ['fetch 1-25-2', '', 'start 1-25-2', 'intercept 1-25-2', 'keep 1-25-2']);
   assert.deepEqual([state.serving, state.phase.at], ['1-25-2', 'idle']);
 });
 
@@ -42,7 +43,8 @@ test('a new revision is tested apart, then serves beside the old one, which drai
     '',
     'test 1-26-0',
     'stop 1-26-0, start 1-26-0',
-    'intercept 1-26-0, drain 1-25-2',
+    'intercept 1-26-0',
+    'drain 1-25-2',
     'keep 1-26-0+1-25-2',
   ]);
   assert.equal(state.serving, '1-26-0');
@@ -66,6 +68,7 @@ test('missing, empty and invalid tags change nothing', () => {
 const failures: readonly (readonly [when: string, inputs: readonly HostInput[], effects: string])[] = [
   ['in its test', [...toNew.slice(0, 3), exited('1-26-0')], 'stop 1-26-0'],
   ['beside the old one', [...toNew.slice(0, 4), exited('1-26-0')], 'stop 1-26-0, start 1-25-2'],
+  ['in its interception rules', [...toNew.slice(0, 5), exited('1-26-0')], 'stop 1-26-0, start 1-25-2'],
   ['while the old one drains', [...toNew, exited('1-26-0')], 'stop 1-26-0, start 1-25-2'],
   [
     'because its signature is wrong',
@@ -109,13 +112,13 @@ test('a tag that changes back during the drain is followed at once', () => {
 });
 
 test('a tag that changes back while the new proxy joins is followed when that proxy is ready', () => {
-  const [, effects] = run(onOld, ...toNew.slice(0, 4), tag('1-25-2'), ready('1-26-0'));
-  assert.deepEqual(effects.slice(-2), ['', 'intercept 1-26-0, drain 1-25-2, keep 1-26-0+1-25-2, fetch 1-25-2']);
+  const [, effects] = run(onOld, ...toNew.slice(0, 4), tag('1-25-2'), ...toNew.slice(4));
+  assert.deepEqual(effects.slice(-3), ['', 'intercept 1-26-0', 'drain 1-25-2, keep 1-26-0+1-25-2, fetch 1-25-2']);
 });
 
 test('after a restart during the drain, the new proxy must get ready again', () => {
-  const [, effects] = run(onOld, ...toNew, { kind: 'resume' }, ready('1-26-0'));
-  assert.deepEqual(effects.slice(-2), ['start 1-26-0', 'intercept 1-26-0, drain 1-25-2']);
+  const [, effects] = run(onOld, ...toNew, { kind: 'resume' }, ...toNew.slice(4));
+  assert.deepEqual(effects.slice(-3), ['start 1-26-0', 'intercept 1-26-0', 'drain 1-25-2']);
 });
 
 test('a machine without a proxy reports the failure of its first one, and tries again after two minutes', () => {
@@ -126,6 +129,14 @@ test('a machine without a proxy reports the failure of its first one, and tries 
   );
   const [retried, effects] = transition(usualHostPolicy, failed, tick, 123_000);
   assert.deepEqual(effects, [{ kind: 'fetch', revision: '1-25-2' }]);
-  const [served] = run(retried, fetched('1-25-2'), tick, ready('1-25-2'));
+  assert.deepEqual(retried.failed, failed.failed);
+  const [served] = run(retried, fetched('1-25-2'), tick, ready('1-25-2'), intercepted('1-25-2'));
   assert.deepEqual([served.serving, served.failed], ['1-25-2', undefined]);
+});
+
+test('a proxy whose rules fail never counts as serving, and a tag that has changed meanwhile is followed', () => {
+  const [state, effects] = run(onOld, ...toNew.slice(0, 5), tag('1-27-0'), exited('1-26-0'));
+  assert.deepEqual([state.serving, effects.at(-1)], ['1-25-2', 'stop 1-26-0, start 1-25-2, fetch 1-27-0']);
+  const [first] = run(newHost, ...toNew.slice(0, 4), exited('1-26-0'));
+  assert.deepEqual([first.serving, first.failed?.revision], [undefined, '1-26-0']);
 });

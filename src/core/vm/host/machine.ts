@@ -8,7 +8,7 @@
 // - verifying: the archive is checked and unpacked; other problems than a wrong artifact are tried again
 // - staged: the version is complete on the disk, and nothing of it runs
 // - testing: the new proxy loads its configuration where no connection of a client reaches it
-// - joining: the new proxy listens on the same ports as the old one
+// - joining: the new proxy listens on the same ports as the old one; when it is ready, the interception rules change
 // - draining: the old proxy has closed its ports and waits for its connections
 //
 // The old proxy serves until the new one has proved twice that it works. If the new one ends while the old one drains,
@@ -36,6 +36,8 @@ function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: 
       return onFetch(policy, state, input, nowMs);
     case 'ready':
       return onReady(state, input.revision, nowMs);
+    case 'intercepted':
+      return onIntercepted(state, input.revision, nowMs);
     case 'drained':
       return onDrained(state, input.revision);
     case 'exited':
@@ -67,10 +69,11 @@ function onTag(state: HostState, text = ''): Step {
 function begin(state: HostState): Step {
   const { requested, serving, failed } = state;
   if (requested === undefined || requested === serving || requested === failed?.revision) return [state, []];
-  return [
-    { ...state, phase: { at: 'downloading', revision: requested, attempts: 1 } },
-    [{ kind: 'fetch', revision: requested }],
-  ];
+  return download(state, requested);
+}
+
+function download(state: HostState, revision: string): Step {
+  return [{ ...state, phase: { at: 'downloading', revision, attempts: 1 } }, [{ kind: 'fetch', revision }]];
 }
 
 function onFetch(policy: HostPolicy, state: HostState, input: FetchInput, nowMs: number): Step {
@@ -95,18 +98,16 @@ function startStaged(state: HostState, revision: string, nowMs: number): Step {
 }
 
 function onReady(state: HostState, revision: string, nowMs: number): Step {
-  const { serving } = state;
-  if (isAt(state, 'testing', revision))
-    return [
-      { ...state, phase: { at: 'joining', revision, sinceMs: nowMs } },
-      [stop(revision), { kind: 'start', revision }],
-    ];
-  const intercept = { kind: 'intercept', revision } as const;
-  if (isAt(state, 'draining', revision) || (revision === serving && state.phase.at !== 'draining'))
-    return [state, [intercept]];
+  const joining = { at: 'joining', revision, sinceMs: nowMs } as const;
+  if (isAt(state, 'testing', revision)) return [{ ...state, phase: joining }, [stop(revision), start(revision)]];
+  const needsRules = isAt(state, 'joining', revision) || (revision === state.serving && state.phase.at !== 'draining');
+  return [state, needsRules ? [{ kind: 'intercept', revision }] : []];
+}
+
+function onIntercepted(state: HostState, revision: string, nowMs: number): Step {
   if (!isAt(state, 'joining', revision)) return [state, []];
-  if (serving === undefined) return after(finish(state, revision), [intercept]);
-  const effects = [intercept, { kind: 'drain', revision: serving }] as const;
+  if (state.serving === undefined) return finish({ ...state, failed: undefined }, revision);
+  const effects = [{ kind: 'drain', revision: state.serving }] as const;
   if (state.requested !== revision) return after(finish(state, revision), effects);
   return [{ ...state, phase: { at: 'draining', revision, sinceMs: nowMs } }, effects];
 }
@@ -129,13 +130,7 @@ function onExit(state: HostState, { revision, because }: Extract<HostInput, { ki
   const { phase, serving } = state;
   if (hasNewProxy(phase) && phase.revision === revision) return fail(state, because);
   if (revision !== serving) return [state, []];
-  return [
-    state,
-    [
-      { kind: 'log', level: 'error', message: `${revision} ended: ${because}` },
-      { kind: 'start', revision },
-    ],
-  ];
+  return [state, [{ kind: 'log', level: 'error', message: `${revision} ended: ${because}` }, start(revision)]];
 }
 
 /** The old revision goes on. */
@@ -146,8 +141,7 @@ function fail(state: HostState, because: string): Step {
   const failed = { ...state, phase: idle, failed: { revision, because } };
   // Does nothing if the old proxy has not closed its ports yet.
   const hasJoined = phase.at === 'joining' || phase.at === 'draining';
-  const restore: readonly HostEffect[] =
-    hasJoined && serving !== undefined ? [{ kind: 'start', revision: serving }] : [];
+  const restore = hasJoined && serving !== undefined ? [start(serving)] : [];
   const message = `${revision} failed: ${because}`;
   return after(begin(failed), [stop(revision), ...restore, { kind: 'log', level: 'error', message }]);
 }
@@ -155,7 +149,8 @@ function fail(state: HostState, because: string): Step {
 function onTick(policy: HostPolicy, state: HostState, nowMs: number): Step {
   const { phase } = state;
   if (nowMs < (dueAtMs(policy, state) ?? Number.POSITIVE_INFINITY)) return [state, []];
-  if (phase.at === 'idle') return begin({ ...state, phase: idle, failed: undefined });
+  // The failure stays in the report until a proxy serves, because mxrc counts it.
+  if (phase.at === 'idle') return state.failed === undefined ? [state, []] : download(state, state.failed.revision);
   if (phase.at === 'staged') return startStaged(state, phase.revision, nowMs);
   if (phase.at !== 'downloading') return fail(state, `it was not ready after ${policy.startMs / 1000} s`);
   return [{ ...state, phase: { ...phase, retryAtMs: undefined } }, [{ kind: 'fetch', revision: phase.revision }]];
@@ -167,13 +162,13 @@ function onTick(policy: HostPolicy, state: HostState, nowMs: number): Step {
  */
 function onResume(state: HostState, nowMs: number): Step {
   const { phase, serving } = state;
-  const start: readonly HostEffect[] = serving === undefined ? [] : [{ kind: 'start', revision: serving }];
-  if (!hasNewProxy(phase)) return after(begin({ ...state, phase: idle }), start);
+  const restore = serving === undefined ? [] : [start(serving)];
+  if (!hasNewProxy(phase)) return after(begin({ ...state, phase: idle }), restore);
   const { revision } = phase;
   const isTest = phase.at === 'testing';
   return [
     { ...state, phase: { at: isTest ? 'testing' : 'joining', revision, sinceMs: nowMs } },
-    [...(phase.at === 'draining' ? [] : start), { kind: isTest ? 'test' : 'start', revision }],
+    [...(phase.at === 'draining' ? [] : restore), { kind: isTest ? 'test' : 'start', revision }],
   ];
 }
 
@@ -187,9 +182,8 @@ function isAt({ phase }: HostState, at: Phase['at'], revision: string): boolean 
   return phase.at === at && phase.at !== 'idle' && phase.revision === revision;
 }
 
-function stop(revision: string): HostEffect {
-  return { kind: 'stop', revision };
-}
+const start = (revision: string): HostEffect => ({ kind: 'start', revision });
+const stop = (revision: string): HostEffect => ({ kind: 'stop', revision });
 
 function after([state, effects]: Step, first: readonly HostEffect[]): Step {
   return [state, [...first, ...effects]];

@@ -37,6 +37,7 @@ export type HostInput =
   /** `isFinal`: the artifact itself is wrong, for example its signature, so another attempt cannot help. */
   | { readonly kind: 'fetch-failed'; readonly revision: string; readonly because: string; readonly isFinal: boolean }
   | { readonly kind: 'ready'; readonly revision: string }
+  | { readonly kind: 'intercepted'; readonly revision: string }
   | { readonly kind: 'exited'; readonly revision: string; readonly because: string }
   /** The proxy that `drain` has ended. */
   | { readonly kind: 'drained'; readonly revision: string }
@@ -55,7 +56,7 @@ export type HostEffect =
   | { readonly kind: 'start'; readonly revision: string }
   /** As `start`, but no connection of a client reaches the proxy. */
   | { readonly kind: 'test'; readonly revision: string }
-  /** Replace the interception rules by those of this revision, in one transaction. */
+  /** Replace the interception rules by those of this revision, in one transaction. Answered by `intercepted` or `exited`. */
   | { readonly kind: 'intercept'; readonly revision: string }
   /** Close the ports, wait for the connections up to the configured limit, and end. Answered by `drained`. */
   | { readonly kind: 'drain'; readonly revision: string }
