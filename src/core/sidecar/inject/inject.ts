@@ -42,8 +42,8 @@ import { undoInjection } from './undo-injection.ts';
 export function inject(request: InjectRequest): Injected {
   checkSize(request.pod, chosenTemplates(request, request.pod).length);
   const meshPort = statusPortOf(request.config.mesh);
-  const before = { ...normalize(wholePod(), request.pod, '') };
-  before['metadata'] = { ...objectAt(before, 'metadata') };
+  const before = normalize(wholePod(), request.pod, '');
+  before['metadata'] ??= {};
   before['spec'] ??= {};
   if (request.namespace !== '') objectAt(before, 'metadata')['namespace'] ??= request.namespace;
   const original = request.compat === 'fairway' ? toClassicProxy(undoInjection(before, meshPort), request) : before;

@@ -55,8 +55,7 @@ export function render(input: RenderInput): Rendered {
   for (const name of chosenTemplates(request, input.pod)) {
     const patch = renderOne(request, name, data);
     if (request.compat === 'fairway') joinProxies(template, patch);
-    const copy = clone(patch);
-    template = first && !hasDirectives(patch) ? normalize(wholePod(), copy, '') : merge(template, copy);
+    template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, '') : merge(template, clone(patch));
     first = false;
     moveOwnProxy(input, template, pod);
     pod = merge(pod, patch);

@@ -10,41 +10,33 @@ import { canonicalQuantity } from './quantity.ts';
 /** The path of a value. It is only formatted for errors, because most pods have none. */
 type Place = string | { readonly parent: Place; readonly key: string | number };
 
-/**
- * Returns the value in canonical form. The value is not changed. Its parts that have this form are not copied.
- * @throws InjectError with the path of a value that has a wrong type
- */
+/** Returns a new object in canonical form. @throws InjectError with the path of a value that has a wrong type */
 export function normalize(type: Type, value: JsonValue | undefined, path: Place): JsonObject {
-  const object = value ?? {};
-  if (!isObject(object)) throw mismatch(path, 'an object', object);
-  let copy: JsonObject | undefined;
-  for (const key in object) {
+  if (value === null || value === undefined) return defaults(type);
+  if (!isObject(value)) throw mismatch(path, 'an object', value);
+  const result: JsonObject = {};
+  for (const key in value) {
     const field = type.fields.get(key);
-    const member = object[key] ?? null;
+    const member = value[key] ?? null;
     const normalized = field === undefined || member === null ? undefined : normalizeField(field, member, path);
-    if (normalized !== member) copy ??= membersBefore(object, key);
-    if (copy !== undefined && normalized !== undefined) copy[key] = normalized;
+    if (normalized !== undefined) result[key] = normalized;
   }
-  let result = copy ?? object;
-  for (const field of type.required) if (result[field.name] === undefined) result = withZero(result, field);
+  for (const field of type.required) if (result[field.name] === undefined) addZero(result, field);
   return result;
 }
 
-function membersBefore(object: JsonObject, end: string): JsonObject {
-  const members: JsonObject = {};
-  for (const key in object) {
-    if (key === end) break;
-    put(members, key, object[key] ?? null);
-  }
-  return members;
+function defaults(type: Type): JsonObject {
+  const result: JsonObject = {};
+  for (const field of type.required) addZero(result, field);
+  return result;
 }
 
-const zeros: Partial<Record<Kind['of'], JsonValue>> = { string: '', int: 0, bool: false };
-
 /** Adds a scalar that Go encodes even if it is empty; lists, maps and structs are not added. */
-function withZero(object: JsonObject, { name, kind }: Field): JsonObject {
-  const zero = 'pointer' in kind && kind.pointer ? undefined : zeros[kind.of];
-  return zero === undefined ? object : { ...object, [name]: zero };
+function addZero(result: JsonObject, { name, kind }: Field): void {
+  if ('pointer' in kind && kind.pointer) return;
+  if (kind.of === 'string') result[name] = '';
+  else if (kind.of === 'int') result[name] = 0;
+  else if (kind.of === 'bool') result[name] = false;
 }
 
 function normalizeField({ name, kind, always }: Field, value: JsonValue, path: Place): JsonValue | undefined {
@@ -93,21 +85,20 @@ function normalizeKind(kind: Kind, value: JsonValue, path: Place): JsonValue {
 
 function normalizeList(item: Kind, value: JsonValue, path: Place): JsonValue {
   if (!Array.isArray(value)) throw mismatch(path, 'a list', value);
-  const items = value.map((each, key) => normalizeKind(item, each, { parent: path, key }));
-  return items.every((each, i) => each === value[i]) ? value : items;
+  const items: JsonValue[] = [];
+  for (let i = 0; i < value.length; i++) items.push(normalizeKind(item, value[i] ?? null, { parent: path, key: i }));
+  return items;
 }
 
 function normalizeMap(item: Kind, value: JsonValue, path: Place): JsonValue {
   if (!isObject(value)) throw mismatch(path, 'a map', value);
-  let copy: JsonObject | undefined;
+  const result: JsonObject = {};
   for (const key in value) {
     const member = value[key] ?? null;
     const isText = item.of === 'string' && typeof member === 'string';
-    const normalized = isText ? member : normalizeKind(item, member, { parent: path, key });
-    if (normalized !== member) copy ??= membersBefore(value, key);
-    if (copy !== undefined) put(copy, key, normalized);
+    put(result, key, isText ? member : normalizeKind(item, member, { parent: path, key }));
   }
-  return copy ?? value;
+  return result;
 }
 
 function normalizeScalar(scalar: Scalar, value: JsonValue, path: Place): JsonValue {
