@@ -140,3 +140,8 @@ test('a proxy whose rules fail never counts as serving, and a tag that has chang
   const [first] = run(newHost, ...toNew.slice(0, 4), exited('1-26-0'));
   assert.deepEqual([first.serving, first.failed?.revision], [undefined, '1-26-0']);
 });
+
+test('a machine without a proxy does not download a wrong artifact again', () => {
+  const refused = { kind: 'fetch-failed', revision: '1-25-2', because: 'a device', isFinal: true } as const;
+  assert.equal(dueAtMs(usualHostPolicy, run(newHost, tag('1-25-2'), refused, tag('1-25-2'), tick)[0]), undefined);
+});

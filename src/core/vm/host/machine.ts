@@ -23,7 +23,8 @@ export function transition(policy: HostPolicy, state: HostState, input: HostInpu
   const [next, effects] = onInput(policy, state, input, nowMs);
   // A machine without any proxy has nothing to lose, and its control plane may only have been down.
   const isStuck = next !== state && next.phase.at === 'idle' && next.serving === undefined && next.failed !== undefined;
-  return [isStuck ? { ...next, phase: { at: 'idle', retryAtMs: nowMs + policy.startMs } } : next, effects];
+  const isRetried = isStuck && input.kind !== 'fetch-failed'; // a wrong artifact stays wrong
+  return [isRetried ? { ...next, phase: { at: 'idle', retryAtMs: nowMs + policy.startMs } } : next, effects];
 }
 
 function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {
