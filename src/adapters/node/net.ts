@@ -69,6 +69,10 @@ function open(request: HttpRequest): Promise<StreamResult> {
     clearTimeout(timer);
     resolve({ kind: 'failed', problem: messageOf(error) });
   });
+  outgoing.on('upgrade', (_response, socket) => {
+    socket.destroy();
+    outgoing.emit('error', new Error('the server switched to another protocol'));
+  });
   outgoing.end(request.body);
   return promise;
 }

@@ -117,6 +117,8 @@ function headersFor(
 const hopByHop: ReadonlySet<string> = new Set([
   'connection',
   'keep-alive',
+  'proxy-connection',
+  'http2-settings',
   'transfer-encoding',
   'te',
   'trailer',

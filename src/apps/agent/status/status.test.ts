@@ -110,7 +110,14 @@ test('an HTTP probe is forwarded with its headers, host and path, and returns th
     timeoutSeconds: 2,
   };
   const { status, body, requests } = await probe(handler, () => answer(418, 'teapot'), {
-    headers: { host: '10.0.0.7:15020', 'user-agent': 'kube-probe/1.37', 'x-probe': 'yes', connection: 'close' },
+    headers: {
+      host: '10.0.0.7:15020',
+      'user-agent': 'kube-probe/1.37',
+      'x-probe': 'yes',
+      connection: 'close',
+      'proxy-connection': 'close',
+      'http2-settings': '',
+    },
   });
   assert.equal(status, 418);
   assert.equal(new TextDecoder().decode(body as Uint8Array), 'teapot');
