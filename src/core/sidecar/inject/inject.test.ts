@@ -730,3 +730,11 @@ test('the annotation nativeSidecar: "True" gives a native sidecar', () => {
   const { pod } = run(podOf({ annotations: { 'sidecar.istio.io/nativeSidecar': 'True' } }));
   assert.equal(proxyOf(pod)['restartPolicy'], 'Always');
 });
+
+test("the statusPort of a pod's ProxyConfig gets the probes, and is not intercepted", () => {
+  const app = { readinessProbe: { httpGet: { port: 8080 } } };
+  const { pod } = run(podOf({ annotations: { 'proxy.istio.io/config': 'statusPort: 16020' }, app }));
+  assert.match(JSON.stringify(specOf(pod).initContainers), /"-d","[\d,]*16020/);
+  assert.match(JSON.stringify(specOf(pod).containers), /"port":16020/);
+  assert.deepEqual(run(pod).pod, pod);
+});

@@ -50,7 +50,7 @@ export function inject(request: InjectRequest): Injected {
   checkAnnotations(annotationsOf(original) as Record<string, string>);
   const context = contextOf(request, original);
   const { mesh, overrides } = context;
-  const stripped = strippedPod(original, meshPort, overrides);
+  const stripped = withStatusPort(strippedPod(original, meshPort, overrides), context);
   const { pod: merged, template } = render({ request: context.request, mesh, pod: clone(original), stripped });
   const pod = applyOverrides(merged, { original, template, saved: overrides });
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
@@ -61,6 +61,21 @@ export function inject(request: InjectRequest): Injected {
 
 function statusPortOf(mesh: Mesh): number {
   return Number(proxyConfigOf(mesh)['statusPort'] ?? 0);
+}
+
+const statusPortKey = 'status.sidecar.istio.io/port';
+
+/** The agent follows the pod's ProxyConfig too, which Istio's injector ignores. */
+function agentPort(pod: JsonObject, { request, mesh, isFairway }: Context): number {
+  return Number(textAt(annotationsOf(pod), statusPortKey) ?? statusPortOf(isFairway ? mesh : request.config.mesh));
+}
+
+/** The pod for templates, which exclude the agent's port from interception only if it is in the annotation. */
+function withStatusPort(pod: JsonObject, context: Context): JsonObject {
+  const port = agentPort(pod, context);
+  if (port === statusPortOf(context.request.config.mesh)) return pod;
+  const annotations = { [statusPortKey]: String(port), ...annotationsOf(pod) };
+  return { ...pod, metadata: { ...objectAt(pod, 'metadata'), annotations } };
 }
 
 /** Without native sidecars, moves the user's own proxy from the init containers to the containers. */
@@ -212,7 +227,8 @@ function finish(context: Context, stage: Stage): readonly string[] {
   return warnings;
 }
 
-function rewrite({ request }: Context, pod: JsonObject, original: JsonObject): readonly string[] {
+function rewrite(context: Context, pod: JsonObject, original: JsonObject): readonly string[] {
+  const { request } = context;
   const annotations = annotationsOf(pod);
   const annotation = parseGoBool(textAt(annotations, 'sidecar.istio.io/rewriteAppHTTPProbers') ?? '');
   if (
@@ -223,10 +239,9 @@ function rewrite({ request }: Context, pod: JsonObject, original: JsonObject): r
   )
     return [];
   const meshPort = statusPortOf(request.config.mesh);
-  const annotated = textAt(annotations, 'status.sidecar.istio.io/port');
   return rewriteProbes(pod, {
     meshPort,
-    statusPort: annotated === undefined ? meshPort : Number(annotated),
+    statusPort: agentPort(pod, context),
     isReinjected: annotationsOf(original)[injectionStatusKey] !== undefined,
     compat: request.compat,
   });
@@ -238,8 +253,7 @@ function applyFixes(context: Context, { pod, original, template }: Stage): reado
   fixLabels(pod, template);
   dropSecondSources(pod);
   const annotations = annotationsOf(pod);
-  const annotated = textAt(annotations, 'status.sidecar.istio.io/port');
-  const statusPort = Number(annotated ?? statusPortOf(mesh));
+  const statusPort = agentPort(pod, context);
   const isSidecar = findContainer(template, 'initContainers', proxyName) !== undefined;
   const warnings = setLifecycle(pod, {
     options: request.lifecycle ?? {},
