@@ -18,6 +18,7 @@ import type { Problem } from '../../std/errors.ts';
 import { type KindRule, type KindTable, kindTable, revisionKey, ruleFor } from '../../workload/index.ts';
 import { documentSubject } from './document-subject.ts';
 import { duplicatesOf } from './duplicates.ts';
+import { leftEncrypted } from './encrypted.ts';
 import { leftToOwner } from './left-to-owner.ts';
 import type { Mutator, Remark } from './mutator.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
@@ -125,7 +126,7 @@ function mutateObject(run: Run, document: ParsedDocument, object: ManifestObject
   run.counts.workloads++;
   if (run.options.kinds?.includes(rule) === true) noteUnlistedTemplate(run, document, object, rule.template);
   const subject = documentSubject(document, object, { rule, namespace: run.options.namespace });
-  const left = leftToOwner(subject);
+  const left = leftToOwner(subject) ?? leftEncrypted(subject);
   if (left !== undefined) {
     run.remarks.push(placed(left, subject, document.number));
     return undefined;
