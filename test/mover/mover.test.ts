@@ -23,7 +23,12 @@ const more: readonly Workload[] = [
   { name: 'agent', kind: 'DaemonSet', sidecar: 'native', traffic: 'kept connections' },
   { name: 'batch', kind: 'Job', sidecar: 'native', traffic: 'kept connections' },
 ];
-const workloads = [...everyKind, ...more].map((each) => ({ ...each, preStopSeconds: 5 }));
+/** `status` does not count pods whose template names an old image, so the first test annotates only the pod. */
+const workloads = [...everyKind, ...more].map((each) => ({
+  ...each,
+  ...(each.name === 'same-image' ? { annotations: {} } : {}),
+  preStopSeconds: 5,
+}));
 const deployments = workloads.filter(({ kind }) => kind === 'Deployment');
 const repository = newRepository([]);
 const config = ['--config', repository.folder];
@@ -99,6 +104,8 @@ const applications = () =>
 
 test('in place, there and back, although the leader is killed: no request is lost, no application restarts', async (t) => {
   const running = applications();
+  const pinned = `sidecar.istio.io/proxyImage=rig.test/proxyv2:${older}`;
+  kubectl(['-n', namespace, 'annotate', 'pod', '-l', 'app=same-image', pinned]);
   await withoutLoss(t, workloads, async () => {
     edit(newer);
     await mover.logs('move begins');

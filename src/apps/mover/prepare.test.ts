@@ -117,3 +117,10 @@ test('a pod of a held namespace moves only to the revision of the hold', async (
       /refused.*held on b-2.*hold release -n shop/,
     );
 });
+
+test('a pod that keeps its own image moves with a warning', async () => {
+  const pinned = { ...old.metadata.annotations, 'sidecar.istio.io/proxyImage': destination.image };
+  const pod = { ...old, metadata: { ...old.metadata, annotations: pinned } };
+  const prepared = await prepare(pod, 'b-2', { isBack: false });
+  assert.deepEqual(prepared.kind === 'moves' && prepared.warnings.map(({ code }) => code), ['proxy-pinned']);
+});

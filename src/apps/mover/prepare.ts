@@ -1,6 +1,7 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
 
 import { describeHold, type Hold, releaseCommand } from '../../core/rollout/hold/index.ts';
+import { pinnedProblems } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
   bridgeFor,
@@ -20,7 +21,7 @@ import {
   selectorRefusal,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { proxyRevision, type Selecting } from '../../core/workload/index.ts';
+import { pinnedImageOf, proxyRevision, type Selecting } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-pod.ts';
@@ -32,7 +33,7 @@ export type Prepared =
       readonly kind: 'moves';
       readonly from: string;
       readonly move: PodMove;
-      /** Istio's configuration that will not apply to the pod, and what will undo the move. */
+      /** Istio's configuration that will not apply to the pod, what will undo the move, and an image that stays. */
       readonly warnings: readonly Problem[];
     }
   /** The pod already has the proxy that it should get. */
@@ -117,7 +118,9 @@ async function tryBridge(
   const bridge = { spec: { ephemeralContainers: [bridgeFor(pod, injected)] } };
   await patchAt(cluster, `/api/v1/namespaces/${namespace}/pods/${name}/ephemeralcontainers?dryRun=All`, bridge);
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
-  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings: [...lost, ...undone] };
+  const pinned =
+    pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
+  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings: [...lost, ...undone, ...pinned] };
 }
 
 function refused(refusal: Refusal): Prepared {

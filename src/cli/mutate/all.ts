@@ -13,7 +13,7 @@ import {
   shutdownGuard,
 } from '../../core/rollout/mutate/index.ts';
 import { ManifestError, type Problem } from '../../core/std/errors.ts';
-import type { ProxyVersions } from '../../core/workload/index.ts';
+import { type ProxyVersions, versionOfRevision } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import type { RevisionFlags, Revisions } from './revisions.ts';
 import type { Source } from './sources.ts';
@@ -102,9 +102,10 @@ async function builtInMutators(source: Source, setting: Setting, labelsOf: Names
   const { revisionOf, fleet } = revisions;
   const isRetired = (revision: string) => fleet?.revisions?.get(revision)?.retired === true;
   const unlabelled = await unlabelledIn(fleet);
-  const label = revisionLabel({ revisionOf, labelsOf, overwriteJobs, unlabelled, isRetired });
+  const versionOf = fleet === undefined ? versionOfRevision : (await versionsIn(fleet)).versionOf;
+  const label = revisionLabel({ revisionOf, labelsOf, overwriteJobs, unlabelled, isRetired, versionOf });
   const stamps = stamp ? [deployStamp({ atMs: await stampTime(source, flags, io), nowMs: io.nowMs(), labelsOf })] : [];
-  return [label, ...guards(setting, labelsOf), ...stamps];
+  return [label, ...guards(setting, labelsOf, versionOf), ...stamps];
 }
 
 /** Loads the module only if there is a fairway.yml, because its patterns take 15 ms to load. */
@@ -115,7 +116,11 @@ async function unlabelledIn(fleet: Fleet | undefined): Promise<(namespace: strin
 }
 
 /** The shutdown guard, if fairway.yml enables it. */
-function guards({ revisions: { fleet, revisionOf } }: Setting, labelsOf: NamespaceLabels): readonly Mutator[] {
+function guards(
+  { revisions: { fleet, revisionOf } }: Setting,
+  labelsOf: NamespaceLabels,
+  versionOf: ProxyVersions['versionOf'],
+): readonly Mutator[] {
   if (fleet?.shutdownGuard === undefined) return [];
   const { kubernetesMinor } = fleet;
   return [
@@ -123,6 +128,7 @@ function guards({ revisions: { fleet, revisionOf } }: Setting, labelsOf: Namespa
       ...fleet.shutdownGuard,
       revisionOf,
       labelsOf,
+      proxies: { ...fleet, versionOf },
       ...(kubernetesMinor === undefined ? {} : { kubernetesMinor }),
     }),
   ];

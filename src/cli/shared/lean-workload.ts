@@ -1,12 +1,14 @@
 // A workload of a cluster, with the fields that are used: containers and managedFields need ten times the memory of the rest.
 import { type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import { asObject, type JsonObject, type JsonValue, valueAt, withoutUndefined } from '../../core/std/json.ts';
+import { pinnedImageOf } from '../../core/workload/index.ts';
 import type { Named } from './list-objects.ts';
 
 export interface Workload extends Named {
   readonly kind: string;
   /** What Krispr remembers of it. */
   readonly record: OwnerRecord | undefined;
+  readonly pinnedImage?: string | undefined;
   readonly spec?: {
     readonly replicas?: number;
     readonly paused?: boolean;
@@ -46,6 +48,7 @@ export function leanWorkload(
     metadata,
     spec: { ...spec, template: lean },
     status: object['status'],
+    pinnedImage: pinnedImageOf(template),
     record: ownerRecord(type, object),
   } as unknown as Workload;
 }

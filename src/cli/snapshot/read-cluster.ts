@@ -100,6 +100,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       revision,
       injected: outsideMesh ? undefined : injected,
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
+      pinnedImage: workload.pinnedImage,
       graceSeconds: spec?.template?.spec?.terminationGracePeriodSeconds,
     }),
   };

@@ -8,7 +8,7 @@ import {
   withOwners,
   workloadKey,
 } from '../rollout/inventory/index.ts';
-import { isLowerVersion, stuckAmong, tagTest } from '../rollout/plan/index.ts';
+import { isLowerVersion, stuckAmong, tagTest, versionFinder } from '../rollout/plan/index.ts';
 import type { Unreached } from '../rollout/reach/index.ts';
 import { createResolver, slots } from '../rollout/spec/index.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -31,7 +31,11 @@ export interface Counted {
 /** Workloads whose namespace has no revision are left out. */
 export function countWorkloads({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Counted[] {
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
-  const movement = { kinds: fleet.kinds, isTag: tagTest([{ rollouts, fleet }]) };
+  const movement = {
+    kinds: fleet.kinds,
+    isTag: tagTest([{ rollouts, fleet }]),
+    versionIn: versionFinder(resolve, fleet, inventory),
+  };
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
       const { namespace, kind, running, injected } = workload;
@@ -40,7 +44,11 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const { bucket, revision } = assignment;
       const stuck = isMachines ? undefined : stuckAmong([workload], movement)[0]?.because;
       const activity = inventory.activity?.get(workloadKey(workload)) ?? {};
-      const remaining = remainingOf(workload, resolveTag(revision, inventory.revisions), name);
+      const remaining = remainingOf(
+        { ...workload, ...(stuck && { stuck }) },
+        resolveTag(revision, inventory.revisions),
+        name,
+      );
       return { kind, bucket, isMachines, size: sum(Object.entries(running)), remaining, injected, stuck, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
@@ -71,6 +79,8 @@ function remainingOf(workload: InventoryWorkload, to: string, cluster: string): 
   const from = Object.keys(arriving > 0 ? { ...running, ...renewing } : running).filter((revision) => revision !== to);
   const place = cluster === '' ? {} : { cluster };
   const identity = { ...place, namespace, kind, name, ...(owner === undefined || owner === '' ? {} : { owner }) };
+  if (workload.stuck === 'pinned-image')
+    return { ...identity, from: Object.keys(running), to, pods: sum(Object.entries(running)) };
   return { ...identity, from, to, pods: sum(others) + arriving };
 }
 

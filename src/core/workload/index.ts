@@ -4,7 +4,7 @@ export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway } from './gateway-api.ts';
-export { minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
+export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
 export {
   controlPlaneNamespace,
@@ -47,8 +47,15 @@ export {
   withoutOverriding,
 } from './namespace-label.ts';
 export { losingNamespace, type NamespaceSelection, namespaceSelections, reselectHint } from './namespace-selectors.ts';
-export { firstNativeIstioMinor, firstNativeSidecarMinor, stableNativeSidecarMinor } from './native-sidecars.ts';
+export {
+  firstNativeSidecarMinor,
+  isNativeByDefault,
+  nativeSidecarHint,
+  nativeSidecarKey,
+  stableNativeSidecarMinor,
+} from './native-sidecars.ts';
 export { controllerKey, controllerReference } from './owner.ts';
+export { pinnedImage, pinnedImageOf } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel, selectorsByRevision } from './pod-selectors.ts';
 export {
@@ -61,4 +68,5 @@ export {
 } from './proxy-revision.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
+export { shortDrain } from './short-drain.ts';
 export { type Controller, limitName, ownerOf, replacedKey, topControllers } from './top-controllers.ts';

@@ -17,3 +17,14 @@ export function versionOfRevision(name: string): string | undefined {
 export function minorOf(version: string): number {
   return Number(version.split('.')[1]);
 }
+
+/** Whether the image is known to have this version, or a later patch of it. */
+export function isImageOf(image: string, version: string | undefined): boolean {
+  const own = versionOfImage(image);
+  if (own === undefined || version === undefined) return false;
+  return minorOf(own) === minorOf(version) && patchOf(own) >= patchOf(version);
+}
+
+function patchOf(version: string): number {
+  return Number(version.split('.')[2]);
+}

@@ -106,7 +106,7 @@ function isNear({ kind, crossesNamespaces, namespace }: Selecting, ofPods: strin
   // Istio's objects in its own namespace are for the whole mesh, and so are Gateways and the subsets of a host.
   const isGlobal = namespace === controlPlaneNamespace || kind === 'Gateway' || kind === 'DestinationRule';
   // A manifest without a namespace can be applied to any.
-  return crossesNamespaces || isGlobal || namespace === undefined || namespace === ofPods;
+  return crossesNamespaces || isGlobal || namespace === undefined || ofPods === undefined || namespace === ofPods;
 }
 
 /** Pods without the label get the one of their injector, which is not known here, so only the other labels count. */

@@ -51,7 +51,7 @@ async function tryInPlace(
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
   // `fairway move` only warns of configuration that the pod loses, because a person reads its output.
-  const lost = isBack ? undefined : prepared.warnings.find(({ code }) => code !== 'move-undone');
+  const lost = isBack ? undefined : prepared.warnings.find(({ code }) => code === 'config-loses-pods');
   if (lost === undefined) return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
   return refused('in-place', {
     because: `${lost.path}: ${lost.message}`,

@@ -13,7 +13,7 @@ export {
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
-export { type NativeSidecarSetting, type NodeFacts, nativeSidecarMode } from './native.ts';
+export { differsFromAuto, type NativeSidecarSetting, type NodeFacts, nativeSidecarMode } from './native.ts';
 export type { PolicyFacts } from './policy-findings.ts';
 export type { Probe } from './probe-findings.ts';
 export type { RunningProxies } from './proxy-findings.ts';

@@ -4,9 +4,8 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
-  firstNativeIstioMinor,
   firstNativeSidecarMinor,
-  minorOf,
+  isNativeByDefault,
   stableNativeSidecarMinor,
   versionOfImage,
 } from '../../workload/index.ts';
@@ -21,6 +20,8 @@ export interface NodeFacts {
 export interface NativeSidecarSetting {
   readonly injector: string;
   readonly mode: 'auto' | 'always' | 'never';
+  /** The mode is not just the default of its version. */
+  readonly isExplicit?: boolean;
 }
 
 /** The mode of an istiod by its setting and its image. */
@@ -28,10 +29,21 @@ export function nativeSidecarMode(
   setting: string | undefined,
   image: string | undefined,
 ): NativeSidecarSetting['mode'] {
-  const version = versionOfImage(image ?? '');
-  const usual = version !== undefined && minorOf(version) < firstNativeIstioMinor ? 'false' : 'auto';
+  const usual = isNativeByDefault(versionOfImage(image ?? '')) ? 'auto' : 'false';
   const value = setting ?? usual;
   return value === 'true' ? 'always' : value === 'auto' ? 'auto' : 'never';
+}
+
+/** Whether an injector that decides by the nodes would inject another kind of sidecar, or ignore a choice of the user. */
+export function differsFromAuto(
+  { mode, isExplicit = false }: NativeSidecarSetting,
+  nodes: readonly NodeFacts[],
+): boolean {
+  return mode !== 'auto' && (isExplicit || nodes.every(isStableOn));
+}
+
+function isStableOn({ minor = 0 }: NodeFacts): boolean {
+  return minor >= stableNativeSidecarMinor;
 }
 
 export function nativeFindings(
@@ -43,7 +55,7 @@ export function nativeFindings(
 
 /** Pods get the other kind of sidecar when they move from one control plane to another. */
 function changeOfKind(nodes: readonly NodeFacts[], settings: readonly NativeSidecarSetting[]): readonly Problem[] {
-  const isStable = nodes.every(({ minor = 0 }) => minor >= stableNativeSidecarMinor);
+  const isStable = nodes.every(isStableOn);
   const classic = settings.filter(({ mode }) => mode === 'never').map(({ injector }) => injector);
   const native = settings
     .filter(({ mode }) => mode === 'always' || (mode === 'auto' && isStable))

@@ -64,10 +64,7 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
     name,
     pods: replicas,
     outsideMesh: membershipOf({ pod, namespace: { name: namespace } }).kind === 'out',
-    ...(owner === undefined ? {} : { owner }),
-    ...(revision === undefined ? {} : { revision }),
-    ...(stuck === undefined ? {} : { stuck }),
-    ...(pod?.graceSeconds === undefined ? {} : { graceSeconds: pod.graceSeconds }),
+    ...withoutUndefined({ owner, revision, stuck, pinnedImage: pod?.pinnedImage, graceSeconds: pod?.graceSeconds }),
   };
 }
 

@@ -31,6 +31,8 @@ export interface InventoryWorkload {
   readonly unfinishedMoves?: number;
   /** Why it does not move automatically, if the manifest or snapshot shows a reason. */
   readonly stuck?: Unreached;
+  /** The proxy image that its pod template names. */
+  readonly pinnedImage?: string;
   /** Its pods get no sidecar, for example because of hostNetwork. */
   readonly outsideMesh: boolean;
   /** terminationGracePeriodSeconds of its pods. */

@@ -57,6 +57,7 @@ const clusterShape = {
           .describe(
             'Why it does not move automatically. Not needed for Pods, Jobs and kinds that Krispr does not watch.',
           ),
+        pinnedImage: name.optional().describe('The proxy image that its pod template names.'),
         outsideMesh: z
           .boolean()
           .optional()

@@ -1,5 +1,5 @@
 // Whether an upgrade changes the kind of sidecar, and so how pods start and end.
-import { firstNativeIstioMinor, minorOf, stableNativeSidecarMinor } from '../../workload/index.ts';
+import { isNativeByDefault } from '../../workload/index.ts';
 import { type Fleet, proxyVersions } from '../fleet/index.ts';
 import type { BucketChange } from './buckets.ts';
 import type { Move } from './moves.ts';
@@ -11,11 +11,10 @@ interface Changes {
 
 /** False if a version is unknown, or if the nodes of the fleet are too old. */
 export function getsNativeSidecars({ moves, buckets }: Changes, fleet: Fleet): boolean {
-  if (fleet.kubernetesMinor !== undefined && fleet.kubernetesMinor < stableNativeSidecarMinor) return false;
   const { versionOf } = proxyVersions(fleet);
   const isNative = (revision = ''): boolean | undefined => {
     const version = versionOf(revision);
-    return version === undefined ? undefined : minorOf(version) >= firstNativeIstioMinor;
+    return version === undefined ? undefined : isNativeByDefault(version, fleet.kubernetesMinor);
   };
   const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
   return [...Map.groupBy(changes, ({ to }) => to)].some(

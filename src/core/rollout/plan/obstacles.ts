@@ -1,9 +1,9 @@
 // Namespaces and workloads that keep their revision although rollouts.yml assigns another one.
 
 import { hasVersion } from '../../std/revision-name.ts';
-import { membershipOf, type OverridingLabel, overridingLabel, revisionKey } from '../../workload/index.ts';
-import type { FleetKind, FleetMover } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, type Namespace, workloadKey } from '../inventory/index.ts';
+import { isImageOf, membershipOf, type OverridingLabel, overridingLabel, revisionKey } from '../../workload/index.ts';
+import { type Fleet, type FleetKind, type FleetMover, proxyVersions } from '../fleet/index.ts';
+import { type Inventory, type InventoryWorkload, type Namespace, resolveTag, workloadKey } from '../inventory/index.ts';
 import { isMovable, isWatchedKind, type UnreachedWorkload, unreachedBecause } from '../reach/index.ts';
 import type { Assignment } from '../spec/index.ts';
 import type { Side } from './side.ts';
@@ -21,6 +21,8 @@ export interface Shadowed extends OverridingLabel {
 interface Movement {
   readonly kinds: readonly FleetKind[];
   readonly isTag: (label: string) => boolean;
+  /** The version of Istio that a namespace should get. */
+  readonly versionIn: (namespace: string) => string | undefined;
   /** If given, the workloads that it moves are not stuck. */
   readonly mover?: FleetMover;
 }
@@ -28,14 +30,38 @@ interface Movement {
 /** `workloads` are those that should move. */
 export function stuckAmong(
   workloads: readonly InventoryWorkload[],
-  { kinds, isTag, mover }: Movement,
+  { kinds, isTag, versionIn, mover }: Movement,
 ): readonly StuckWorkload[] {
-  return workloads.flatMap(({ namespace, kind, name, stuck, pods, revision }) => {
+  return workloads.flatMap((workload) => {
+    const { namespace, kind, name, pods, revision } = workload;
+    const stuck = keepsImage(workload, versionIn) ? 'pinned-image' : workload.stuck;
     const hasTag = revision !== undefined && isTag(revision);
     const because = stuck ?? unreachedBecause({ kind, isWatched: isWatchedKind(kind, kinds), hasTag });
     if (mover !== undefined && isMovable(mover, { kind, stuck: because })) return [];
     return because === undefined ? [] : [{ workload: workloadKey({ namespace, kind, name }), pods, because }];
   });
+}
+
+/** istiod writes the image of a Gateway's pods itself. */
+function keepsImage(
+  { namespace, kind, pinnedImage, outsideMesh }: InventoryWorkload,
+  versionIn: Movement['versionIn'],
+): boolean {
+  if (pinnedImage === undefined || outsideMesh || kind === 'Gateway') return false;
+  return !isImageOf(pinnedImage, versionIn(namespace));
+}
+
+/** The version of the revision of each namespace, also behind a revision tag. */
+export function versionFinder(
+  resolve: (namespace: string) => Assignment,
+  fleet: Fleet,
+  { revisions = new Map() }: Inventory,
+): Movement['versionIn'] {
+  const { versionOf } = proxyVersions(fleet);
+  return (namespace) => {
+    const assignment = resolve(namespace);
+    return assignment.kind === 'assigned' ? versionOf(resolveTag(assignment.revision, revisions)) : undefined;
+  };
 }
 
 /** Whether a label is a revision tag: none of the files lists it as a revision, and it has no version number. */

@@ -20,6 +20,7 @@ import {
   shadowedBy,
   stuckAmong,
   tagTest,
+  versionFinder,
 } from './obstacles.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
@@ -81,7 +82,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   // A namespace that fairway.yml now excludes keeps its revision.
   const arriving = moves.filter((move) => move.to !== undefined);
   const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
-  const stuck = stuckAmong([...meshedIn(movable, arrivingNames), ...late], { ...to.fleet, isTag });
+  const versionIn = versionFinder(after.resolve, to.fleet, inventory);
+  const stuck = stuckAmong([...meshedIn(movable, arrivingNames), ...late], { ...to.fleet, isTag, versionIn });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
   const needless = moves.filter((move) => move.needless).length;

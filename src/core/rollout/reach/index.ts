@@ -3,6 +3,7 @@
 export { isMovable, movableSizes } from './movable.ts';
 export {
   gatewayOutage,
+  pinnedProblems,
   type Subject,
   type Unreached,
   type UnreachedWorkload,

@@ -8,8 +8,8 @@ interface Candidate {
   readonly stuck: Unreached | undefined;
 }
 
-/** The labels of these pods must stay as they are. */
-const unmovable: ReadonlySet<Unreached | undefined> = new Set(['selector', 'gateway'] as const);
+/** The labels of these pods must stay as they are, or their proxy would stay the same. */
+const unmovable: ReadonlySet<Unreached | undefined> = new Set(['selector', 'gateway', 'pinned-image'] as const);
 /** A new pod would keep the tag, and the mover replaces no pod of a paused Deployment. */
 const irreplaceable: ReadonlySet<Unreached | undefined> = new Set(['tag', 'paused'] as const);
 

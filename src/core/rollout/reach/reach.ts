@@ -2,11 +2,13 @@
 // Krispr's age rule when their pods are recreated, at the latest when their nodes are replaced. Only known facts count as reasons.
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
+import { isImageOf, versionOfRevision } from '../../workload/index.ts';
 
 export const unreached = [
   'selector',
   'tag',
   'gateway',
+  'pinned-image',
   'bare-pod',
   'on-delete',
   'partition',
@@ -87,6 +89,17 @@ export function unreachedHint(because: Unreached): string {
   return texts[because][1];
 }
 
+/** The warning for a pod with a `pinnedImage`; none if that has the version of the revision. */
+export function pinnedProblems(
+  image: string | undefined,
+  revision: string,
+  versionOf = versionOfRevision,
+): readonly (Problem & { readonly severity: 'warning' })[] {
+  if (image === undefined || isImageOf(image, versionOf(revision))) return [];
+  const message = `its proxy keeps the image ${JSON.stringify(image)}, also with revision ${revision}`;
+  return [{ code: 'proxy-pinned', severity: 'warning', message, hint: unreachedHint('pinned-image') }];
+}
+
 /** https://github.com/istio/istio/issues/59959 */
 export const gatewayOutage =
   'An istiod older than 1.29.5 or 1.30.2 then sends the old pods an empty configuration, until the new ones are ready';
@@ -103,6 +116,10 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   gateway: [
     'istiod creates the pods of a Gateway on the revision that its own label istio.io/rev names, or else the label of its namespace or the default tag',
     `change the label of the Gateway before you remove the old revision. ${gatewayOutage}`,
+  ],
+  'pinned-image': [
+    'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes',
+    'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
   ],
   'bare-pod': [
     'no controller replaces a pod without an owner, and a recreated one counts as newly deployed',

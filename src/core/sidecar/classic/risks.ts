@@ -2,9 +2,8 @@
 
 import type { Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
 import { preStopSeconds } from '../proxy/index.ts';
-
-const hint = 'use a native sidecar: sidecar.istio.io/nativeSidecar: "true" (Kubernetes 1.29 or newer)';
 
 /** The risks of a pod's spec after the injection; none if its proxy is a native sidecar. */
 export function classicProxyRisks(spec: JsonObject, path = 'spec'): readonly Problem[] {
@@ -70,24 +69,17 @@ function earlyStopRisk(spec: JsonObject, proxy: JsonObject, { apps, at }: Place)
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint, path: at }];
 }
 
-/** Istio's default for terminationDrainDuration. */
-const usualDrainSeconds = 5;
-
 /** Istio's own image, also in a mirror. Its agent ignores the settings of Fairway's. */
 const istioImage = /(?:^|\/)istio(?:-release)?\/proxyv2(?!.*fairway)/;
 
-/** Istio's agent ends Envoy after the drain duration, also if the application still waits in its preStop hook. Fairway's agent waits for it. */
+/** Fairway's agent waits for the application's preStop hook. */
 function shortDrainRisk(proxy: JsonObject, { apps, at }: Place): readonly Problem[] {
   const variables = new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
   const waits =
     (variables.has('FAIRWAY_DRAIN_DEADLINE') && !istioImage.test(textAt(proxy, 'image') ?? '')) ||
     variables.get('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') === 'true' ||
     objectAt(proxy, 'lifecycle')['preStop'] !== undefined;
-  const configured = /terminationDrainDuration"?: *"?(\d+)s/.exec(variables.get('PROXY_CONFIG') ?? '')?.[1];
-  const drainSeconds = Number(configured ?? usualDrainSeconds);
+  if (waits) return [];
   const longest = Math.max(0, ...apps.map(preStopSeconds));
-  if (waits || longest <= drainSeconds) return [];
-  const message = `the application's preStop hook takes ${longest} s, but Istio's agent ends the proxy ${drainSeconds} s after SIGTERM, so the application has no network for the rest`;
-  const way = `${hint}, or set terminationDrainDuration to at least ${longest}s in the annotation proxy.istio.io/config`;
-  return [{ code: 'proxy-stops-first', severity: 'warning', message, hint: way, path: at }];
+  return shortDrain(longest, variables.get('PROXY_CONFIG') ?? '').map((problem) => ({ ...problem, path: at }));
 }

@@ -18,6 +18,7 @@ import {
   objectsAt,
   textAt,
 } from '../../std/json.ts';
+import { nativeSidecarKey } from '../../workload/index.ts';
 import { meshType } from '../mesh/index.ts';
 import { findContainer, proxyName, transfer } from './container.ts';
 import { InjectError, UnknownTemplateError } from './error.ts';
@@ -132,7 +133,7 @@ function moveOwnProxy({ request, pod: original }: RenderInput, template: JsonObj
 
 /** Whether the pod gets a native sidecar: its annotation decides, else the cluster. */
 export function isNative({ nativeSidecars, compat }: InjectRequest, pod: JsonObject): boolean {
-  const annotation = textAt(objectAt(objectAt(pod, 'metadata'), 'annotations'), 'sidecar.istio.io/nativeSidecar');
+  const annotation = textAt(objectAt(objectAt(pod, 'metadata'), 'annotations'), nativeSidecarKey);
   if (annotation === 'true' || annotation === 'false') return annotation === 'true';
   if (compat === 'istio') return nativeSidecars;
   // Templates treat any other value as true; Istio's merging does not.

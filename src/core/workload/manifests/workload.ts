@@ -22,6 +22,7 @@ import {
   type KindRule,
   type Labels,
   type PodFacts,
+  pinnedImage,
   podFacts,
   type Selector,
   workloadSelector,
@@ -65,6 +66,7 @@ export interface Workload extends Identity {
 export interface PodTemplate extends PodFacts {
   /** spec.terminationGracePeriodSeconds, if it is a number. */
   readonly graceSeconds: number | undefined;
+  readonly pinnedImage: string | undefined;
 }
 
 /** `namespace/kind/name`; an unknown namespace is left empty. */
@@ -122,9 +124,13 @@ function readController(tape: Tape, ownerReferences: number): Workload['controll
 
 function readTemplate(tape: Tape, template: number): PodTemplate | undefined {
   if (template === noNode || !isMap(tape, template)) return undefined;
-  const facts = podFacts((path) => {
+  const at = (path: readonly string[]): unknown => {
     const node = locate(tape, template, path);
     return node === noNode ? undefined : readValue(tape, node);
-  });
-  return { ...facts, graceSeconds: numberAt(tape, childOf(tape, template, 'spec'), 'terminationGracePeriodSeconds') };
+  };
+  return {
+    ...podFacts(at),
+    pinnedImage: pinnedImage(at),
+    graceSeconds: numberAt(tape, childOf(tape, template, 'spec'), 'terminationGracePeriodSeconds'),
+  };
 }

@@ -5,15 +5,14 @@ import {
   injectionKey,
   injectKey,
   keysOf,
-  minorOf,
   overridingLabel,
+  pinnedImage,
   revisionKey,
   type Selector,
-  versionOfImage,
   versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
-import { isUnassigned, unassigned } from '../../reach/index.ts';
+import { isUnassigned, pinnedProblems, unassigned } from '../../reach/index.ts';
 import type { Assignment } from '../../spec/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type Remark, setMember, type Verdict } from '../mutator.ts';
@@ -38,18 +37,19 @@ export interface RevisionLabelOptions {
   readonly unlabelled?: (namespace: string) => 'label' | 'leave';
   /** Whether fairway.yml marks a revision as retired. */
   readonly isRetired?: (revision: string) => boolean;
+  /** The version of Istio of a revision. Default: the one in its name. */
+  readonly versionOf?: (revision: string) => string | undefined;
 }
 
 const path = ['metadata', 'labels', revisionKey];
 const injectPath = ['metadata', 'labels', injectKey];
-const imageKey = 'sidecar.istio.io/proxyImage';
-const imagePath = ['metadata', 'annotations', imageKey];
 
 const defaults: Required<Omit<RevisionLabelOptions, 'revisionOf'>> = {
   labelsOf: () => undefined,
   overwriteJobs: false,
   unlabelled: () => 'leave',
   isRetired: () => false,
+  versionOf: versionOfRevision,
 };
 
 export function revisionLabel(options: RevisionLabelOptions): Mutator {
@@ -187,6 +187,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
     const message = `Job template is immutable: the Job must be replaced to become ${revision}`;
     remarks.push(warning('job-immutable', message));
   }
+  const image = pinnedImage((at) => subject.at('template', at));
   const traces = tracesOf(subject);
   if (traces.length > 0) remarks.push(warning('exported-object', `exported object: ${traces.join('/')} present`));
   if (!selectsItsPods(subject, selector)) {
@@ -195,7 +196,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
   return [
     ...remarks,
     ...placeholder(subject, revision),
-    ...pinnedProxy(subject, revision),
+    ...pinnedProblems(image, revision, settings.versionOf),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),
@@ -210,16 +211,6 @@ function placeholder(subject: Subject, revision: string): readonly Remark[] {
   return [
     { ...warning('label-placeholder', message), hint: 'run this after the program that replaces the placeholder' },
   ];
-}
-
-/** The injector of each revision uses the image in the annotation, so only the control plane changes. */
-function pinnedProxy(subject: Subject, revision: string): readonly Remark[] {
-  const image = textOf(subject.at('template', imagePath));
-  if (image === undefined) return [];
-  const [pinned, wanted] = [versionOfImage(image), versionOfRevision(revision)];
-  if (pinned === undefined || wanted === undefined || minorOf(pinned) === minorOf(wanted)) return [];
-  const message = `its annotation ${imageKey} keeps the proxy at ${pinned}, also with revision ${revision}`;
-  return [{ ...warning('proxy-pinned', message), hint: `remove the annotation, or name an image of ${wanted}` }];
 }
 
 /** A cluster may have the Job of the last deploy, with the label of that time. */

@@ -115,3 +115,30 @@ test('the proxy itself is not an application', () => {
   );
   assert.equal(run(text).text, text);
 });
+
+const classic = { lifecycle: {}, versionOf: () => '1.25.2' };
+const native = { ...classic, versionOf: () => '1.27.0' };
+const withAgent = new Map([['1-25-2', { name: '1-25-2', retired: false, proxyImage: 'p:1.25.2-fairway' }]]);
+const drains: readonly (readonly [what: string, annotations: string, setting: Setting, warns: boolean])[] = [
+  ['an old Istio', '', {}, true],
+  ['a new Istio', '', { proxies: native }, false],
+  ['old nodes', '', { proxies: native, kubernetesMinor: 31 }, true],
+  ['a short sleep', '', { seconds: 5 }, false],
+  ['a requested native sidecar', 'sidecar.istio.io/nativeSidecar: "true"', {}, false],
+  ['a requested classic sidecar', 'sidecar.istio.io/nativeSidecar: "false"', { proxies: native }, true],
+  ['a long drain of the pod', 'proxy.istio.io/config: "terminationDrainDuration: 1m"', {}, false],
+  [
+    'a long drain of the fleet',
+    '',
+    { proxies: { ...classic, lifecycle: { terminationDrainDurationMs: 20_000 } } },
+    false,
+  ],
+  ["Fairway's agent", '', { proxies: { ...classic, revisions: withAgent } }, false],
+];
+for (const [what, annotations, setting, warns] of drains)
+  test(`the guard ${warns ? 'warns' : 'does not warn'} of the proxy's end with ${what}, also in a second run`, () => {
+    const options = { seconds: 15, proxies: classic, ...setting };
+    const first = run(`${deployment('')}    metadata: {annotations: {${annotations}}}\n`, options);
+    assert.deepEqual(first.codes, warns ? ['proxy-stops-first'] : []);
+    assert.deepEqual(run(first.text, options).codes, first.codes);
+  });

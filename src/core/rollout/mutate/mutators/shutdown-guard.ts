@@ -2,9 +2,10 @@
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
 import type { Value } from '../../../formats/manifest/index.ts';
-import { revisionKey } from '../../../workload/index.ts';
+import { isNativeByDefault, nativeSidecarKey, pinnedImage, revisionKey, shortDrain } from '../../../workload/index.ts';
+import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
-import { applies, type Mutator, type PatchOperation, setMember, skips, type Verdict } from '../mutator.ts';
+import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
 import type { RevisionOf } from './revision-label.ts';
 
@@ -22,6 +23,10 @@ export interface ShutdownGuardOptions {
   readonly getsProxy?: (subject: Subject) => boolean;
   /** `sleep` needs at least 30. Absent: new enough. */
   readonly kubernetesMinor?: number;
+  /** For the warning of a proxy that ends during the sleep. Absent: no warning. */
+  readonly proxies?: Pick<Fleet, 'lifecycle' | 'revisions'> & {
+    readonly versionOf: (revision: string) => string | undefined;
+  };
 }
 
 const [shortestSeconds, longestSeconds] = [5, 15];
@@ -63,7 +68,33 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
     const message = `Kubernetes 1.${kubernetesMinor} has no sleep action (1.${firstMinor} has): requests may be lost at the end of a pod`;
     return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
   }
-  return applies;
+  const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
+  return { kind: 'applies', remarks };
+}
+
+/** The cluster's mesh configuration is not known here, so fairway.yml stands for it. */
+function drainRemarks(subject: Subject, revision: string, options: ShutdownGuardOptions): readonly Remark[] {
+  if (options.proxies === undefined) return [];
+  const { lifecycle, revisions, versionOf } = options.proxies;
+  const { hold = false, preStop, exitOnZero = 'off', terminationDrainDurationMs } = lifecycle ?? {};
+  const chosen = annotationOf(subject, nativeSidecarKey);
+  const isNative = chosen === '' ? isNativeByDefault(versionOf(revision), options.kubernetesMinor) : chosen !== 'false';
+  const containers = containersOf(subject, 'containers');
+  const hasHook = hold || preStop !== undefined || containers.filter(isProxy).some(hasPreStop);
+  const image = pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '';
+  if (isNative || hasHook || exitOnZero !== 'off' || image.includes('fairway')) return [];
+  const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
+  return shortDrain(seconds, annotationOf(subject, 'proxy.istio.io/config'), terminationDrainDurationMs);
+}
+
+function annotationOf(subject: Subject, key: string): string {
+  return textOf(subject.at('template', ['metadata', 'annotations', key])) ?? '';
+}
+
+/** What an earlier run has added to the grace period. */
+function addedSeconds(subject: Subject): number {
+  const annotation = annotationOf(subject, guardAnnotation);
+  return /^\d{1,4}$/.test(annotation) ? Number(annotation) : 0;
 }
 
 /** Whether the pods belong to a Job: only those may have another restartPolicy than Always (batch/v1, validation of restartPolicy). */
@@ -96,11 +127,10 @@ function carriesProxy(subject: Subject): boolean {
 
 function operationsFor(subject: Subject, setting: number | 'auto'): readonly PatchOperation[] {
   const containers = containersOf(subject, 'containers');
-  const unguarded = [...containers.entries()].filter(([, container]) => !isProxy(container) && !hasPreStop(container));
+  const unguarded = [...containers.entries()].filter(([, container]) => isUnguarded(container));
   if (unguarded.length === 0) return [];
-  const seconds = setting === 'auto' ? autoSeconds(containers) : setting;
-  const annotation = textOf(subject.at('template', ['metadata', 'annotations', guardAnnotation])) ?? '';
-  const raised = /^\d{1,4}$/.test(annotation) ? Number(annotation) : 0;
+  const seconds = sleepSeconds(containers, setting);
+  const raised = addedSeconds(subject);
   const hooks = unguarded.flatMap(([i]) => {
     return setMember(subject, 'template', ['spec', 'containers', String(i), 'lifecycle', 'preStop'], {
       sleep: { seconds },
@@ -114,13 +144,18 @@ function operationsFor(subject: Subject, setting: number | 'auto'): readonly Pat
   ];
 }
 
+function isUnguarded(container: Record<string, Value>): boolean {
+  return !isProxy(container) && !hasPreStop(container);
+}
+
 function hasPreStop(container: Record<string, Value>): boolean {
   const { lifecycle } = container;
   return isMap(lifecycle) && isMap(lifecycle['preStop']);
 }
 
-/** The time until the readiness probe of the slowest container fails, within the limits. */
-function autoSeconds(containers: readonly Record<string, Value>[]): number {
+/** `auto` is the time until the readiness probe of the slowest container fails, within the limits. */
+function sleepSeconds(containers: readonly Record<string, Value>[], setting: number | 'auto'): number {
+  if (setting !== 'auto') return setting;
   const times = containers
     .filter((container) => !isProxy(container))
     .map(({ readinessProbe }) => {

@@ -1,0 +1,42 @@
+// The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
+import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
+import { injectionStatusKey } from './labels.ts';
+
+type Reader = (path: readonly string[]) => unknown;
+
+const proxyName = 'istio-proxy';
+const lists = ['containers', 'initContainers'];
+/** Each read by index walks the list of a manifest, so a hostile list would take quadratic time. */
+const mostContainers = 100;
+
+/** The image of the pod's own container istio-proxy, else that of its annotation. `at` reads the pod's values by their path. */
+export function pinnedImage(at: Reader): string | undefined {
+  const annotation = (key: string) => at(['metadata', 'annotations', key]);
+  const isInjected = annotation(injectionStatusKey) !== undefined;
+  const own = isInjected ? savedImage(annotation('proxy.istio.io/overrides')) : containerImage(at);
+  return [own, annotation('sidecar.istio.io/proxyImage')].find(isImage);
+}
+
+export function pinnedImageOf(pod: object): string | undefined {
+  return pinnedImage((path) => valueAt(pod as JsonValue, path));
+}
+
+/** An injector saves the pod's own containers in an annotation. */
+function savedImage(annotation: unknown): unknown {
+  return typeof annotation === 'string' ? pinnedImageOf({ spec: parseObject(annotation) }) : undefined;
+}
+
+/** Reads only names, because whole containers are most of a manifest. */
+function containerImage(at: Reader): unknown {
+  for (const list of lists)
+    for (let index = 0; index < mostContainers; index++) {
+      const name = at(['spec', list, String(index), 'name']);
+      if (name === proxyName) return at(['spec', list, String(index), 'image']);
+      if (name === undefined) break;
+    }
+  return undefined;
+}
+
+function isImage(value: unknown): value is string {
+  return typeof value === 'string' && value !== '' && value !== 'auto';
+}
