@@ -134,7 +134,7 @@ const second = `istio-sidecar-injector-${revision}-second`;
 function limitedKubeconfig(): string {
   const name = 'half';
   kubectl(['-n', 'shop', 'create', 'serviceaccount', name]);
-  const verbs = ['--verb=list,get', '--resource=mutatingwebhookconfigurations'];
+  const verbs = ['--verb=list,get', '--resource=mutatingwebhookconfigurations,deployments,nodes'];
   kubectl(['create', 'clusterrole', 'half-list', ...verbs]);
   const one = [
     '--verb=patch',
@@ -178,6 +178,18 @@ test('after a take-over or give-back that failed halfway, pods still get a sidec
     assert.equal(await injectedRevision(), revision);
   }
   assert.equal(selectors(), original);
+});
+
+test('take-over needs --force if istiod has a fixed kind of sidecar', async () => {
+  kubectl(['-n', 'shop', 'create', 'deployment', 'istiod', '--image=pilot', '--replicas=0']);
+  kubectl(['-n', 'shop', 'label', 'deployment/istiod', `istio.io/rev=${revision}`]);
+  kubectl(['-n', 'shop', 'set', 'env', 'deployment/istiod', 'ENABLE_NATIVE_SIDECARS=false']);
+  const plain = await fairway('admission', 'take-over', revision);
+  const forced = await fairway('admission', 'take-over', revision, '--force');
+  kubectl(['-n', 'shop', 'delete', 'deployment/istiod']);
+  assert.match(plain.stderr, /shop\/Deployment\/istiod never injects native sidecars/);
+  assert.deepEqual([plain.status, plain.stdout, forced.status], [2, '', 0]);
+  await fairway('admission', 'give-back', revision);
 });
 
 test('take-over also works after an upgrade of istiod; an injector without a replacement is a finding', async () => {

@@ -22,11 +22,11 @@ import {
   replicaSetsOf,
   validatingConfigurationsOf,
 } from '../shared/cluster-objects.ts';
+import { istiodImages, istiodRevisions, nativeSettings, readIstiods, readNodes } from '../shared/istiods.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
 import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
-import { istiodImages, istiodRevisions, nativeSettings, readIstiods, readNodes } from './native.ts';
 import { readPolicy } from './policy.ts';
 import { tryPods } from './probes.ts';
 import { readLost } from './selecting.ts';

@@ -16,7 +16,7 @@ export async function installFairwayInjectors(folder: string): Promise<void> {
   for (const revision of revisions)
     await until(
       `${revision} is taken over`,
-      async () => (await fairway('admission', 'take-over', revision)).status === 0,
+      async () => (await fairway('admission', 'take-over', revision, '--force')).status === 0,
     );
 }
 

@@ -8,8 +8,9 @@ export function buildTakeOver(io: Io): Command {
   return buildSwitch('take-over', io)
     .summary("Switch off istiod's injector of a revision")
     .description(
-      "Switch off istiod's injector of a revision, so that only Fairway injects its pods. The command fails if Fairway does not serve all of these pods.",
+      "Switch off istiod's injector of a revision, so that only Fairway injects its pods. The command fails if Fairway does not serve all of these pods, or would give them other sidecars.",
     )
+    .option('--force', 'also on OpenShift, or if pods may get another kind of sidecar')
     .addHelpText('after', examples({ 'Let Fairway inject the pods of 1-25-2': 'fairway admission take-over 1-25-2' }));
 }
 

@@ -15,6 +15,7 @@ import { connectCluster } from '../../shared/connect-cluster.ts';
 import type { Io } from '../../shared/io.ts';
 import { list } from '../../shared/list-objects.ts';
 import { writeLine } from '../../shared/print.ts';
+import { requireSameSidecars } from './same-sidecars.ts';
 
 const collection = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
 
@@ -22,7 +23,7 @@ const collection = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigu
 export async function switchInjector(
   what: 'take-over' | 'give-back',
   revision: string,
-  flags: ClusterAccess,
+  flags: ClusterAccess & { readonly force?: boolean },
   io: Io,
 ): Promise<void> {
   const cluster = await connectCluster(flags, io);
@@ -31,6 +32,7 @@ export async function switchInjector(
     const istiods = all.filter((each) => isIstiods(each, revision));
     if (istiods.length === 0) throw noIstiod(revision);
     if (what === 'take-over') {
+      if (flags.force !== true) await requireSameSidecars(cluster, revision);
       requireOwn(all, istiods, revision);
       await requireAnswer(cluster, revision);
     }

@@ -7,14 +7,14 @@ import {
   nativeSidecarMode,
 } from '../../core/admission/injectors/index.ts';
 import { revisionKey } from '../../core/workload/index.ts';
-import type { Cluster } from '../../ports/cluster.ts';
-import { list, type Named } from '../shared/list-objects.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { list, type Named } from './list-objects.ts';
 
 interface Node extends Named {
   readonly status?: { readonly nodeInfo?: { readonly kubeletVersion?: string } };
 }
 
-export async function readNodes(cluster: Cluster): Promise<readonly NodeFacts[]> {
+export async function readNodes(cluster: ApiServer): Promise<readonly NodeFacts[]> {
   const nodes = await list<Node>(cluster, '/api/v1/nodes');
   return nodes.map(({ metadata, status }) => {
     const found = /^v?1\.(\d+)/.exec(status?.nodeInfo?.kubeletVersion ?? '')?.[1];
@@ -40,7 +40,7 @@ interface Variable {
   readonly value?: string;
 }
 
-export async function readIstiods(cluster: Cluster): Promise<readonly Istiod[]> {
+export async function readIstiods(cluster: ApiServer): Promise<readonly Istiod[]> {
   return await list<Istiod>(cluster, '/apis/apps/v1/deployments?labelSelector=app%3Distiod');
 }
 
@@ -75,6 +75,11 @@ export function nativeSettings(
   return [...istiods.map(settingOf), ...fairwaySettings];
 }
 
+/** The choices of the istiods of a revision. */
+export function settingsOfRevision(istiods: readonly Istiod[], revision: string): readonly NativeSidecarSetting[] {
+  return istiods.filter((each) => revisionOf(each) === revision).map(settingOf);
+}
+
 function settingOf(istiod: Istiod): NativeSidecarSetting {
   const { metadata, spec } = istiod;
   const variables = (spec?.template?.spec?.containers ?? []).flatMap(({ env = [] }) => env);
@@ -82,5 +87,6 @@ function settingOf(istiod: Istiod): NativeSidecarSetting {
   return {
     injector: `${metadata.namespace}/Deployment/${metadata.name}`,
     mode: nativeSidecarMode(value, imageOf(istiod)),
+    isExplicit: value !== undefined,
   };
 }

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { requireSameSidecars } from './same-sidecars.ts';
+
+const usual = { istio: '1.27.0', kubelet: 'v1.33.0', setting: '', revision: 'a', isOpenShift: false };
+
+function clusterOf({ istio, kubelet, setting, revision, isOpenShift }: typeof usual): ApiServer {
+  const env = setting === '' ? [] : [{ name: 'ENABLE_NATIVE_SIDECARS', value: setting }];
+  const template = { spec: { containers: [{ name: 'discovery', image: `pilot:${istio}`, env }] } };
+  const istiod = { metadata: { name: 'istiod', labels: { 'istio.io/rev': revision } }, spec: { template } };
+  const node = { metadata: { name: 'node' }, status: { nodeInfo: { kubeletVersion: kubelet } } };
+  return {
+    send: ({ path }) =>
+      Promise.resolve({
+        status: path.includes('openshift') && !isOpenShift ? 404 : 200,
+        body: { items: [path.includes('nodes') ? node : istiod] },
+      }),
+  };
+}
+
+const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] = [
+  [{}, undefined],
+  [{ setting: 'auto' }, undefined],
+  [{ setting: 'false', revision: 'b' }, undefined],
+  [{ istio: '1.26.0', kubelet: 'v1.32.0' }, undefined],
+  [{ istio: '1.26.0' }, /never injects .* its version/],
+  [{ setting: 'false', kubelet: 'v1.32.0' }, /never injects .* ENABLE_NATIVE_SIDECARS/],
+  [{ setting: 'true', kubelet: 'v1.32.0' }, /always injects/],
+  [{ isOpenShift: true }, /OpenShift/],
+];
+for (const [facts, error] of cases)
+  test(`take-over ${error === undefined ? 'continues' : 'fails'} with ${JSON.stringify(facts)}`, async () => {
+    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a');
+    await (error === undefined ? assert.doesNotReject(checked) : assert.rejects(checked, error));
+  });
