@@ -49,3 +49,36 @@ test('a proxy from the manifest or from another revision is replaced', () => {
   assert.match(patchOf(changedPod({ sent: { 'f:sidecar.istio.io/status': {} } })), /proxy:1\.26\.0/);
   assert.match(patchOf(changedPod({ revision: 'old' })), /proxy:1\.26\.0/);
 });
+
+test('a reinvocation keeps the arguments of a command that a webhook put before the proxy', () => {
+  const pod = changedPod();
+  Object.assign(findProxy(pod) ?? {}, { command: ['/vault/vault-env'], args: ['pilot-agent', 'proxy', 'sidecar'] });
+  assert.equal(patchOf(pod), '[]');
+});
+
+test('a reinvocation keeps a hook that a webhook added to those of the proxy', () => {
+  const pod = changedPod();
+  objectAt(findProxy(pod) ?? {}, 'lifecycle')['postStart'] = { sleep: { seconds: 3 } };
+  assert.equal(patchOf(pod), '[]');
+});
+
+test('a reinvocation keeps what a webhook changed in the injected volumes', () => {
+  const pod = changedPod();
+  for (const volume of objectsAt(objectAt(pod, 'spec'), 'volumes')) objectAt(volume, 'emptyDir')['sizeLimit'] = '100Mi';
+  assert.equal(patchOf(pod), '[]');
+});
+
+test('a reinvocation keeps the image of a mirror if a webhook chose another kind of sidecar', () => {
+  const pod = changedPod();
+  annotationsOf(pod)['sidecar.istio.io/nativeSidecar'] = 'false';
+  assert.doesNotMatch(patchOf(pod), /proxy:1\.26\.0|"restartPolicy":"Always"/);
+});
+
+test('a reinvocation keeps an init container that a webhook put before a native proxy', () => {
+  const pod = changedPod();
+  setContainers(pod, 'initContainers', [
+    { name: 'copy-wrapper', image: 'copy' },
+    ...containersOf(pod, 'initContainers'),
+  ]);
+  assert.equal(patchOf(pod), '[]');
+});

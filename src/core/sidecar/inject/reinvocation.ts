@@ -1,8 +1,8 @@
 // The API server calls the injector again if a later webhook has changed the pod, but most webhooks are called only once. So the second
 // injection must keep their changes to the injected containers, such as the image of a registry mirror or the credentials of a cloud.
-import { asObject, type JsonObject, nameOf, objectAt, objectsAt, valueAt } from '../../std/json.ts';
+import { asObject, type JsonObject, nameOf, objectAt, objectsAt, sameJson, valueAt } from '../../std/json.ts';
 import { injectionStatusKey } from '../../workload/index.ts';
-import { containersOf, findContainer } from './container.ts';
+import { containersOf, findContainer, findProxy, moveTo, proxyName } from './container.ts';
 import type { Injected } from './params.ts';
 import { annotationsOf, previousStatus } from './previous-injection.ts';
 
@@ -12,17 +12,43 @@ const replaced = {
   resources: /^sidecar\.istio\.io\/proxy(?:CPU|Memory)/,
 };
 
+/** The annotations by which other webhooks can set volumes. */
+const volumeSettings = /^(?:inject\.istio\.io\/templates|sidecar\.istio\.io\/(?:userVolume|bootstrapOverride))$/;
+
 /** Changes `pod` if the same revision has injected `before` during this request. A proxy from a manifest or a backup may be outdated. */
 export function keepWebhookChanges({ before, pod }: Injected, managedFields: readonly JsonObject[]): void {
   const status = previousStatus(before);
   if (status === undefined || status.revision !== previousStatus(pod)?.revision) return;
   const added = addedAnnotations(before, managedFields);
   if (!added.includes(injectionStatusKey)) return;
+  const injected = [...status.containers, ...status.initContainers];
   for (const list of ['containers', 'initContainers'] as const)
-    for (const container of containersOf(pod, list).filter((each) => status[list].includes(nameOf(each)))) {
-      const changed = findContainer(before, list, nameOf(container)) ?? {};
+    for (const container of containersOf(pod, list).filter((each) => injected.includes(nameOf(each)))) {
+      const changed = findContainer(before, list, nameOf(container)) ?? proxyOfOtherKind(before, nameOf(container));
       Object.assign(container, withAdditions({ container, changed }), replacedFields(changed, added));
     }
+  if (!added.some((key) => volumeSettings.test(key))) keepVolumes({ before, pod });
+  keepFirst({ before, pod });
+}
+
+/** A webhook has chosen another kind of sidecar, so the fields that depend on the kind are left out. */
+function proxyOfOtherKind(before: JsonObject, name: string): JsonObject {
+  const { restartPolicy: _policy, lifecycle: _hooks, ...rest } = findProxy(before) ?? {};
+  return name === proxyName ? rest : {};
+}
+
+function keepVolumes({ before, pod }: Pick<Injected, 'before' | 'pod'>): void {
+  const changed = new Map(objectsAt(objectAt(before, 'spec'), 'volumes').map((each) => [nameOf(each), each]));
+  const spec = objectAt(pod, 'spec');
+  if ('volumes' in spec) spec['volumes'] = objectsAt(spec, 'volumes').map((each) => changed.get(nameOf(each)) ?? each);
+}
+
+/** A native proxy may need the init containers that a webhook put before it: they copy a wrapper, or fetch certificates. */
+function keepFirst({ before, pod }: Pick<Injected, 'before' | 'pod'>): void {
+  if (findContainer(pod, 'initContainers', proxyName) === undefined) return;
+  const names = containersOf(before, 'initContainers').map(nameOf);
+  for (const name of names.slice(0, names.indexOf(proxyName) + 1).reverse())
+    moveTo(pod, 'initContainers', name, 'first');
 }
 
 /** The annotations from webhooks. The API server records the client's fields in managedFields before it calls them. */
@@ -40,9 +66,11 @@ function withAdditions({ container, changed }: Readonly<Record<'container' | 'ch
     const keys = new Set(own.map((item) => item[key]));
     if (list in merged) merged[list] = [...own, ...objectsAt(changed, list).filter((item) => !keys.has(item[key]))];
   }
-  if ('securityContext' in merged)
-    merged['securityContext'] = { ...objectAt(changed, 'securityContext'), ...objectAt(container, 'securityContext') };
-  return merged;
+  for (const field of ['securityContext', 'lifecycle'])
+    if (field in merged) merged[field] = { ...objectAt(changed, field), ...objectAt(container, field) };
+  // A wrapper, such as one that loads secrets, has the original command in its arguments.
+  const { command, args = [] } = changed;
+  return command === undefined || sameJson(command, container['command']) ? merged : { ...merged, command, args };
 }
 
 function replacedFields(changed: JsonObject, annotations: readonly string[]): JsonObject {
