@@ -15,6 +15,7 @@ import {
   valueAt,
 } from '../../std/json.ts';
 import { injectionStatusKey } from '../../workload/index.ts';
+import { proxyDefaults } from '../mesh/index.ts';
 import { checkAnnotations, parseGoBool } from './annotations.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName, setContainers } from './container.ts';
 import { setDrainDeadline } from './drain-time.ts';
@@ -28,7 +29,7 @@ import type { Injected, InjectRequest } from './params.ts';
 import { podWarnings } from './pod-warnings.ts';
 import { annotationsOf, type Overrides, savedOverrides, strippedPod } from './previous-injection.ts';
 import { rewriteProbes } from './probes.ts';
-import { addSecurePort, mergePrometheus } from './prometheus.ts';
+import { addSecurePort, mergePrometheus, prometheusPort } from './prometheus.ts';
 import { chosenTemplates, isNative, render } from './render.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
@@ -70,10 +71,11 @@ function agentPort(pod: JsonObject, { request, mesh, isFairway }: Context): numb
   return Number(textAt(annotationsOf(pod), statusPortKey) ?? statusPortOf(isFairway ? mesh : request.config.mesh));
 }
 
-/** The pod for templates, which exclude the agent's port from interception only if it is in the annotation. */
+/** The pod for templates, which exclude the agent's port from interception only if it is in the annotation or in their values. */
 function withStatusPort(pod: JsonObject, context: Context): JsonObject {
   const port = agentPort(pod, context);
-  if (port === statusPortOf(context.request.config.mesh)) return pod;
+  const isUsual = port === proxyDefaults['statusPort'] && port === statusPortOf(context.request.config.mesh);
+  if (isUsual || !context.isFairway) return pod;
   const annotations = { [statusPortKey]: String(port), ...annotationsOf(pod) };
   return { ...pod, metadata: { ...objectAt(pod, 'metadata'), annotations } };
 }
@@ -213,18 +215,26 @@ interface Stage {
 function finish(context: Context, stage: Stage): readonly string[] {
   const { pod, original, template } = stage;
   const { request } = context;
-  const meshPort = statusPortOf(request.config.mesh);
   const metadata = objectAt(pod, 'metadata');
   metadata['annotations'] ??= {};
   metadata['labels'] ??= {};
   overwriteEnv(pod, request.proxyEnv);
-  mergePrometheus(pod, request.config.mesh.config, meshPort);
+  mergeMetrics(pod, context);
   addSecurePort(pod);
   const warnings = [...rewrite(context, pod, original)];
   if (context.isFairway) warnings.push(...applyFixes(context, stage));
   setMetadata(request, pod, context.isFairway ? withoutUserVolumes(stage) : template);
   orderContainers(pod, context.holdsApplication);
   return warnings;
+}
+
+/** Istio's injector names the port of the mesh, also if the pod's agent has another one, or none. */
+function mergeMetrics(pod: JsonObject, context: Context): void {
+  const { mesh } = context.request.config;
+  // `mergePrometheus` would reject the port of the mesh as reserved.
+  if (prometheusPort(annotationsOf(pod)) === String(statusPortOf(mesh))) return;
+  const port = context.isFairway ? agentPort(pod, context) : statusPortOf(mesh);
+  if (port !== 0) mergePrometheus(pod, mesh.config, port);
 }
 
 function rewrite(context: Context, pod: JsonObject, original: JsonObject): readonly string[] {

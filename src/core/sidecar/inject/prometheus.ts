@@ -150,7 +150,8 @@ function checkPort(port: string, statusPort: string, { what, noun }: Wording): v
 /** Reverts `mergePrometheus` with the environment variable that it set. */
 export function restorePrometheus(annotations: JsonObject, variable: string, statusPort: number): void {
   const ours = valueOf(annotations, names.path) === agentPath && valueOf(annotations, names.scrape) === 'true';
-  if (!ours || prometheusPort(annotations) !== String(statusPort)) return;
+  const wasMerged = variable !== '' || prometheusPort(annotations) === String(statusPort);
+  if (!ours || !wasMerged) return;
   clearPrometheus(annotations);
   const scrape = parseObject(variable) ?? {};
   for (const key of ['scrape', 'path', 'port']) {
