@@ -30,6 +30,11 @@ const cases: readonly (readonly [what: string, stdin: string, code: string | und
   ],
   ['a file of SOPS', `${pod('')}sops: {mac: x}\n`, 'encrypted'],
   [
+    'a List of SOPS',
+    'kind: List\nitems: [{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {}}]\nsops: {mac: x}\n',
+    'encrypted',
+  ],
+  [
     'a Service that may be in the namespace of the pod',
     `${service}${pod('labels: {istio.io/rev: old}').replace('namespace: shop, ', '')}`,
     'selector-loses-pods',

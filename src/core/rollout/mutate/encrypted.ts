@@ -1,10 +1,11 @@
 // Leaves objects alone that SOPS has encrypted.
-import type { Remark } from './mutator.ts';
-import type { Subject } from './subject.ts';
 
-/** By default, the checksum of SOPS also covers the values that are not encrypted. */
-export function leftEncrypted({ at }: Subject): Remark | undefined {
-  if (at('workload', ['sops', 'mac']) === undefined) return undefined;
+import { locate, type ManifestObject, noNode, type ParsedDocument } from '../../formats/manifest/index.ts';
+import type { Remark } from './mutator.ts';
+
+/** By default, the checksum of SOPS also covers the values that are not encrypted. A List has one for all items. */
+export function leftEncrypted({ tape }: ParsedDocument, { root }: ManifestObject): Remark | undefined {
+  if ([0, root].every((node) => locate(tape, node, ['sops', 'mac']) === noNode)) return undefined;
   return {
     severity: 'warning',
     code: 'encrypted',

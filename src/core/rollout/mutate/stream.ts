@@ -126,7 +126,7 @@ function mutateObject(run: Run, document: ParsedDocument, object: ManifestObject
   run.counts.workloads++;
   if (run.options.kinds?.includes(rule) === true) noteUnlistedTemplate(run, document, object, rule.template);
   const subject = documentSubject(document, object, { rule, namespace: run.options.namespace });
-  const left = leftToOwner(subject) ?? leftEncrypted(subject);
+  const left = leftToOwner(subject) ?? leftEncrypted(document, object);
   if (left !== undefined) {
     run.remarks.push(placed(left, subject, document.number));
     return undefined;
