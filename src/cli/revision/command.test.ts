@@ -193,3 +193,23 @@ test('revision check: without the right to read holds, nothing is proved', async
   }));
   await assert.rejects(reportUses('1-25-2', { ...states, clusters }, 'table', io), /whether a hold names 1-25-2/);
 });
+
+test('revision check warns of objects that are only a part of a cluster', async () => {
+  const { stderr } = await check('1-25-2', ...unused);
+  assert.match(stderr, /no Deployment, no ValidatingWebhookConfiguration, pods of only one namespace/);
+  assert.match(stderr, /kubectl get \S*validatingwebhookconfigurations/);
+  const validator = { ...injectors[0], kind: 'ValidatingWebhookConfiguration' };
+  const rest = [validator, deployment('shop/web'), pod('cart/a', 'Job/a', '1-26-0')];
+  assert.equal((await check('1-25-2', ...unused, ...rest)).stderr, '');
+});
+
+test('revision check reads typed lists, whose items have no kind', async () => {
+  const item = { ...deployment('shop/web', { 'istio.io/rev': '1-25-2' }), apiVersion: undefined, kind: undefined };
+  const { stdout } = await check('1-25-2', ...unused, { apiVersion: 'apps/v1', kind: 'DeploymentList', items: [item] });
+  assert.match(stdout, /^shop\/Deployment\/web +new pods request it/m);
+});
+
+test('revision check reads a field without a value as absent', async () => {
+  const empty = { ...deployment('shop/web'), spec: { template: { metadata: { labels: null, annotations: null } } } };
+  assert.equal((await check('1-25-2', ...unused, empty)).code, 0);
+});

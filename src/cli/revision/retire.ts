@@ -9,15 +9,15 @@ import { parseConfigPlace } from '../shared/config-place.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { replaceFile } from '../shared/replace-file.ts';
-import { type ClusterStates, readClusterStates, type StatesFlags } from '../status/read-clusters.ts';
+import { type ClusterStates, type StatesFlags } from '../status/read-clusters.ts';
 import { markRetired } from './mark-retired.ts';
-import { readWebhooks, reportUses, unreadClusters } from './run.ts';
+import { readUsers, reportUses, unreadClusters } from './run.ts';
 
 export async function runRetire(revision: string, flags: StatesFlags, io: Io): Promise<void> {
   const place = parseConfigPlace(flags.config);
   if (place.kind !== 'folder')
     throw new UsageError(`cannot edit fairway.yml in ${place.shown}`, { hint: 'name a folder with --config' });
-  const states = await readClusterStates(flags, io, readWebhooks);
+  const states = await readUsers(flags, io);
   const path = join(place.path, states.shared.paths.fleet);
   if (await reportUses(revision, states, 'table', io))
     return writeLine(io.stderr, `${revision} is still in use, so ${path} is not changed.`);

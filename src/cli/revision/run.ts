@@ -5,7 +5,8 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
-import { printData, table, writeLine } from '../shared/print.ts';
+import { findGaps } from '../shared/object-cluster.ts';
+import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { type ClusterStates, readClusterStates, type StatesFlags } from '../status/read-clusters.ts';
 
 export interface CheckFlags extends StatesFlags {
@@ -13,7 +14,7 @@ export interface CheckFlags extends StatesFlags {
 }
 
 export async function runCheck(revision: string, flags: CheckFlags, io: Io): Promise<void> {
-  const states = await readClusterStates(flags, io, readWebhooks);
+  const states = await readUsers(flags, io);
   const unread = unreadClusters(states);
   if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; use --all-contexts`);
   if ((await reportUses(revision, states, flags.output, io)) || flags.output !== 'table') return;
@@ -59,7 +60,15 @@ export async function reportUses(
   return uses.length > 0;
 }
 
-export async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'webhooks'>> {
+/** The clusters, with everything that can use a revision. */
+export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
+  return await readClusterStates(flags, io, async (cluster) => {
+    if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
+    return await readWebhooks(cluster);
+  });
+}
+
+async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'webhooks'>> {
   const configurations = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
   const calls = configurations.flat().flatMap(({ metadata, webhooks = [] }) =>
     webhooks.flatMap(({ clientConfig }) => {

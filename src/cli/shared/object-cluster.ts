@@ -1,17 +1,20 @@
 // Objects that kubectl printed, served like the lists of an API server, so that commands read files and clusters in the same way.
 import { objectsOf, readValue, transformStream } from '../../core/formats/manifest/index.ts';
-import { ManifestError, UsageError } from '../../core/std/errors.ts';
+import { ManifestError, type Problem, UsageError } from '../../core/std/errors.ts';
 import { asList, asObject, type JsonObject, nameOf, textAt } from '../../core/std/json.ts';
 import { isFinished } from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { findFiles, readSource } from '../mutate/sources.ts';
 import type { Io } from './io.ts';
+import { list, type Named } from './list-objects.ts';
+import { withoutNulls } from './without-nulls.ts';
 
 const limitBytes = 2 ** 28;
 
 /** The kinds of objects that describe injection, for messages. */
 const neededKinds =
-  'namespaces,deployments,statefulsets,daemonsets,cronjobs,jobs,replicasets,pods,poddisruptionbudgets,nodes,workloadentries,mutatingwebhookconfigurations';
+  'namespaces,deployments,statefulsets,daemonsets,cronjobs,jobs,replicasets,pods,poddisruptionbudgets,nodes,workloadentries,mutatingwebhookconfigurations,validatingwebhookconfigurations';
+const hint = `print all of them: kubectl get ${neededKinds} -A -o yaml`;
 
 /** Reads files, folders and standard input. @throws ManifestError if they cannot be parsed, UsageError without the injectors */
 export async function readObjectCluster(paths: readonly string[], io: Io): Promise<ApiServer> {
@@ -19,7 +22,9 @@ export async function readObjectCluster(paths: readonly string[], io: Io): Promi
   for (const file of await findFiles(paths, io.cwd)) {
     const source = await readSource(file, io, limitBytes);
     const { problems } = transformStream(source, (document) => {
-      for (const { root } of objectsOf(document)) objects.push(asObject(readValue(document.tape, root)));
+      // The items of a typed list have their kind from the list.
+      for (const { root, apiVersion = '', kind = '' } of objectsOf(document))
+        objects.push({ ...asObject(withoutNulls(readValue(document.tape, root))), apiVersion, kind });
       return [];
     });
     if (problems.some(({ severity }) => severity === 'error'))
@@ -41,8 +46,21 @@ export async function requirePods(cluster: ApiServer): Promise<void> {
   }
 }
 
+/** A warning if the objects lack what nearly every cluster with Istio has. */
+export async function findGaps(cluster: ApiServer): Promise<readonly Problem[]> {
+  const gaps: string[] = [];
+  for (const [kind, group] of [
+    ['Deployment', 'apps'],
+    ['ValidatingWebhookConfiguration', 'admissionregistration.k8s.io'],
+  ] as const)
+    if ((await list(cluster, `/apis/${group}/v1/${plural(kind)}`)).length === 0) gaps.push(`no ${kind}`);
+  const pods = await list<Named>(cluster, '/api/v1/pods');
+  if (new Set(pods.map(({ metadata }) => metadata.namespace)).size === 1) gaps.push('pods of only one namespace');
+  const message = `the objects seem incomplete (${gaps.join(', ')}), so others may use the revision`;
+  return gaps.length === 0 ? [] : [{ code: 'objects-incomplete', severity: 'warning', message, hint }];
+}
+
 function missingObjects(kind: string, unknown: string): UsageError {
-  const hint = `print all of them: kubectl get ${neededKinds} -A -o yaml`;
   return new UsageError(`the objects contain no ${kind}, so ${unknown}`, { hint });
 }
 

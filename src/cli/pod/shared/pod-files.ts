@@ -14,6 +14,7 @@ import { asObject, isObject, type JsonObject, nameOf, objectAt, objectsAt } from
 import { pointerSegments } from '../../../core/std/json-pointer.ts';
 import { type KindTable, kindTable, templatePath, usualTemplate } from '../../../core/workload/index.ts';
 import type { Io } from '../../shared/io.ts';
+import { withoutNulls } from '../../shared/without-nulls.ts';
 import { type FieldPath, type Fields, fields, type ManifestSource, placed, readManifests } from './manifest-yaml.ts';
 import { nameProblems } from './name-problems.ts';
 
@@ -131,12 +132,4 @@ function withoutEnded(spec: Fields, { status }: Fields): Fields {
   if (ended.length === 0) return spec;
   const ephemeralContainers = objectsAt(spec as JsonObject, 'ephemeralContainers');
   return { ...spec, ephemeralContainers: ephemeralContainers.filter((each) => !ended.includes(nameOf(each))) };
-}
-
-/** The API server treats null as a missing field. */
-function withoutNulls(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutNulls);
-  if (!isObject(value)) return value;
-  const present = Object.entries(value).filter(([, inner]) => inner !== null);
-  return Object.fromEntries(present.map(([key, inner]) => [key, withoutNulls(inner)]));
 }
