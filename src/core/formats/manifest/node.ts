@@ -115,9 +115,10 @@ export function isAliased(tape: Tape, node: number): boolean {
 
 export function itemAt(tape: Tape, seq: number, segment: string): number {
   if (!/^(?:0|[1-9]\d*)$/.test(segment)) return noNode;
-  let index = Number(segment);
-  for (const item of items(tape, seq)) if (index-- === 0) return item;
-  return noNode;
+  const last = nextOf(tape, seq);
+  let item = seq + 1;
+  for (let index = Number(segment); index > 0 && item < last; index--) item = nextOf(tape, item);
+  return item < last ? item : noNode;
 }
 
 export function keyEquals(tape: Tape, node: number, key: string): boolean {
