@@ -47,7 +47,7 @@ function keepVolumes({ before, pod }: Pick<Injected, 'before' | 'pod'>): void {
 function keepFirst({ before, pod }: Pick<Injected, 'before' | 'pod'>): void {
   if (findContainer(pod, 'initContainers', proxyName) === undefined) return;
   const names = containersOf(before, 'initContainers').map(nameOf);
-  for (const name of names.slice(0, names.indexOf(proxyName) + 1).reverse())
+  for (const name of names.slice(0, names.indexOf(proxyName) + 1).toReversed())
     moveTo(pod, 'initContainers', name, 'first');
 }
 
