@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { nodeProcesses } from '../../src/adapters/node/processes.ts';
 import { envoyBinary } from '../envoy/parts.ts';
 import { busybox, debian, type GoModule, goTools, pathWith } from './build.ts';
 import { startControlPlane } from './control-plane.ts';
@@ -107,7 +108,8 @@ async function onNode(name: 'image' | 'proxy-image' | 'ctr' | 'restart', args: r
 async function restart(part: string): Promise<void> {
   if (part !== 'containerd') await stop('kubelet');
   if (part === 'node')
-    for (const [, pid] of ctr('tasks', 'list').matchAll(/ (\d+) +RUNNING/g)) process.kill(Number(pid), 'SIGKILL');
+    for (const [, pid] of ctr('tasks', 'list').matchAll(/ (\d+) +RUNNING/g))
+      nodeProcesses().kill(Number(pid), 'SIGKILL');
   if (part !== 'kubelet') await stop('containerd').then(() => startContainerd());
   if (part !== 'containerd') startKubelet();
 }

@@ -38,7 +38,14 @@ export function startPausedPods({ namespace, revision }: Place, replicas: number
 
 /** Waits until the namespace has this number of ready pods. */
 export async function untilReady(namespace: string, pods: number): Promise<void> {
-  await until('all pods are ready', () => podsIn(namespace).filter(isPodReady).length === pods, 1000);
+  await until('all pods are ready', () => podsIn(namespace).filter(isPodReady).length === pods, 1000).catch(
+    (cause: unknown) => {
+      const others = podsIn(namespace).filter((pod) => !isPodReady(pod));
+      throw new Error(JSON.stringify(others.map(({ metadata, status }) => ({ name: metadata.name, status }))), {
+        cause,
+      });
+    },
+  );
 }
 
 /** The pods of a namespace that are not terminating. */
