@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { stepKey } from '../../core/sidecar/handover/index.ts';
 import { movePod } from './move-pod.ts';
 import { type Faults, SimulatedPod } from './testing/simulated-pod.ts';
 
@@ -40,4 +41,14 @@ test('a single request that fails does not end a drain', async () => {
     assert.equal(kind, 'done');
     assert.ok(context.nowMs() > context.policy.connectionsMs, `failed at ${failsMs} ms`);
   }
+});
+
+test('the pod’s own proxy stays open if the bridge is gone while the status still lists it, as after a restart of the node', async () => {
+  const pod = new SimulatedPod({ isCut: (port, nowMs) => port === bridgeAdminPort && nowMs > 8000 });
+  const steps = new Set<string>();
+  await assert.rejects(movePod(pod.context(), pod.move, (step) => steps.add(stepKey(step))));
+  assert.deepEqual(
+    ['drain istio-proxy', 'close istio-proxy', 'restart'].filter((step) => steps.has(step)),
+    ['drain istio-proxy'],
+  );
 });

@@ -80,6 +80,7 @@ export class Observer {
       isReady,
       readyMs: this.#readyMs(status, isReady),
       isOpen,
+      silentMs: envoy?.silentMs,
       ...traffic,
       problem: problemOf(status),
     };
@@ -104,13 +105,14 @@ export class Observer {
     try {
       const { isReady, isOpen } = readEnvoy(await this.#ports('GET', port, envoyQuery));
       const controlPlane = last?.controlPlane ?? controlPlaneOf(await this.#ports('GET', port, '/server_info'));
-      const answer = { isReady: isReady || last?.isReady === true, isOpen, controlPlane };
+      const answer = { isReady: isReady || last?.isReady === true, isOpen, controlPlane, atMs: this.#nowMs() };
       this.#answers.set(containerID, answer);
       return answer;
     } catch (error) {
       // The kubelet has asked it a moment ago, so it answers: only the way to it fails.
       const isServing = ready === true;
-      if (error instanceof TransientError && (last !== undefined || !isServing)) return last;
+      if (error instanceof TransientError && (last !== undefined || !isServing))
+        return last && { ...last, silentMs: this.#nowMs() - last.atMs };
       throw error;
     }
   }
@@ -118,6 +120,8 @@ export class Observer {
 
 interface Answer extends EnvoyFacts {
   readonly controlPlane: string | undefined;
+  readonly atMs: number;
+  readonly silentMs?: number;
 }
 
 /** Reasons of the kubelet for a container that starts normally. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { PodClient } from './pod-client.ts';
-import { endProxy } from './proxy-requests.ts';
+import { endProxy, restartProxy } from './proxy-requests.ts';
 
 for (const [stopped, sent] of [
   [0, ['GET 15000']],
@@ -19,3 +19,15 @@ for (const [stopped, sent] of [
     await endProxy(client, injectedPod('a'), 'istio-proxy');
     assert.deepEqual(requests, sent);
   });
+
+test('before a restart, only a closed proxy is asked to drain', async () => {
+  for (const stopped of [0, 3]) {
+    const paths: string[] = [];
+    const request = (_method: string, _port: number, path: string) => {
+      paths.push(path);
+      return Promise.resolve(`listener_manager.listener_stopped: ${stopped}\n`);
+    };
+    await restartProxy({ request, patch: () => Promise.resolve() }, injectedPod('a'), { image: 'new', metadata: {} });
+    assert.equal(paths.includes('/drain'), stopped > 0);
+  }
+});

@@ -16,13 +16,14 @@ const statusPort = 15020;
 
 /** Restarts the pod's own proxy with an image, and changes the pod's metadata together with it. */
 export async function restartProxy(
-  client: PodClient,
+  client: Pick<PodClient, 'request' | 'patch'>,
   pod: Pod,
   { image, metadata }: { readonly image: string | undefined; readonly metadata: object },
 ): Promise<void> {
   const list = proxyListOf(pod) ?? 'containers';
-  // Without this request, which old agents do not know, the agent drains again for 5 s before it ends.
-  await client.request('POST', statusPort, '/drain').catch(() => undefined);
+  // Without this request, which old agents do not know, the agent drains again for 5 s before it ends. A proxy that
+  // is starting would fail its startup probe after it, and until that passes, the kubelet ignores a new image of a native sidecar.
+  if (await isClosed(client)) await client.request('POST', statusPort, '/drain').catch(() => undefined);
   const isSame = proxyOf(pod)?.image === image;
   const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;
   const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');
@@ -37,15 +38,17 @@ export async function restartProxy(
  */
 export async function endProxy(client: PodClient, pod: Pod, name: string): Promise<void> {
   if (name !== proxyName) return void (await client.request('POST', bridgePorts({ name }).status, '/quitquitquit'));
-  // Only an Envoy that is closed belongs to the old container. The pod's status can be seconds old, and a new proxy must not end.
-  const stats = restartsAlways(pod)
-    ? await client.request('GET', adminPort, envoyQuery).catch(() => undefined)
-    : undefined;
-  if (stats === undefined || readEnvoy(stats).isOpen) return;
+  if (!restartsAlways(pod) || !(await isClosed(client))) return;
   await client.request('POST', statusPort, '/quitquitquit').catch(() => undefined); // it may have ended just now
 }
 
 /** In pods of Jobs, the kubelet does not restart a classic sidecar that has ended. It does if the image is written in another way. */
 function restartsAlways(pod: Pod): boolean {
   return proxyListOf(pod) === 'initContainers' || (pod.spec.restartPolicy ?? 'Always') === 'Always';
+}
+
+/** Only an Envoy that is closed belongs to the old container. The pod's status can be seconds old. */
+async function isClosed(client: Pick<PodClient, 'request'>): Promise<boolean> {
+  const stats = await client.request('GET', adminPort, envoyQuery).catch(() => undefined);
+  return stats !== undefined && !readEnvoy(stats).isOpen;
 }

@@ -25,6 +25,8 @@ export interface ProxyFacts {
   readonly active: number;
   /** How long no request has begun; known when the proxy is closed. */
   readonly quietMs: number;
+  /** How long Envoy has not answered; the other facts are then as old. Undefined if it answers. */
+  readonly silentMs?: number | undefined;
   /** Why its container does not run; undefined while it starts or runs. */
   readonly problem?: string | undefined;
 }
@@ -85,6 +87,16 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
     return giveUp({ ...facts, failure: bridge.problem ?? 'the new proxy did not get ready' }, clock);
   }
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
+  return handOver(facts, bridge, clock);
+}
+
+function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step {
+  // The status of a pod lists a bridge for some time after its end, above all when the node has restarted.
+  if (bridge.silentMs !== undefined)
+    return bridge.silentMs < clock.policy.startMs
+      ? { kind: 'wait', until: 'the new proxy answers again' }
+      : giveUp({ ...facts, failure: 'the new proxy does not answer' }, clock);
+  const { own, bridges } = facts;
   const others = bridges.filter((each) => each !== bridge);
   return awaitProof(own, bridge, clock) ?? retire(own, clock) ?? retireAll(others, clock) ?? { kind: 'restart' };
 }
