@@ -1,7 +1,7 @@
 // Reads fairway.yml: the schema checks its shape, and the functions below check what a schema cannot express (patterns compile, revisions
 // have valid names). All problems are reported at once, each with its place.
 
-import { compilePattern, type Pattern } from '../../formats/pattern/index.ts';
+import { compilePattern, globProblem, type Pattern } from '../../formats/pattern/index.ts';
 import {
   describe,
   issueProblems,
@@ -26,7 +26,6 @@ import {
   type FleetShutdownGuard,
   type UnlabelledRule,
 } from '../fleet/index.ts';
-import { globProblem } from '../spec/index.ts';
 import { moverOf, moverSchema } from './mover.ts';
 import { bucketReferences, entryOf, keysOf } from './nodes.ts';
 import { type FleetFile, fleetSchema } from './schema.ts';

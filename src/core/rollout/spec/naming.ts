@@ -1,4 +1,4 @@
-// Checks names in rollouts.yml: revisions that do not exist, and patterns such as `job*` that were probably meant as globs.
+// Checks the names of revisions in rollouts.yml.
 
 import type { ProblemDetails } from '../../formats/spec-file/index.ts';
 import { closest } from '../../std/closest.ts';
@@ -26,12 +26,4 @@ export function revisionNameTrouble(text: string, fleet: Fleet | undefined): Pro
       ? 'add it to `revisions` of fairway.yml'
       : `did you mean ${near}? Otherwise add it to \`revisions\` of fairway.yml`;
   return { code: 'revision-unknown', message: `fairway.yml lists no revision ${name}`, hint };
-}
-
-/** A warning for `job*` or `team-?`: a pattern of letters, digits and dashes with `*` or `?`. */
-export function globProblem(text: string): ProblemDetails | undefined {
-  if (!/^[a-z0-9*?-]+$/.test(text) || !/[*?]/.test(text)) return undefined;
-  const expression = text.replaceAll('*', '.*').replaceAll('?', '.');
-  const message = `${JSON.stringify(text)} looks like a glob, but it is a regular expression`;
-  return { code: 'pattern-glob', severity: 'warning', message, hint: `did you mean ${expression}?` };
 }

@@ -1,7 +1,7 @@
 // Parses rollouts.yml: pattern → revision → percentage (docs/reference/rollouts.md). All problems are reported at once, each with its position and
 // a hint.
 
-import { compilePattern, type Pattern } from '../../formats/pattern/index.ts';
+import { compilePattern, globProblem, type Pattern } from '../../formats/pattern/index.ts';
 import {
   describe,
   type MapNode,
@@ -16,7 +16,6 @@ import {
 import type { Problem } from '../../std/errors.ts';
 import { defaultFleet, type Fleet } from '../fleet/index.ts';
 import type { Quota } from './hand-over.ts';
-import { globProblem } from './naming.ts';
 import { readShares, usualForm } from './shares.ts';
 
 /** One key of rollouts.yml with its shares. */
