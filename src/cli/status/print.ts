@@ -69,7 +69,7 @@ function remainingText({ remaining, doneBy }: Progress, layout: Layout): string 
 }
 
 function cells({ cluster = '', namespace, kind, name, owner, from, to, pods }: Remaining): readonly string[] {
-  const revisions = from.length === 0 ? to : `${from.join(', ')} → ${to}`;
+  const revisions = from.every((each) => each === to) ? to : `${from.join(', ')} → ${to}`;
   return [`${prefixOf(cluster)}${namespace}/${kind}/${name}`, owner ?? '-', String(pods), revisions];
 }
 

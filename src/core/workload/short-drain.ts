@@ -16,9 +16,10 @@ export function shortDrain(
   proxyConfig: string,
   drainMs = usualDrainMs,
 ): readonly (Problem & { readonly severity: 'warning' })[] {
-  const [, configured = ''] = /terminationDrainDuration"?: *["']?([\w.]+)/.exec(proxyConfig) ?? [];
+  const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
+  const [, configured = ''] = /terminationDrainDuration"?: *["']?([\w.]+)/.exec(settings) ?? [];
   const drainSeconds = (parseDurationMs(configured) ?? drainMs) / 1000;
-  if (hookSeconds <= drainSeconds || /EXIT_ON_ZERO_ACTIVE_CONNECTIONS"?: *["']?true/.test(proxyConfig)) return [];
+  if (hookSeconds <= drainSeconds || /EXIT_ON_ZERO_ACTIVE_CONNECTIONS"?: *["']?true/.test(settings)) return [];
   const message = `the application's preStop hook takes ${hookSeconds} s, but Istio's agent ends the proxy ${drainSeconds} s after SIGTERM, so the application has no network for the rest`;
   const hint = `${nativeSidecarHint}, or set terminationDrainDuration to at least ${hookSeconds}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];

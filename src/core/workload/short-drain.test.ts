@@ -1,0 +1,8 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { shortDrain } from './short-drain.ts';
+
+test('a drain duration in a comment does not count', () => {
+  assert.equal(shortDrain(20, 'terminationDrainDuration: 30s # for uploads').length, 0);
+  assert.equal(shortDrain(20, 'concurrency: 2\n# terminationDrainDuration: 30s').length, 1);
+});
