@@ -2,7 +2,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 
 /**
- * Repeats a GET whose kept connection was closed before the response. That ends, because each failure removes one kept connection.
+ * Repeats a GET whose kept connection was closed before the response. Each failure removes one kept connection, which limits the attempts.
  * `isOpen` is false after the client itself has closed its connections.
  */
 export async function responseTo(

@@ -3,10 +3,11 @@
 import type { Readiness } from '../../core/sidecar/proxy/index.ts';
 import type { DnsProxy } from './dns/dns.ts';
 import type { Context, Part } from './part.ts';
+import { pause } from './pause.ts';
 import type { StatusOptions } from './status/options.ts';
 import { createStatusServer, type ReportedParts, type StatusServer } from './status/status.ts';
 
-/** mxagent checks more often, and each failed attempt is logged. */
+/** The pause after a failed attempt. Without it, each check by mxagent would log an error. */
 const listenAgainMs = 1000;
 
 export interface Ports {
@@ -57,7 +58,7 @@ async function startAll(parts: readonly (Part | undefined)[], { host, log }: Con
     if (problem === undefined) continue;
     for (const started of parts.slice(0, index)) started?.stop();
     log('error', 'cannot share a port; stop the program that uses it', { problem });
-    await new Promise<void>((resolve) => host.clock.after(listenAgainMs, resolve));
+    await pause(host, listenAgainMs);
     return problem;
   }
   return undefined;

@@ -1,6 +1,7 @@
 // `wait`: run as a postStart hook of the proxy, it delays the start of the application until the proxy is ready. As in
 // Istio's agent, it waits for one period before the first check.
 import type { Host } from '../../ports/host.ts';
+import { pause } from './pause.ts';
 import { readTable } from './settings/table.ts';
 import { anyNumber, count, text } from './settings/values.ts';
 
@@ -28,7 +29,7 @@ export async function runWait(args: readonly string[], host: Host): Promise<numb
   const endMs = host.clock.nowMs() + values.timeoutSeconds * 1000;
   let lastProblem = 'not checked yet';
   while (host.clock.nowMs() + values.periodMs <= endMs) {
-    await new Promise<void>((resolve) => host.clock.after(values.periodMs, resolve));
+    await pause(host, values.periodMs);
     const response = await host.net.fetch({
       method: 'GET',
       host: url.hostname.replace(/^\[|\]$/g, ''),

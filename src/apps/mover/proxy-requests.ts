@@ -21,8 +21,8 @@ export async function restartProxy(
   { image, metadata }: { readonly image: string | undefined; readonly metadata: object },
 ): Promise<void> {
   const list = proxyListOf(pod) ?? 'containers';
-  // Without this request, which old agents do not know, the agent drains again for 5 s before it ends. A proxy that
-  // is starting would fail its startup probe after it, and until that passes, the kubelet ignores a new image of a native sidecar.
+  // Without this request, which old agents do not know, the agent drains again for 5 s before it ends.
+  // A starting proxy must not get it: its startup probe would never pass, and the kubelet would then ignore the new image.
   if (await isClosed(client)) await client.request('POST', statusPort, '/drain').catch(() => undefined);
   const isSame = proxyOf(pod)?.image === image;
   const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;

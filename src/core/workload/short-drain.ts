@@ -9,7 +9,7 @@ const usualDrainMs = 5000;
 /**
  * A warning if the proxy ends before the hook.
  * @param proxyConfig the pod's ProxyConfig as YAML or JSON
- * @param drainMs applies unless that has a duration
+ * @param drainMs the drain duration if `proxyConfig` has none
  */
 export function shortDrain(
   hookSeconds: number,

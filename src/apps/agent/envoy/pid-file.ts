@@ -4,6 +4,7 @@
 // got their PIDs later.
 import type { Host } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
+import { pause } from '../pause.ts';
 
 interface RunningProcess {
   readonly pid: number;
@@ -61,7 +62,7 @@ function isRunning(host: Host, { pid, startTicks }: RunningProcess): boolean {
 async function exitsWithin(host: Host, old: RunningProcess, timeoutMs: number): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += pollEveryMs) {
     if (!isRunning(host, old)) return true;
-    await new Promise<void>((resolve) => host.clock.after(pollEveryMs, resolve));
+    await pause(host, pollEveryMs);
   }
   return !isRunning(host, old);
 }

@@ -11,6 +11,7 @@ import {
 } from '../../../core/vm/host/index.ts';
 import type { ArtifactSource } from '../../../ports/artifacts.ts';
 import type { Context } from '../part.ts';
+import { pause } from '../pause.ts';
 import { replaceRules } from './interception.ts';
 import { versionPath } from './layout.ts';
 import { Proxies } from './proxies.ts';
@@ -61,7 +62,7 @@ export class Daemon {
       const { clock } = this.#context.host;
       if (clock.nowMs() >= (dueAtMs(usualHostPolicy, this.#state) ?? Number.POSITIVE_INFINITY))
         this.#feed({ kind: 'tick' });
-      await pause(this.#context, pauseMs);
+      await pause(this.#context.host, pauseMs);
     }
   }
 
@@ -71,7 +72,7 @@ export class Daemon {
     for (;;) {
       this.#pinned = readPin(this.#context.host, this.#options.folders);
       this.#feed({ kind: 'tag', text: this.#pinned ?? (await readTag()) });
-      await pause(this.#context, tagEveryMs);
+      await pause(this.#context.host, tagEveryMs);
     }
   }
 
@@ -158,13 +159,9 @@ export class Daemon {
       await this.#queues.effects; // the last change of rules may have begun a drain
       if (slot === undefined || !isCurrent()) return;
       const because = await replaceRules(this.#context.host, this.#options.folders, { revision, slot });
-      if (because !== undefined) await pause(this.#context, interceptAgainMs);
+      if (because !== undefined) await pause(this.#context.host, interceptAgainMs);
       if (!isCurrent()) return;
       this.#feed(because === undefined ? { kind: 'intercepted', revision } : { kind: 'exited', revision, because });
     });
   }
-}
-
-function pause({ host }: Context, ms: number): Promise<void> {
-  return new Promise((resolve) => host.clock.after(ms, resolve));
 }

@@ -3,6 +3,7 @@
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
+import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane } from './control-plane.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
 import { isReady, proxyEnvironment, startProgram } from './running.ts';
@@ -94,7 +95,7 @@ export async function tryVersion(folders: Folders, revision: string, { host }: C
 async function waitUntilReady(host: Host): Promise<string | undefined> {
   for (let waitedMs = 0; waitedMs < usualHostPolicy.startMs; waitedMs += pollMs) {
     if (await isReady(host, trialSlot)) return undefined;
-    await new Promise<void>((resolve) => host.clock.after(pollMs, resolve));
+    await pause(host, pollMs);
   }
   return 'the time is over';
 }

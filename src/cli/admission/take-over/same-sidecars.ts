@@ -1,4 +1,4 @@
-// Checks for what istiod's injector follows and Fairway's does not: the user ids of OpenShift, and a fixed kind of sidecar.
+// Checks two settings that only istiod's injector follows: the user ids of OpenShift, and a fixed kind of sidecar.
 import { differsFromAuto } from '../../../core/admission/injectors/index.ts';
 import { injectConfigurationName } from '../../../core/admission/install/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';

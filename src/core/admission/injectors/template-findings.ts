@@ -17,8 +17,8 @@ export interface Injection {
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
   const { key: path, selectsRevision, revision, isOutside } = workload;
   const selector = selectsRevision ? [selectorProblem] : [];
-  const { kind, because } = membershipOf({ namespace: { labels: injection.labelsOf(workload.namespace) } });
   if (isOutside === true) return at(path, selector);
+  const { kind, because } = membershipOf({ namespace: { labels: injection.labelsOf(workload.namespace) } });
   // Injectors follow a revision label in ambient namespaces too, but Krispr does not correct it there.
   if (because === 'ambient' && revision !== undefined) {
     const hint = `change the label ${revisionKey} in its manifest: Fairway does not change workloads of ambient namespaces`;

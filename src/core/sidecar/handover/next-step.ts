@@ -25,7 +25,7 @@ export interface ProxyFacts {
   readonly active: number;
   /** How long no request has begun; known when the proxy is closed. */
   readonly quietMs: number;
-  /** How long Envoy has not answered; the other facts are then as old. Undefined if it answers. */
+  /** How long Envoy has not answered; undefined if it answers. The other facts are from its last answer. */
   readonly silentMs?: number | undefined;
   /** Why its container does not run; undefined while it starts or runs. */
   readonly problem?: string | undefined;
