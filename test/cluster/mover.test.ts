@@ -12,6 +12,7 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { type HostReport, reportPort } from '../../src/core/vm/host/index.ts';
 import { isUpdating, type Tags, tagKeys } from '../../src/core/vm/updates/index.ts';
 import { cloudContract } from '../contract/cloud.ts';
+import { startComputeEngine } from '../contract/compute-engine.ts';
 import { apply, clusterDown, clusterUp, fairway, kubectl, runRig, until } from './kube.ts';
 import { startMoto } from './moto.ts';
 import { startMover } from './mover-process.ts';
@@ -75,16 +76,20 @@ async function startMachines(t: TestContext): Promise<void> {
   for (const address of addresses) {
     const tags = { [tagKeys.group]: 'default/web', [tagKeys.revision]: '1-25-2' };
     await runInstance(ec2, tags, { SubnetId: subnet.Subnet?.SubnetId, PrivateIpAddress: address });
-    apply({
-      apiVersion: 'networking.istio.io/v1',
-      kind: 'WorkloadEntry',
-      metadata: { name: address },
-      spec: { address },
-    });
-    const server = createServer((_, response) => response.end(JSON.stringify(reports.get(address))));
-    server.listen(reportPort, address);
-    t.after(() => server.close());
+    registerMachine(t, address);
   }
+}
+
+function registerMachine(t: TestContext, address: string): void {
+  apply({
+    apiVersion: 'networking.istio.io/v1',
+    kind: 'WorkloadEntry',
+    metadata: { name: address },
+    spec: { address },
+  });
+  const server = createServer((_, response) => response.end(JSON.stringify(reports.get(address))));
+  server.listen(reportPort, address);
+  t.after(() => server.close());
 }
 
 /** Waits until one machine is being updated to the revision, and lets it report the result. */
@@ -131,4 +136,19 @@ test('machines are updated one at a time, also if the leader is killed; a failur
   await until('all machines are back', async () => (await fairway(...serve, '--dry-run')).status === 0);
   second.child.kill('SIGTERM');
   assert.deepEqual(await once(second.child, 'exit'), [0, null]);
+});
+
+test('a machine of Compute Engine is updated, and keeps its SSH keys', async (t) => {
+  const { env, create, tagsOf } = await startComputeEngine(t);
+  Object.assign(process.env, env);
+  const id = await create({ [tagKeys.group]: 'default/web', [tagKeys.revision]: '1-25-2', 'ssh-keys': 'key' });
+  registerMachine(t, '127.0.0.1');
+  setTarget('1-26-0');
+  writeFileSync(join(folder, 'fairway.yml'), 'mover: {machines: {spread: 0}}\n');
+  const ownFlags = ['--machines', 'gce:p', '--config', folder];
+  startMover(t.signal, ...ownFlags, '--interval', '200ms');
+  await until('the new tag', async () => (await tagsOf(id))[tagKeys.revision] === '1-26-0');
+  reports.set('127.0.0.1', { isIdle: true, requested: '1-26-0', serving: '1-26-0' });
+  await until('the end', async () => (await fairway('mover', 'serve', ...ownFlags, '--dry-run')).status === 0);
+  assert.equal((await tagsOf(id))['ssh-keys'], 'key');
 });

@@ -5,8 +5,6 @@ import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { artifact, signing } from '../../src/cli/artifact/testing/published.ts';
-import { dayMs } from '../../src/core/std/duration.ts';
 import { until } from '../envoy/scene.ts';
 import type { Machine } from './machine.ts';
 import { ports } from './ports.ts';
@@ -62,23 +60,6 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     await machine.logs(/now verifying[^]*cannot download 1-26-0: .*sent a wrong/);
     site.setStoreFault('hang');
     assert.deepEqual(globSync(['versions/*', 'cache/*.part'], { cwd: disk }), ['versions/1-25-2']);
-  },
-  // The store's clock is changed, because Envoy does not start with libfaketime.
-  'a machine whose clock is two years behind the store downloads, but does not accept older metadata': async ({
-    site,
-    machine,
-  }) => {
-    const file = join(site.folder, 'store/metadata/timestamp.json');
-    const old = readFileSync(file);
-    await artifact(`publish ${signing}`, site.folder, Date.now() + 730 * dayMs);
-    const current = readFileSync(file);
-    site.storeLog = '';
-    await machine.killDaemon();
-    await until('a download', () => site.storeLog !== '');
-    writeFileSync(file, old);
-    await machine.killDaemon();
-    await machine.logs(/cannot download 1-26-0: .*less than current version/);
-    writeFileSync(file, current);
   },
   'a daemon that was killed while the server hangs continues the download': async ({ site, machine, disk }) => {
     site.storeLog = '';

@@ -81,7 +81,7 @@ export class Site {
 
   /**
    * Builds, signs and publishes an artifact. Its `envoy` and `agent` are scripts that start the real programs, because
-   * packing those takes 10 s.
+   * packing those takes 10 s. Envoy does not start with libfaketime.
    */
   async publish(
     revision: string,
@@ -91,7 +91,7 @@ export class Site {
     const program = join(this.folder, `envoy-${envoy}`);
     if (!existsSync(program)) copyFileSync(envoyBinary(envoy), program);
     const files = {
-      envoy: `#!/bin/sh\nexec ${program} "$@"\n`,
+      envoy: `#!/bin/sh\nunset LD_PRELOAD\nexec ${program} "$@"\n`,
       agent: `#!/bin/sh\nexec ${this.agent} "$@"\n`,
       'start.sh': startSh,
       'intercept.sh': readFileSync('deploy/vm/intercept.sh'),
