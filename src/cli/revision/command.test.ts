@@ -49,7 +49,10 @@ test('revision check: nothing uses the revision', async () => {
   const [injector = {}] = injectors;
   const others = [namespace('shop'), pod('shop/web-0', 'StatefulSet/web', '1-26-0')];
   const { code, stdout } = await check('1-25-2', injector, ...others);
-  assert.deepEqual([code, stdout], [0, 'Nothing uses 1-25-2 in 1 cluster: it can be removed.\n']);
+  assert.deepEqual(
+    [code, stdout],
+    [0, 'None of these objects uses 1-25-2: it can be removed if they are the whole cluster.\n'],
+  );
   const unknown = await check('1-24-0', injector, ...others);
   assert.deepEqual([unknown.code, /no cluster has a revision 1-24-0/.test(unknown.stderr)], [2, true]);
 });
@@ -212,4 +215,10 @@ test('revision check reads typed lists, whose items have no kind', async () => {
 test('revision check reads a field without a value as absent', async () => {
   const empty = { ...deployment('shop/web'), spec: { template: { metadata: { labels: null, annotations: null } } } };
   assert.equal((await check('1-25-2', ...unused, empty)).code, 0);
+});
+
+test('revision check counts a gateway with its own proxy, which opts out of injection by annotation', async () => {
+  const annotations = { 'istio.io/rev': '1-25-2', 'sidecar.istio.io/inject': 'false' };
+  const gateway = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'shop', name: 'edge', annotations } };
+  assert.match((await check('1-25-2', ...unused, gateway)).stdout, /shop\/Pod\/edge +1 running pod/);
 });

@@ -20,7 +20,9 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
   if ((await reportUses(revision, states, flags.output, io)) || flags.output !== 'table') return;
   writeLine(
     io.stdout,
-    `Nothing uses ${revision} in ${pluralize(states.clusters.length, 'cluster')}: it can be removed.`,
+    flags.manifests === undefined
+      ? `Nothing uses ${revision} in ${pluralize(states.clusters.length, 'cluster')}: it can be removed${unread === undefined ? '' : ' there'}.`
+      : `None of these objects uses ${revision}: it can be removed if they are the whole cluster.`,
   );
 }
 

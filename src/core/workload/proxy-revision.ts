@@ -24,7 +24,8 @@ export function proxyRevision(pod: PodMetadata): string | undefined {
   const { labels = {}, annotations = {} } = pod;
   if (labels[managedGatewayKey] !== undefined) return annotations[revisionKey];
   const injected = revisionIn(annotations[movedProxyKey]) ?? injectedRevision(pod);
-  return injected === undefined && labels[injectKey] === 'false' ? annotations[revisionKey] : injected;
+  const hasOptedOut = (labels[injectKey] ?? annotations[injectKey]) === 'false';
+  return injected ?? (hasOptedOut ? annotations[revisionKey] : undefined);
 }
 
 /** The revision whose injector added the proxy. '' is the control plane without a revision name. */

@@ -75,7 +75,7 @@ export class PodIndex {
 function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): Replicas['metadata'] {
   const { namespace, deletionTimestamp } = metadata;
   const [owner, injected] = [ownerOf({ metadata }), injectedRevision(metadata)];
-  const annotations = pick(metadata.annotations, [revisionKey, moverKey, replacedKey, startKey]);
+  const annotations = pick(metadata.annotations, [revisionKey, injectKey, moverKey, replacedKey, startKey]);
   if (injected !== undefined)
     annotations[injectionStatusKey] = JSON.stringify({ revision: injected.slice(0, longest) });
   if (injected !== revision) annotations[movedProxyKey] = JSON.stringify({ revision: revision.slice(0, longest) });
