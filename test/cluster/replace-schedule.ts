@@ -70,13 +70,13 @@ export class Schedule {
   readonly #sleep = async (ms: number): Promise<void> => {
     this.#nowMs += ms;
     await delay(100);
-    this.#isRace = false;
   };
 
   readonly #send = async (request: ClusterRequest): Promise<ClusterResponse> => {
     const isWrite = request.method !== 'GET' && !request.path.includes('dryRun');
     const killRate = isWrite ? 0.1 : 0.005;
     this.#hasBegun ||= isWrite;
+    if (request.method === 'GET' && request.path.includes('/pods/')) this.#isRace = false; // the first read of a step
     if (this.#hasBegun && this.#happens(0.25)) await this.#disturb();
     if (this.#happens(killRate)) throw killed;
     if (isWrite && this.#happens(0.1)) {

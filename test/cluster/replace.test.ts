@@ -9,6 +9,7 @@ import { holdConfigMap } from '../../src/core/rollout/hold/index.ts';
 import type { Pod } from '../../src/core/sidecar/handover/index.ts';
 import { replacedKey } from '../../src/core/workload/index.ts';
 import { newRepository } from '../mesh/support/repository.ts';
+import { DisturbedMover } from './disturbed-mover.ts';
 import { injectedBy } from './fake-injector.ts';
 import { FakeWorkload, hasRecord, type Shape } from './fake-workload.ts';
 import { apply, fairway, kubectl, until } from './kube.ts';
@@ -17,6 +18,7 @@ import { type Driver, Schedule } from './replace-schedule.ts';
 import { type ClusterSetup, setUpCluster } from './setup.ts';
 
 const schedules = Number(process.env['REPLACE_SCHEDULES'] ?? 8);
+const { folder, write, remove } = newRepository([]);
 let setup: ClusterSetup;
 
 /** Replaces one pod, first one whose replacement has begun. */
@@ -28,16 +30,14 @@ const drive: Driver = async (dependencies, workload) => {
 
 before(async () => {
   setup = await setUpCluster('a', 'b');
-});
-after(() => setup.tearDown());
-
-test('`fairway mover serve` with its own rights follows a hold, and the next leader finishes what it has begun', async (t) => {
-  const { folder, write, remove } = newRepository([]);
-  t.after(remove);
   write('rollouts.yml', 'production: {a: 100}\n');
-  write('fairway.yml', 'mover: {pace: 7d, ways: [replace]}\n');
+  write('fairway.yml', 'mover: {pace: 7d, ways: [replace], proxiesPerMinute: 1200}\n');
   kubectl(['create', 'namespace', 'fairway-system']);
   kubectl(['apply', '-f', '-'], (await fairway('mover', 'manifests', '--image', 'none', '--config', folder)).stdout);
+});
+after(() => setup.tearDown().finally(remove));
+
+test('`fairway mover serve` with its own rights follows a hold, and the next leader finishes what it has begun', async (t) => {
   const first = startMover(t.signal, '--config', folder);
   const [workload] = await started(t);
   const { namespace } = workload;
@@ -52,6 +52,22 @@ test('`fairway mover serve` with its own rights follows a hold, and the next lea
   await until('only the new pod', () => workload.hasConverged('b'), 200);
   await until('the Event', () => /ProxyMoved +deployment\/web/.test(kubectl(['-n', namespace, 'get', 'events'])), 500);
   assert.equal(workload.fewestReady, 1);
+});
+
+describe('the whole mover', { concurrency: 20 }, () => {
+  const end = new AbortController();
+  let mover: DisturbedMover;
+  let running: Promise<void>;
+  before(() => {
+    mover = new DisturbedMover(setup.connection, folder);
+    running = mover.run(end.signal);
+  });
+  after(async () => {
+    process.stdout.write(`the mover was killed ${mover.kills} times\n`);
+    end.abort();
+    await running;
+  });
+  testSchedules((...args) => mover.drive(...args));
 });
 
 describe('replace', { concurrency: 12 }, () => {
@@ -108,13 +124,18 @@ describe('replace', { concurrency: 12 }, () => {
     assert.deepEqual(await workload.pods(), [pod]);
   });
 
+  // With virtual time, these also reach the deadlines.
+  testSchedules(drive);
+});
+
+function testSchedules(driver: Driver): void {
   for (let seed = 1; seed <= schedules; seed++)
     test(`schedule ${seed} converges, and the mover removes no needed pod`, async (t) => {
       const workload = newWorkload(t);
       const schedule = new Schedule(workload, seed);
-      await schedule.run(drive).finally(() => t.diagnostic(`${workload.namespace}: ${schedule.history.join(', ')}`));
+      await schedule.run(driver).finally(() => t.diagnostic(`${workload.namespace}: ${schedule.history.join(', ')}`));
     });
-});
+}
 
 function newWorkload(t: TestContext): FakeWorkload {
   const workload = new FakeWorkload(setup.connection, `replace-${randomUUID().slice(0, 8)}`);
