@@ -113,6 +113,7 @@ function isLabelled(object: object, namespace: string, labels: Readonly<Record<s
     assignmentOf: (name: string) => assigned(name, revision),
     remutateAfterMs: () => 0,
     isRetired: () => false,
+    versionOf: () => undefined,
     unlabelled: () => 'label' as const,
     isNewer: () => false,
   };
@@ -130,6 +131,7 @@ function isMissed(deployment: JsonObject | object, labels: Readonly<Record<strin
     revisionOf: () => revision,
     isUnassigned: () => false,
     isRetired: () => false,
+    versionOf: () => undefined,
     ageLimitMs: () => 0,
     labelsUnlabelled: () => false,
   };

@@ -269,3 +269,10 @@ test('a namespace that fairway.yml excludes gets no proxy, except with --compat 
   assert.match(stderr, /Pod\/web: not injected \(fairway.yml excludes the namespace db-main\)/);
   assert.match(compatible.stderr, /1 of 1 workloads injected/);
 });
+
+test('a workload that SOPS has encrypted is refused, and other encrypted objects pass', async () => {
+  const run = (text: string) => capture(['inject', ...image, '-'], { stdin: `${text}sops: {mac: x}\n`, cwd: folder });
+  const { code, stdout, stderr } = await run(pod());
+  assert.deepEqual([code, stdout, (await run(service)).code], [2, '', 0]);
+  assert.match(stderr, /SOPS has encrypted it/);
+});

@@ -2,6 +2,7 @@
 import { goJson, goYaml } from '../../core/formats/gotemplate/index.ts';
 import { type Edit, editedText, readValue, toByteString, transformStream } from '../../core/formats/manifest/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
+import { leftEncrypted } from '../../core/rollout/mutate/index.ts';
 import { revisionTrouble } from '../../core/rollout/spec/index.ts';
 import {
   InjectError,
@@ -47,6 +48,9 @@ export function injectSource(source: Source, state: InjectState): string {
     }
     const place: Place = { source, document: number, state };
     const result = value === null ? undefined : injectDocument(value, place);
+    const encrypted = result === value ? undefined : leftEncrypted(document, { root: 0 });
+    if (encrypted !== undefined)
+      state.problems.push({ ...encrypted, severity: 'error', file: source.name, document: number });
     const isJson = source.slice(start, end).trimStart().startsWith('{');
     const format = state.flags.output ?? (isJson ? 'json' : 'yaml');
     if (state.flags.output !== undefined) documents.push(write(result ?? value, format));

@@ -1,7 +1,9 @@
 // The rules of a cluster, in the form that `doctor` and `adopt` use.
+
 import type { RuleFacts } from '../../core/admission/injectors/index.ts';
 import { type ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
+import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { wantedRevision } from '../../core/rollout/hold/index.ts';
 import { isUnassigned } from '../../core/rollout/reach/index.ts';
 
@@ -13,6 +15,7 @@ export function ruleFacts(
   if (read === undefined) return undefined;
   const { rules } = read;
   return {
+    versionOf: proxyVersions(read.fleet).versionOf,
     isRetired: rules.isRetired,
     revisionOf: (namespace) =>
       wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,

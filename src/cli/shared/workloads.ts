@@ -105,6 +105,7 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     restartedMs: parseTimestamp(annotations['kubectl.kubernetes.io/restartedAt']),
     isOutside: membershipOf({ pod, namespace: { name: namespace } }).kind === 'out',
     podLabels: pod.labels,
+    pinnedImage: object.pinnedImage,
     unreached: unreachedBecause({ ...subjectOf(object), selectsRevision, isUnevictable, annotations }),
   };
 }

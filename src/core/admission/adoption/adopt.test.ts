@@ -48,6 +48,7 @@ const rules = (isOptedIn: boolean): RuleFacts => ({
   isRetired: () => false,
   revisionOf: () => '1-26-0',
   isUnassigned: () => false,
+  versionOf: () => '1.26.0',
   ageLimitMs: () => 0,
   labelsUnlabelled: () => isOptedIn,
 });

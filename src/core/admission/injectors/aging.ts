@@ -5,7 +5,7 @@ import { isStampAhead } from '../../rollout/mutate/index.ts';
 import { type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
-import { type Labels, membershipOf, overridingLabel, revisionKey } from '../../workload/index.ts';
+import { isImageOf, type Labels, membershipOf, overridingLabel, revisionKey } from '../../workload/index.ts';
 import type { LabelledNamespace } from './namespace-findings.ts';
 
 export interface WorkloadFacts {
@@ -24,6 +24,7 @@ export interface WorkloadFacts {
   readonly isOutside?: boolean;
   /** The template's labels. */
   readonly podLabels?: Labels;
+  readonly pinnedImage?: string | undefined;
   /** Why it does not move to a new revision by itself. */
   readonly unreached?: Unreached | undefined;
 }
@@ -35,6 +36,7 @@ export interface RuleFacts {
   readonly revisionOf: (namespace: string) => string | undefined;
   /** Whether rollouts.yml could give the namespace a revision by its exact name, but does not. */
   readonly isUnassigned: (namespace: string) => boolean;
+  readonly versionOf: (revision: string) => string | undefined;
   readonly ageLimitMs: (namespace: string, revision: string) => number;
   readonly labelsUnlabelled: (namespace: string) => boolean;
 }
@@ -70,7 +72,17 @@ export function stuckFindings(facts: AgingFacts): readonly Problem[] {
     const stays = revision === undefined || desired === undefined || desired === revision || isOutside === true;
     return stays || because === undefined || because === 'selector' ? [] : [{ workload: key, because }];
   });
-  return [...unreachedProblems(stuck), ...unassignedFindings(facts)];
+  return [...unreachedProblems([...stuck, ...pinnedAmong(facts)]), ...unassignedFindings(facts)];
+}
+
+function pinnedAmong({ workloads, rules }: AgingFacts) {
+  return workloads.flatMap(({ key, namespace, pinnedImage, isOutside }) => {
+    const desired = rules?.revisionOf(namespace);
+    if (pinnedImage === undefined || desired === undefined || isOutside === true) return [];
+    return isImageOf(pinnedImage, rules?.versionOf(desired))
+      ? []
+      : ({ workload: key, because: 'pinned-image' } as const);
+  });
 }
 
 /** Gateways in the control plane's namespace that nothing moves. */

@@ -8,7 +8,7 @@ const rows: readonly (readonly [setting: string | undefined, image: string | und
   [undefined, 'istio/pilot@sha256:0a', 'auto'],
   [undefined, undefined, 'auto'],
   ['true', 'istio/pilot:1.24.5', 'always'],
-  ['auto', 'istio/pilot:1.24.5', 'auto'],
+  ['auto', 'istio/pilot:1.24.5', 'never'],
   ['false', 'istio/pilot:1.28.0', 'never'],
 ];
 for (const [setting, image, mode] of rows)

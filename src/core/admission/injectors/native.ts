@@ -29,9 +29,9 @@ export function nativeSidecarMode(
   setting: string | undefined,
   image: string | undefined,
 ): NativeSidecarSetting['mode'] {
-  const usual = isNativeByDefault(versionOfImage(image ?? '')) ? 'auto' : 'false';
-  const value = setting ?? usual;
-  return value === 'true' ? 'always' : value === 'auto' ? 'auto' : 'never';
+  if (setting === 'true') return 'always';
+  // Older versions do not know the value `auto`.
+  return (setting ?? 'auto') === 'auto' && isNativeByDefault(versionOfImage(image ?? '')) ? 'auto' : 'never';
 }
 
 /** Whether an injector that decides by the nodes would inject another kind of sidecar, or ignore a choice of the user. */

@@ -1,5 +1,6 @@
 // Public API of mutate.
 export { declaredMutator } from './declared.ts';
+export { leftEncrypted } from './encrypted.ts';
 export { findingOf } from './finding-of.ts';
 export { labelValueOf } from './label-value.ts';
 export { lostPods } from './lost-pods.ts';
