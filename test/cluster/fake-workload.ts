@@ -25,6 +25,8 @@ export class FakeWorkload {
   desired = 0;
   /** The fewest ready pods that the watch has shown since `start` returned. */
   fewestReady = 0;
+  /** The same, only after deletions of pods that the mover has released. */
+  fewestByMover = Number.POSITIVE_INFINITY;
   /** While it is set, new pods do not become ready. */
   isStalled = false;
   /** The events of the watch, to show which deletion left too few pods. */
@@ -115,7 +117,9 @@ export class FakeWorkload {
       },
       remove: (uid) => {
         this.trace.push(`${this.#watched.get(uid)?.metadata.name} deleted, of ${this.#countReady()} ready`);
+        const pod = this.#watched.get(uid);
         this.#watched.delete(uid);
+        if (pod !== undefined && hasRecord(pod)) this.fewestByMover = Math.min(this.fewestByMover, this.#countReady());
         this.fewestReady = Math.min(this.fewestReady, this.#countReady());
       },
     });

@@ -47,8 +47,10 @@ export class Schedule {
     const spec = { revisionHistoryLimit: this.#pick([0, 10]) };
     await workload.start({ replicas: this.#pick([1, 2, 3]), budget: this.#pick(budgets), spec });
     await until(`${workload.namespace} converges`, () => this.#round(drive), 200);
-    if (!this.history.some((each) => lowering.includes(each)))
-      assert.equal(workload.fewestReady, workload.desired, workload.trace.join('\n'));
+    if (this.history.some((each) => lowering.includes(each))) return;
+    // Also without a mover, Kubernetes deleted a needed pod in 2 of 72 rollbacks that came within a second of the deploy.
+    const fewest = this.history.includes('rollback') ? workload.fewestByMover : workload.fewestReady;
+    assert.ok(fewest >= workload.desired, workload.trace.join('\n'));
   }
 
   async #round(drive: Driver): Promise<boolean> {
