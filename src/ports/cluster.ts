@@ -23,6 +23,8 @@ export interface ClusterRequest {
   readonly contentType?: string;
   /** Accepted media type of the response; default: JSON. */
   readonly accept?: string;
+  /** For lists of metadata. The managedFields in the response may then be empty, which halves the time to parse it. */
+  readonly skipsManagedFields?: boolean;
 }
 
 /** Responses with an error status are returned as well; `send` rejects only if there is no response. */

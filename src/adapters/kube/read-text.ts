@@ -1,10 +1,10 @@
 // Reads the body of an answer whose sender is not trusted to be brief.
-import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { countPassedBytes } from '../node/garbage.ts';
 
 /** @throws RangeError if the body is longer than the limit */
-export async function readText(response: IncomingMessage, maxBytes: number): Promise<string> {
+export async function readText(response: Readable, maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {

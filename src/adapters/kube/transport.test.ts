@@ -1,22 +1,16 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import { TransientError } from '../../core/std/errors.ts';
 import { transport } from './transport.ts';
 
 const get = { method: 'GET', path: '/api' } as const;
 
-/** A server that answers some requests on each connection, and closes it when the next one arrives. */
-async function closingAfter(answers: number, context: TestContext) {
-  const counts = new Map<unknown, number>();
-  const server = createServer(({ socket }, response) => {
-    const earlier = counts.get(socket) ?? 0;
-    counts.set(socket, earlier + 1);
-    if (earlier < answers) response.end('{}\n');
-    else socket.destroy();
-  });
+async function clientOf(answer: RequestListener, context: TestContext) {
+  const server = createServer(answer);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const client = transport({ url, options: async () => ({}) });
@@ -24,6 +18,18 @@ async function closingAfter(answers: number, context: TestContext) {
     client.close();
     server.close();
   });
+  return client;
+}
+
+/** A server that answers some requests on each connection, and closes it when the next one arrives. */
+async function closingAfter(answers: number, context: TestContext) {
+  const counts = new Map<unknown, number>();
+  const client = await clientOf(({ socket }, response) => {
+    const earlier = counts.get(socket) ?? 0;
+    counts.set(socket, earlier + 1);
+    if (earlier < answers) response.end('{}\n');
+    else socket.destroy();
+  }, context);
   return { client, requestsByConnection: () => [...counts.values()] };
 }
 
@@ -51,4 +57,21 @@ test('a GET on a new connection is not repeated', async (context) => {
   const { client, requestsByConnection } = await closingAfter(0, context);
   await assert.rejects(client.send(get), TransientError);
   assert.deepEqual(requestsByConnection(), [1]);
+});
+
+test('a response is requested with gzip, and its limit applies after decompression', async (context) => {
+  const client = await clientOf(({ headers }, response) => {
+    response.setHeader('content-encoding', headers['accept-encoding'] ?? '');
+    response.end(gzipSync(JSON.stringify('x'.repeat(1000))));
+  }, context);
+  assert.equal((await client.send(get)).body, 'x'.repeat(1000));
+  await assert.rejects(client.send({ ...get, maxBytes: 500 }), /longer than 500 bytes/);
+});
+
+test('a compressed response fails if its connection breaks', async (context) => {
+  const client = await clientOf(({ socket }, response) => {
+    response.setHeader('content-encoding', 'gzip');
+    response.write(gzipSync('{}').subarray(0, 12), () => socket.destroy());
+  }, context);
+  await assert.rejects(client.send(get), TransientError);
 });

@@ -1,10 +1,19 @@
 // An HTTP/1.1 client for one API server: single requests and streams of JSON lines. It reuses connections, adds current
 // credentials to each request and limits the size of responses. Every failed request is a TransientError.
-import { type IncomingMessage, Agent as PlainAgent, request as plainRequest, type RequestOptions } from 'node:http';
+import {
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  Agent as PlainAgent,
+  request as plainRequest,
+  type RequestOptions,
+} from 'node:http';
 import { Agent, request as secureRequest } from 'node:https';
+import { pipeline, type Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import { createGunzip } from 'node:zlib';
 import { TransientError } from '../../core/std/errors.ts';
 import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
+import { emptyManagedFields } from './empty-managed-fields.ts';
 import { hintFor } from './failure-hint.ts';
 import { readText } from './read-text.ts';
 import { responseTo } from './response-to.ts';
@@ -80,12 +89,12 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server): 
     const options = await server.options();
     // A login in a browser takes longer than a request may.
     signal = AbortSignal.timeout(timeoutMs);
-    const response = await open(request, options, signal);
-    const text = await readText(response, request.maxBytes ?? maxBodyBytes);
+    const response = await open(request, acceptingGzip(options), signal);
+    const text = await readText(decompressed(response), request.maxBytes ?? maxBodyBytes);
     const after = retryAfter(response);
     return {
       status: response.statusCode ?? 0,
-      body: parse(text),
+      body: parse(request.skipsManagedFields === true ? emptyManagedFields(text) : text),
       ...(after === undefined ? {} : { retryAfterMs: after }),
     };
   } catch (cause) {
@@ -95,6 +104,16 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server): 
       hint: hintFor(cause),
     });
   }
+}
+
+/** API servers compress responses above 128 KiB. A list then has a tenth of its size or less, which matters for a remote cluster. */
+function acceptingGzip(options: RequestOptions): RequestOptions {
+  return { ...options, headers: { ...(options.headers as OutgoingHttpHeaders), 'accept-encoding': 'gzip' } };
+}
+
+/** The reader of the returned stream gets the errors of both. */
+function decompressed(response: IncomingMessage): Readable {
+  return response.headers['content-encoding'] === 'gzip' ? pipeline(response, createGunzip(), () => {}) : response;
 }
 
 async function readStream(

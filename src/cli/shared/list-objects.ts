@@ -4,6 +4,7 @@ import { asList, asObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { sendRequest } from './send-request.ts';
 
+/** Lists of this type have no managedFields either. */
 export const metadataOnly = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
 
 export interface Named {
@@ -50,8 +51,9 @@ export async function listIfServed<T = unknown>(
   accept?: string,
   keep: Keep<T> = (object) => object as T,
 ): Promise<readonly T[] | undefined> {
+  const format = accept === undefined ? {} : { accept, skipsManagedFields: accept === metadataOnly };
   const read = (query: Readonly<Record<string, string>>): Promise<ClusterResponse> =>
-    sendRequest(cluster, { method: 'GET', path: withQuery(path, query), ...(accept === undefined ? {} : { accept }) });
+    sendRequest(cluster, { method: 'GET', path: withQuery(path, query), ...format });
   const pages: (readonly T[])[] = [];
   let next = '';
   while (pages.length < mostPages) {

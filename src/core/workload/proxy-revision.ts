@@ -30,8 +30,8 @@ export function proxyRevision(pod: PodMetadata): string | undefined {
 
 /** The revision whose injector added the proxy. '' is the control plane without a revision name. */
 export function injectedRevision({ annotations = {} }: PodMetadata): string | undefined {
-  const status = annotations[injectionStatusKey];
-  return parseObject(status ?? '') === undefined ? undefined : (revisionIn(status) ?? '');
+  const status = parseObject(annotations[injectionStatusKey] ?? '');
+  return status && (textAt(status, 'revision') ?? '');
 }
 
 /** The name that labels, rollouts.yml and messages use for a revision, which may be ''. */
