@@ -222,3 +222,12 @@ test('revision check counts a gateway with its own proxy, which opts out of inje
   const gateway = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'shop', name: 'edge', annotations } };
   assert.match((await check('1-25-2', ...unused, gateway)).stdout, /shop\/Pod\/edge +1 running pod/);
 });
+
+for (const [apiVersion, kind] of [
+  ['argoproj.io/v1alpha1', 'Rollout'],
+  ['apps.openshift.io/v1', 'DeploymentConfig'],
+])
+  test(`revision check reads a ${kind} among the objects`, async () => {
+    const workload = { ...deployment('shop/web', { 'istio.io/rev': '1-25-2' }), apiVersion, kind };
+    assert.match((await check('1-25-2', ...unused, workload)).stdout, /^shop\/\w+\/web +new pods request it/m);
+  });

@@ -76,9 +76,9 @@ function serve(objects: readonly JsonObject[]): ApiServer {
 function answer(path: string, lists: ReadonlyMap<string, readonly JsonObject[]>): ClusterResponse {
   const { pathname, searchParams } = new URL(path, 'http://objects');
   const [, root, ...rest] = pathname.split('/');
-  const [group, , ...place] = root === 'api' ? ['', ...rest] : rest;
+  const [group = '', , ...place] = root === 'api' ? ['', ...rest] : rest;
   const [resource = '', namespace] = place[0] === 'namespaces' && place.length > 1 ? [place[2], place[1]] : [place[0]];
-  if (resource === '') return { status: 404, body: {} };
+  if (resource === '') return discovery(group, lists);
   const name = /^metadata\.name=(.+)$/.exec(searchParams.get('fieldSelector') ?? '')?.[1];
   const items = (lists.get(`${group}/${resource}`) ?? []).filter((object) => {
     const isNamed = name === undefined || nameOf(asObject(object['metadata'])) === name;
@@ -86,6 +86,15 @@ function answer(path: string, lists: ReadonlyMap<string, readonly JsonObject[]>)
     return isNamed && isInNamespace && !isFinished(textAt(object, 'kind') ?? '', object['status']);
   });
   return { status: 200, body: { items, metadata: {} } };
+}
+
+/** One answer for `/apis/GROUP` and `/apis/GROUP/VERSION`: the kinds of the objects, each in every version. */
+function discovery(group: string, lists: ReadonlyMap<string, readonly JsonObject[]>): ClusterResponse {
+  const samples = [...lists].flatMap(([key, [first]]) => (key.startsWith(`${group}/`) && first ? [first] : []));
+  if (samples[0] === undefined) return { status: 404, body: {} };
+  const version = textAt(samples[0], 'apiVersion')?.split('/').at(-1) ?? '';
+  const resources = samples.map((each) => textAt(each, 'kind') ?? '').map((kind) => ({ name: plural(kind), kind }));
+  return { status: 200, body: { preferredVersion: { version }, resources } };
 }
 
 function groupOf(apiVersion: string): string {
