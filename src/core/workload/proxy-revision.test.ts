@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { proxyRevision } from './index.ts';
 
 const status = 'sidecar.istio.io/status';
+const optOut = { 'sidecar.istio.io/inject': 'false' };
 const rows: readonly (readonly [
   what: string,
   pod: Parameters<typeof proxyRevision>[0],
@@ -26,6 +27,13 @@ const rows: readonly (readonly [
     'b-2',
   ],
   ['a control plane without a revision name', { annotations: { [status]: '{"containers":[]}' } }, ''],
+  ['ztunnel of the default revision', { labels: { ...optOut, app: 'ztunnel' } }, 'default'],
+  [
+    'a gateway of an older istioctl',
+    { labels: { ...optOut, 'operator.istio.io/component': 'IngressGateways', 'istio.io/rev': 'a-1' } },
+    'a-1',
+  ],
+  ['istiod', { labels: { ...optOut, 'operator.istio.io/component': 'Pilot', 'istio.io/rev': 'a-1' } }, undefined],
   ['an invalid status', { annotations: { [status]: 'null' } }, undefined],
 ];
 for (const [what, pod, revision] of rows)

@@ -25,7 +25,13 @@ export function proxyRevision(pod: PodMetadata): string | undefined {
   if (labels[managedGatewayKey] !== undefined) return annotations[revisionKey];
   const injected = revisionIn(annotations[movedProxyKey]) ?? injectedRevision(pod);
   const hasOptedOut = (labels[injectKey] ?? annotations[injectKey]) === 'false';
-  return injected ?? (hasOptedOut ? annotations[revisionKey] : undefined);
+  return injected ?? (hasOptedOut ? (annotations[revisionKey] ?? unannotatedRevision(labels)) : undefined);
+}
+
+/** ztunnel has no annotation in the default revision, nor have the gateways of an older istioctl. The label alone does not show a proxy: istiod has it too. */
+function unannotatedRevision(labels: Labels): string | undefined {
+  const isGateway = labels['operator.istio.io/component']?.endsWith('gressGateways') === true;
+  return isGateway || labels['app'] === 'ztunnel' ? (labels[revisionKey] ?? defaultRevision) : undefined;
 }
 
 /** The revision whose injector added the proxy. '' is the control plane without a revision name. */
