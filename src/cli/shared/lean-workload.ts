@@ -1,7 +1,7 @@
 // A workload of a cluster, with the fields that are used: containers and managedFields need ten times the memory of the rest.
 import { type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import { asObject, type JsonObject, type JsonValue, valueAt, withoutUndefined } from '../../core/std/json.ts';
-import { pinnedImageOf } from '../../core/workload/index.ts';
+import { injectedRevision, pinnedImageOf, proxyRevision, textMap } from '../../core/workload/index.ts';
 import type { Named } from './list-objects.ts';
 
 export interface Workload extends Named {
@@ -9,6 +9,8 @@ export interface Workload extends Named {
   /** What Krispr remembers of it. */
   readonly record: OwnerRecord | undefined;
   readonly pinnedImage?: string | undefined;
+  /** The revision of a proxy that its template contains. */
+  readonly templateProxy?: string | undefined;
   readonly spec?: {
     readonly replicas?: number;
     readonly paused?: boolean;
@@ -36,7 +38,7 @@ export function leanWorkload(
   path: readonly string[],
 ): Workload {
   const { managedFields: _, ...metadata } = asObject(object['metadata']);
-  const { template: _template, jobTemplate: _jobTemplate, ...spec } = asObject(object['spec']);
+  const { template: _template, jobTemplate, ...spec } = asObject(object['spec']);
   const template = asObject(valueAt<JsonValue>(object, path));
   const { hostNetwork, os, nodeSelector, terminationGracePeriodSeconds } = asObject(template['spec']);
   const lean = {
@@ -49,6 +51,13 @@ export function leanWorkload(
     spec: { ...spec, template: lean },
     status: object['status'],
     pinnedImage: pinnedImageOf(template),
+    // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod.
+    templateProxy: proxyRevision(metadataOf(template)) ?? injectedRevision(metadataOf(asObject(jobTemplate))),
     record: ownerRecord(type, object),
   } as unknown as Workload;
+}
+
+function metadataOf({ metadata }: JsonObject) {
+  const { labels, annotations } = asObject(metadata);
+  return { labels: textMap(labels), annotations: textMap(annotations) };
 }

@@ -19,6 +19,7 @@ import {
   templatePath,
   unevictable,
   usualTemplate,
+  validRevisionName,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanWorkload, type Workload } from './lean-workload.ts';
@@ -95,6 +96,9 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
   const { labels = {}, annotations = {} } = template?.metadata ?? {};
   const selectsRevision = object.record?.selectsRevision === true;
   const pod = podFactsOf((template ?? {}) as JsonObject);
+  const isOutside = membershipOf({ pod, namespace: { name: namespace } }).kind === 'out';
+  const templateProxy = object.templateProxy === undefined ? undefined : validRevisionName(object.templateProxy);
+  const hasOwnProxy = isOutside && templateProxy !== undefined;
   return {
     key: keyOf(object),
     namespace,
@@ -103,10 +107,11 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     createdMs: parseTimestamp(creationTimestamp),
     stampMs: object.record?.stamp?.atMs,
     restartedMs: parseTimestamp(annotations['kubectl.kubernetes.io/restartedAt']),
-    isOutside: membershipOf({ pod, namespace: { name: namespace } }).kind === 'out',
+    isOutside,
+    templateProxy,
     podLabels: pod.labels,
     pinnedImage: object.pinnedImage,
-    unreached: unreachedBecause({ ...subjectOf(object), selectsRevision, isUnevictable, annotations }),
+    unreached: unreachedBecause({ ...subjectOf(object), hasOwnProxy, selectsRevision, isUnevictable, annotations }),
   };
 }
 

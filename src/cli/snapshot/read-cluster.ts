@@ -99,6 +99,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,
       revision,
       injected: outsideMesh ? undefined : injected,
+      templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
       graceSeconds: spec?.template?.spec?.terminationGracePeriodSeconds,

@@ -2,15 +2,14 @@
 import { type InventoryWorkload, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { isGoingBack, startKey } from '../../core/sidecar/handover/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
-import { maxRevisionLength, revisionNameProblem } from '../../core/std/revision-name.ts';
 import {
   gatewayNameKey,
   injectedRevision,
   moverKey,
   proxyRevision,
   revisionKey,
-  revisionName,
   topControllers,
+  validRevisionName,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
@@ -50,19 +49,13 @@ export async function readRunning(
 }
 
 function addProxy(workload: Running, metadata: Named['metadata'], recorded: string): void {
-  const [proxy, injected] = [validName(recorded), validName(injectedRevision(metadata) ?? recorded)];
+  const [proxy, injected] = [validRevisionName(recorded), validRevisionName(injectedRevision(metadata) ?? recorded)];
   // Until its bridge has started, a pod of `fairway move` has only its old proxy.
   const mark = metadata.annotations?.[startKey] === undefined ? metadata.annotations?.[moverKey] : 'moving';
   increment(proxy, workload.counts);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
   if (mark === 'moving') workload.moving = increment(proxy, workload.moving);
   if (mark !== undefined || isGoingBack({ metadata })) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
-}
-
-/** The owner of a pod can write any text into its annotations. */
-function validName(revision: string): string {
-  const name = revisionName(revision);
-  return name.length <= maxRevisionLength && revisionNameProblem(name) === undefined ? name : 'unknown';
 }
 
 function increment(revision: string, counts = new Map<string, number>()): Map<string, number> {

@@ -2,6 +2,7 @@
 //
 //   its namespace is held on another revision       held, or the mover's stop on the way there
 //   a move has failed, whatever its pods record     move-failed
+//   it has its own proxy                            own-proxy
 //   the label of its namespace names another one    namespace-label
 //   it is stuck, and the mover has no way for it    the reason of `plan`
 //   the mover has stopped it or its revision        move-refused, revision-stopped
@@ -51,6 +52,7 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
   const [stopOf, stopped, isKept] = [stopFinder(stops), stoppedRevisions(stops), keptTest(cluster)];
   return (workload: Counted, hold: Hold | undefined): Reason | undefined => {
     const { remaining, stuck } = workload;
+    if (stuck === 'own-proxy') return ownReason(workload);
     if (isKept(workload)) return { because: 'namespace-label', remedy: labelRemedy(workload, cluster) };
     const stop = stopOf(workload, remaining.to);
     if (!isMovable(mover, workload)) return stuck === undefined && stop !== undefined ? stop : ownReason(workload);

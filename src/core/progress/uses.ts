@@ -130,6 +130,11 @@ function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' |
           ? 'deploy it with `fairway mutate`, because new pods still request this revision'
           : 'replace the pods, for example with `kubectl rollout restart`',
     };
+  if (workload.templateProxy === revision)
+    return {
+      how: 'its template contains the proxy',
+      remedy: outsideMesh ? remedyFor(workload) : 'inject it again with another revision, and deploy it',
+    };
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
   return workload.injected === revision
@@ -149,7 +154,5 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): P
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
 function remedyFor({ namespace, kind, outsideMesh }: InventoryWorkload): string {
   if (kind === 'Gateway') return unreachedHint('gateway');
-  return outsideMesh
-    ? 'install it again with another revision, for example with its Helm chart'
-    : `fairway move -n ${namespace}, or replace the pods`;
+  return outsideMesh ? unreachedHint('own-proxy') : `fairway move -n ${namespace}, or replace the pods`;
 }

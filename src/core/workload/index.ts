@@ -18,6 +18,7 @@ export {
   revisionKey,
   revisionTagKey,
   systemNamespaces,
+  textMap,
   uninjectedNamespaces,
 } from './labels.ts';
 export {
@@ -65,6 +66,7 @@ export {
   moverKey,
   proxyRevision,
   revisionName,
+  validRevisionName,
 } from './proxy-revision.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';

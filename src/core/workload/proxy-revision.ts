@@ -1,5 +1,6 @@
 // The revision of the proxy that runs in a pod. The pod's label may differ from it: it can name a revision tag.
 import { parseObject, textAt } from '../std/json.ts';
+import { maxRevisionLength, revisionNameProblem } from '../std/revision-name.ts';
 import { defaultRevision, injectionStatusKey, injectKey, type Labels, revisionKey } from './labels.ts';
 
 /** Annotation with the record of `fairway move`: the proxy that replaced the injected one. */
@@ -43,6 +44,12 @@ export function injectedRevision({ annotations = {} }: PodMetadata): string | un
 /** The name that labels, rollouts.yml and messages use for a revision, which may be ''. */
 export function revisionName(revision: string): string {
   return revision === '' ? defaultRevision : revision;
+}
+
+/** As `revisionName`, or else `unknown`: the owner of a pod can write any text into its annotations. */
+export function validRevisionName(revision: string): string {
+  const name = revisionName(revision);
+  return name.length <= maxRevisionLength && revisionNameProblem(name) === undefined ? name : 'unknown';
 }
 
 function revisionIn(json: string | undefined): string | undefined {

@@ -25,6 +25,8 @@ export interface WorkloadFacts {
   /** The template's labels. */
   readonly podLabels?: Labels;
   readonly pinnedImage?: string | undefined;
+  /** The revision of a proxy that its template contains. */
+  readonly templateProxy?: string | undefined;
   /** Why it does not move to a new revision by itself. */
   readonly unreached?: Unreached | undefined;
 }

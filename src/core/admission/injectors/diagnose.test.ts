@@ -164,6 +164,11 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     ['gateway-unassigned'],
   ],
   ['istiod', { workloads: [{ ...old, namespace: 'istio-system', isOutside: true }] }, []],
+  [
+    'a retired proxy in a template',
+    { workloads: [{ ...old, isOutside: true, templateProxy: 'old' }] },
+    ['revision-in-use'],
+  ],
   ['no label', { workloads: workload(undefined) }, ['unlabelled']],
   ['no label, without rules', { workloads: workload(undefined), rules: undefined }, []],
   [

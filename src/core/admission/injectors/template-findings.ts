@@ -16,22 +16,34 @@ export interface Injection {
 
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
   const { key: path, selectsRevision, revision, isOutside } = workload;
-  const selector = selectsRevision ? [selectorProblem] : [];
-  if (isOutside === true) return at(path, selector);
+  const always = [...(selectsRevision ? [selectorProblem] : []), ...containedProxy(workload, injection)];
+  if (isOutside === true) return at(path, always);
   const { kind, because } = membershipOf({ namespace: { labels: injection.labelsOf(workload.namespace) } });
   // Injectors follow a revision label in ambient namespaces too, but Krispr does not correct it there.
   if (because === 'ambient' && revision !== undefined) {
     const hint = `change the label ${revisionKey} in its manifest: Fairway does not change workloads of ambient namespaces`;
     const found = unusable(revision, workload, { ...injection, hasKrispr: false });
-    return at(path, [...selector, ...found.map((problem) => ({ ...problem, hint }))]);
+    return at(path, [...always, ...found.map((problem) => ({ ...problem, hint }))]);
   }
-  if (kind === 'out') return at(path, selector);
+  if (kind === 'out') return at(path, always);
   const label = revision === undefined ? unselected(workload, injection) : unusable(revision, workload, injection);
-  return at(path, [...selector, ...label]);
+  return at(path, [...always, ...label]);
 }
 
 function at(path: string, problems: readonly Problem[]): readonly Problem[] {
   return problems.map((problem) => ({ ...problem, path }));
+}
+
+/** A proxy in the template that no injector replaces. It needs its control plane. */
+function containedProxy(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
+  const { templateProxy: revision, isOutside } = workload;
+  if (revision === undefined || (isOutside !== true && isInjected(workload, injection))) return [];
+  const isRetired = injection.rules?.isRetired(revision) === true;
+  if (!isRetired && injection.injectors.some((each) => each.revision === revision)) return [];
+  const message = `its template contains a proxy of ${revision}, which ${isRetired ? 'is retired' : 'no injector serves'}`;
+  return [
+    { code: 'revision-in-use', severity: 'warning', message, hint: 'inject or install it again with another revision' },
+  ];
 }
 
 /** A revision that is retired, or that no injector serves. */

@@ -37,7 +37,7 @@ function stateOf(
   const overriding = overridingLabel(Object.fromEntries(namespace.labels));
   const meshed = workloads.filter(({ outsideMesh }) => !outsideMesh);
   const running = count(meshed.flatMap(({ running: proxies = {} }) => Object.entries(proxies)));
-  const injected = count(meshed.flatMap(({ injected: revision }) => (revision === undefined ? [] : [[revision, 1]])));
+  const injected = count(meshed.flatMap((each) => each.injected ?? each.templateProxy ?? []).map((name) => [name, 1]));
   const machines = (cluster.machines ?? []).filter((each) => each.namespace === namespace.name);
   const connected = count(
     machines.flatMap((each) => (each.revision === undefined ? [] : [[each.revision, each.count]])),
@@ -46,7 +46,9 @@ function stateOf(
   const revision = (running[0] ?? connected[0] ?? injected[0])?.[0] ?? installedRevision(namespace, cluster) ?? assumed;
   const mixed = mixedText({ running, connected });
   const withoutSidecar = meshed
-    .filter((each) => (overriding ?? each.revision ?? each.injected ?? each.running) === undefined)
+    .filter(
+      (each) => (overriding ?? each.revision ?? each.injected ?? each.templateProxy ?? each.running) === undefined,
+    )
     .map(({ kind, name }) => `${kind}/${name}`);
   return { revision, isLabelled: overriding !== undefined, withoutSidecar, mixed };
 }

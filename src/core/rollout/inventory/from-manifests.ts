@@ -2,7 +2,14 @@
 import type { Problem } from '../../std/errors.ts';
 import { asObject, type JsonObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
-import { keysOf, membershipOf, revisionKey, unevictable } from '../../workload/index.ts';
+import {
+  keysOf,
+  membershipOf,
+  proxyRevision,
+  revisionKey,
+  unevictable,
+  validRevisionName,
+} from '../../workload/index.ts';
 import { type ManifestFacts, type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { type Unreached, unreachedBecause } from '../reach/index.ts';
 import { topWorkloads } from './controllers.ts';
@@ -57,14 +64,25 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
   const { kind, name, replicas = 1, pod } = workload;
   const owner = ownerLabel === undefined ? undefined : (workload.labels[ownerLabel] ?? pod?.labels[ownerLabel]);
   const revision = pod?.labels[revisionKey];
-  const stuck = stuckBy(workload);
+  const outsideMesh = membershipOf({ pod, namespace: { name: namespace } }).kind === 'out';
+  // Manifests do not show whether an injector replaces the proxy of a workload in the mesh.
+  const proxy = outsideMesh && pod !== undefined ? proxyRevision(pod) : undefined;
+  const templateProxy = proxy === undefined ? undefined : validRevisionName(proxy);
+  const stuck = stuckBy(workload, proxy !== undefined);
   return {
     namespace,
     kind,
     name,
     pods: replicas,
-    outsideMesh: membershipOf({ pod, namespace: { name: namespace } }).kind === 'out',
-    ...withoutUndefined({ owner, revision, stuck, pinnedImage: pod?.pinnedImage, graceSeconds: pod?.graceSeconds }),
+    outsideMesh,
+    ...withoutUndefined({
+      owner,
+      revision,
+      templateProxy,
+      stuck,
+      pinnedImage: pod?.pinnedImage,
+      graceSeconds: pod?.graceSeconds,
+    }),
   };
 }
 
@@ -80,11 +98,15 @@ function gatewaySummary({ metadata }: JsonObject, usual: string | undefined): In
 }
 
 /** Every kind counts as watched here; `plan` checks that with the kinds of fairway.yml. */
-function stuckBy({ kind, selector, strategy, partition, isPaused, isUnevictable, pod }: Placed): Unreached | undefined {
+function stuckBy(
+  { kind, selector, strategy, partition, isPaused, isUnevictable, pod }: Placed,
+  hasOwnProxy: boolean,
+): Unreached | undefined {
   const selectsRevision = keysOf(selector).includes(revisionKey);
   return unreachedBecause({
     kind,
     isWatched: true,
+    hasOwnProxy,
     selectsRevision,
     strategy,
     partition,

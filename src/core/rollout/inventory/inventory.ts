@@ -18,6 +18,8 @@ export interface InventoryWorkload {
   readonly revision?: string;
   /** The revision whose proxy its new pods get now. Absent: none, or unknown. */
   readonly injected?: string;
+  /** The revision of a proxy that its template contains, unless an injector replaces that proxy. */
+  readonly templateProxy?: string;
   /** Its running pods with a proxy, by the proxy's revision. */
   readonly running?: Readonly<Record<string, number>>;
   /** Pods that `fairway move` has moved, by the revision where they still renew their certificates. */

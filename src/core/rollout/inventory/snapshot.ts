@@ -43,6 +43,9 @@ const clusterShape = {
         owner: name.optional().describe('The team or person that is responsible for it.'),
         revision: name.optional().describe('The current istio.io/rev label of its pods.'),
         injected: name.optional().describe('The revision whose proxy its new pods get now.'),
+        templateProxy: name
+          .optional()
+          .describe('The revision of a proxy that its template contains, unless an injector replaces that proxy.'),
         running: z
           .record(name, z.int().min(0))
           .optional()

@@ -42,6 +42,18 @@ export function stuckAmong(
   });
 }
 
+/** Gateways and ztunnel whose template contains the proxy of another revision. The label of their namespace does not matter. */
+export function withOtherProxy(
+  { workloads, revisions = new Map() }: Inventory,
+  resolve: (namespace: string) => Assignment,
+): readonly InventoryWorkload[] {
+  return workloads.filter(({ namespace, outsideMesh, templateProxy }) => {
+    if (!outsideMesh || templateProxy === undefined) return false;
+    const assignment = resolve(namespace);
+    return assignment.kind === 'assigned' && resolveTag(assignment.revision, revisions) !== templateProxy;
+  });
+}
+
 /** istiod writes the image of a Gateway's pods itself. */
 function keepsImage(
   { namespace, kind, pinnedImage, outsideMesh }: InventoryWorkload,

@@ -21,6 +21,7 @@ import {
   stuckAmong,
   tagTest,
   versionFinder,
+  withOtherProxy,
 } from './obstacles.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
@@ -83,7 +84,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   const arriving = moves.filter((move) => move.to !== undefined);
   const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
   const versionIn = versionFinder(after.resolve, to.fleet, inventory);
-  const stuck = stuckAmong([...meshedIn(movable, arrivingNames), ...late], { ...to.fleet, isTag, versionIn });
+  const due = [...meshedIn(movable, arrivingNames), ...late, ...withOtherProxy(inventory, after.resolve)];
+  const stuck = stuckAmong(due, { ...to.fleet, isTag, versionIn });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
   const needless = moves.filter((move) => move.needless).length;

@@ -99,18 +99,15 @@ function unserved({ following, revisions }: Findings): Problem[] {
 
 /** One warning per revision. */
 function retiredInUse({ workloads, to: { fleet } }: Findings): Problem[] {
-  const using = workloads.filter(
-    ({ outsideMesh, revision = '' }) => !outsideMesh && fleet.revisions?.get(revision)?.retired,
-  );
-  return Array.from(
-    Map.groupBy(using, ({ revision = '' }) => revision),
-    ([revision, some]) => {
-      const names = listNames(some.map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`));
-      const message = `fairway.yml marks ${revision} as retired, but workloads still have it: ${names}`;
-      const hint = `keep the control plane of ${revision} until their pods have moved: without it, these get no new configuration or certificates`;
-      return { code: 'revision-in-use', severity: 'warning', message, hint };
-    },
-  );
+  const revisionOf = ({ templateProxy, outsideMesh, revision = '' }: Findings['workloads'][number]): string =>
+    templateProxy ?? (outsideMesh ? '' : revision);
+  const using = workloads.filter((each) => fleet.revisions?.get(revisionOf(each))?.retired);
+  return Array.from(Map.groupBy(using, revisionOf), ([revision, some]) => {
+    const names = listNames(some.map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`));
+    const message = `fairway.yml marks ${revision} as retired, but workloads still have it: ${names}`;
+    const hint = `keep the control plane of ${revision} until their pods have moved: without it, these get no new configuration or certificates`;
+    return { code: 'revision-in-use', severity: 'warning', message, hint };
+  });
 }
 
 /** One warning per label and value, because often all namespaces have it. */

@@ -9,7 +9,12 @@ interface Candidate {
 }
 
 /** The labels of these pods must stay as they are, or their proxy would stay the same. */
-const unmovable: ReadonlySet<Unreached | undefined> = new Set(['selector', 'gateway', 'pinned-image'] as const);
+const unmovable: ReadonlySet<Unreached | undefined> = new Set([
+  'selector',
+  'gateway',
+  'own-proxy',
+  'pinned-image',
+] as const);
 /** A new pod would keep the tag, and the mover replaces no pod of a paused Deployment. */
 const irreplaceable: ReadonlySet<Unreached | undefined> = new Set(['tag', 'paused'] as const);
 

@@ -8,6 +8,7 @@ export const unreached = [
   'selector',
   'tag',
   'gateway',
+  'own-proxy',
   'pinned-image',
   'bare-pod',
   'on-delete',
@@ -23,6 +24,8 @@ export interface Subject {
   readonly kind: string;
   /** Krispr watches the kind, or a user's fairway.yml lists it. */
   readonly isWatched: boolean;
+  /** Its template contains a proxy, and no injector changes its pods. */
+  readonly hasOwnProxy?: boolean;
   readonly selectsRevision?: boolean;
   /** The label of its pods is a revision tag. */
   readonly hasTag?: boolean;
@@ -41,6 +44,7 @@ export interface Subject {
 /** The first reason that applies; undefined if the workload moves automatically. */
 export function unreachedBecause(subject: Subject): Unreached | undefined {
   const { kind, strategy, partition = 0, annotations = {} } = subject;
+  if (subject.hasOwnProxy === true) return 'own-proxy';
   if (subject.selectsRevision === true) return 'selector';
   if (kind === 'Gateway') return 'gateway';
   if (subject.hasTag === true) return 'tag';
@@ -116,6 +120,10 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   gateway: [
     'istiod creates the pods of a Gateway on the revision that its own label istio.io/rev names, or else the label of its namespace or the default tag',
     `change the label of the Gateway before you remove the old revision. ${gatewayOutage}`,
+  ],
+  'own-proxy': [
+    'the template contains a proxy and switches injection off, so new pods have the same revision',
+    'install it again with another revision, for example with its Helm chart',
   ],
   'pinned-image': [
     'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes',
