@@ -181,7 +181,7 @@ test('revision retire writes a valid fairway.yml only when nothing uses the revi
 test('revision retire needs all clusters of fairway.yml', async () => {
   const { retire, file } = retiring();
   writeFileSync(file, 'clusters: {eu: {}, us: {}}\n');
-  assert.match((await retire()).stderr, /error: fairway.yml lists 2 clusters, but the command read only 1/);
+  assert.match((await retire()).stderr, /error: fairway.yml lists eu.*us, which the command did not read/);
 });
 
 test('revision check: without the right to read holds, nothing is proved', async () => {

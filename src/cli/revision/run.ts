@@ -1,6 +1,7 @@
 // Shows what still uses a revision.
 import { type ClusterState, type Use, usesOf } from '../../core/progress/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-objects.ts';
@@ -16,7 +17,7 @@ export interface CheckFlags extends StatesFlags {
 export async function runCheck(revision: string, flags: CheckFlags, io: Io): Promise<void> {
   const states = await readUsers(flags, io);
   const unread = unreadClusters(states);
-  if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; use --all-contexts`);
+  if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; ${unreadHint}`);
   if ((await reportUses(revision, states, flags.output, io)) || flags.output !== 'table') return;
   writeLine(
     io.stdout,
@@ -26,11 +27,12 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
   );
 }
 
-/** A message if fairway.yml has more clusters than were asked. */
-export function unreadClusters({ shared, clusters, unreachable }: ClusterStates): string | undefined {
-  const [listed, asked] = [shared.fleet.clusters?.size ?? 0, clusters.length + unreachable.length];
-  return asked < listed ? `fairway.yml lists ${listed} clusters, but the command read only ${asked}` : undefined;
+/** A message if fairway.yml has clusters that were not asked. */
+export function unreadClusters({ unasked }: ClusterStates): string | undefined {
+  return unasked.length === 0 ? undefined : `fairway.yml lists ${listNames(unasked)}, which the command did not read`;
 }
+
+export const unreadHint = 'use --all-contexts, with contexts that have the names of the clusters';
 
 /**
  * Prints what uses the revision, and returns whether anything does.

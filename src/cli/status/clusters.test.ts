@@ -94,6 +94,18 @@ test('--cluster chooses the rules for one context with another name', async () =
   assert.match((await run(`status ${chosen},eu-1`)).stderr, /--cluster works with only one context/);
 });
 
+test('revision check compares the names of contexts with those of the clusters', async () => {
+  for (const [flags, isUnread] of [
+    ['--context other', true],
+    ['--context other --cluster eu-1', false],
+    ['--context other,eu-1', false],
+    ['--kubeconfig reachable', false],
+  ] as const) {
+    const { stderr } = await run(`revision check 1-25-2 --config fleet ${flags}`);
+    assert.equal(stderr.includes('fairway.yml lists eu-1, which the command did not read'), isUnread, flags);
+  }
+});
+
 test('doctor and adopt choose the rules by the context, as status does', async () => {
   for (const flags of ['', ' --context eu-1', ' --context other --cluster eu-1']) {
     const { stdout, stderr } = await run(`doctor --config fleet${flags}`);

@@ -21,6 +21,8 @@ export interface ClusterStates {
   readonly clusters: readonly ClusterState[];
   /** The contexts of clusters that did not answer. */
   readonly unreachable: readonly string[];
+  /** The clusters of fairway.yml that no context and no `--cluster` has named. */
+  readonly unasked: readonly string[];
 }
 
 export async function readClusterStates(
@@ -32,19 +34,21 @@ export async function readClusterStates(
   // The ConfigMap of a cluster with its own file has no rollouts.yml.
   const shared = await loadRolloutFiles(flags, io);
   const unreachable: string[] = [];
+  const unasked = new Set(shared.fleet.clusters?.keys());
   const readState = async (cluster: ApiServer, name: string): Promise<ClusterState> => {
     if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
-    const rules = await rulesOf(name, { shared, flags }, io);
+    const rules = await rulesOf(name, { shared, flags, unasked }, io);
     const inventory = await readInventory(cluster, rules.fleet);
     const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
     return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
   };
   const states = await readClusters(flags, io, readState, (name, { message }) => {
     unreachable.push(name);
+    unasked.delete(name);
     warn(name, message, io);
   });
   writeProblems(shared.warnings, io);
-  return { shared, clusters: [...states.values()], unreachable };
+  return { shared, clusters: [...states.values()], unreachable, unasked: [...unasked] };
 }
 
 function warn(context: string, message: string, io: Io): void {
@@ -54,13 +58,17 @@ function warn(context: string, message: string, io: Io): void {
 interface Choice {
   readonly shared: RolloutFiles;
   readonly flags: StatesFlags;
+  /** Loses the chosen cluster. */
+  readonly unasked: Set<string>;
 }
 
 /** A cluster may have rules of its own in fairway.yml. */
-async function rulesOf(context: string, { shared, flags }: Choice, io: Io): Promise<RolloutFiles> {
+async function rulesOf(context: string, { shared, flags, unasked }: Choice, io: Io): Promise<RolloutFiles> {
   const { cluster, problems } = await chooseCluster({ ...flags, context }, shared.fleet, io);
   writeProblems(problems, io);
-  return cluster === undefined ? shared : await loadRolloutFiles({ config: flags.config, cluster }, io);
+  if (cluster === undefined) return shared;
+  unasked.delete(cluster);
+  return await loadRolloutFiles({ config: flags.config, cluster }, io);
 }
 
 function checkClusterFlag({ cluster, allContexts, context = '' }: StatesFlags): void {
