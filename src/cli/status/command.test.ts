@@ -162,3 +162,20 @@ test('status shows a hold with its end and reason, until it expires', async () =
   assert.match((await status([hold, ...pods('1-26-0')], 1)).stdout, /but not all pods are there yet/);
   assert.equal((await status([hold, ...pods('1-25-2')], 5)).code, 0);
 });
+
+test('status labels a Gateway before it changes the label of its namespace', async () => {
+  const labels = { 'istio.io/rev': '1-24-5' };
+  const metadata = { namespace: 'cart', name: 'edge' };
+  const gateway = {
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind: 'Gateway',
+    metadata,
+    spec: { gatewayClassName: 'istio' },
+  };
+  const { stdout } = await status([namespace('cart', labels), pod('cart/a', 'Job/a', '1-24-5'), gateway], 1);
+  assert.ok(
+    stdout.includes('kubectl label -n cart gateways.gateway.networking.k8s.io edge istio.io/rev=1-24-5\n'),
+    stdout,
+  );
+  assert.doesNotMatch(stdout, /kubectl label namespace/);
+});

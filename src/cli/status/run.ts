@@ -74,6 +74,6 @@ function parseTime(text: string): number {
 
 async function readSelections(cluster: ApiServer) {
   const namespaces = await namespacesOf(cluster);
-  const { selections } = await readLabelUsers(cluster, namespaces);
-  return { selections, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };
+  const users = await readLabelUsers(cluster, namespaces);
+  return { ...users, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };
 }

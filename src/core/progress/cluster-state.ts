@@ -20,6 +20,8 @@ export interface ClusterState {
   /** The Service that each mutating or validating webhook calls. */
   readonly webhooks?: readonly Readonly<Record<'configuration' | 'service' | 'namespace', string>>[];
   readonly selections?: readonly NamespaceSelection[];
+  /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
+  readonly unlabelledGateways?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
   /** The active holds, by namespace. Absent: unknown. */

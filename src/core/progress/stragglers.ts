@@ -15,6 +15,8 @@ import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import {
+  defaultRevision,
+  labelGatewaysArguments,
   losingNamespace,
   overridingLabel,
   overridingLabelHint,
@@ -105,11 +107,16 @@ function held(
 
 /** The label changes only to a revision that is installed: without an injector, new pods have no sidecar. */
 function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {
-  const { inventory, selections = [], namespaceLabels } = cluster;
+  const { inventory, selections = [], namespaceLabels, unlabelledGateways = [] } = cluster;
   if (!inventory.revisions.has(to)) return overridingLabelHint;
   const before = namespaceLabels?.get(namespace) ?? {};
   const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
   if (selecting.length > 0) return reselectHint(selecting);
+  // Such a Gateway would change its istiod at once, together with the namespace.
+  const gateways = unlabelledGateways.filter((key) => key.startsWith(`${namespace}/`));
+  const current = `${revisionKey}=${before[revisionKey] ?? defaultRevision}`;
+  if (gateways.length > 0)
+    return `kubectl ${labelGatewaysArguments(namespace, gateways, current)}${contextFlag(cluster)}`;
   return `${relabelCommand(namespace, to, namespaceLabels?.get(namespace))}${contextFlag(cluster)}`;
 }
 

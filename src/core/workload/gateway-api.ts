@@ -12,3 +12,9 @@ export function isIstioGateway(object: JsonObject): boolean {
     return false;
   return /^istio(?:-|$)/.test(textAt(asObject(spec), 'gatewayClassName') ?? '');
 }
+
+/** Gives Gateways of one namespace their own label, so that they no longer follow the namespace. `gateways` are namespace/Gateway/name. */
+export function labelGatewaysArguments(namespace: string, gateways: readonly string[], label: string): string {
+  const names = gateways.map((key) => key.slice(`${namespace}/Gateway/`.length));
+  return `label -n ${namespace} gateways.gateway.networking.k8s.io ${names.join(' ')} ${label}`;
+}

@@ -3,7 +3,7 @@
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
-export { gatewayNameKey, isIstioGateway } from './gateway-api.ts';
+export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
 export {

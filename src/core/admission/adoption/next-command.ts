@@ -1,6 +1,6 @@
 // The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
 import { listNames } from '../../std/list-names.ts';
-import { reselectHint, revisionKey } from '../../workload/index.ts';
+import { labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
 import type { Adoption, Step } from './adopt.ts';
 
 /** The next step as a command, or as a sentence if there is no command for it. */
@@ -9,12 +9,11 @@ export function nextCommand(adoption: Adoption, context: string | undefined): st
   const names = adoption.affected.map((key) => key.slice(namespace.length + 1));
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
   const chosen = context === undefined ? '' : ` --context ${context}`;
-  const gateways = names.map((name) => name.replace('Gateway/', '')).join(' ');
-  const revision = namespaceLabels.find((label) => label.startsWith(revisionKey));
+  const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
   const texts: Readonly<Record<Step, string>> = {
     label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
-    gateway: `kubectl${chosen} label -n ${namespace} gateways.gateway.networking.k8s.io ${gateways} ${revision}`,
+    gateway: `kubectl${chosen} ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
     remove: `kubectl${chosen} label namespace ${namespace} ${keys}`,
