@@ -69,6 +69,7 @@ export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
         targetOf: (namespace) => (isPaused ? undefined : targetOf(namespace)?.revision),
         slotOf: slots(fleet.salt),
         mover: fleet.mover,
+        fleet,
       };
     },
   };

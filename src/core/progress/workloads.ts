@@ -25,6 +25,7 @@ export interface Counted {
   readonly injected: string | undefined;
   /** Why it does not move without the mover. */
   readonly stuck: Unreached | undefined;
+  readonly direction: 'back' | 'forward';
   readonly activity: Activity;
 }
 
@@ -49,7 +50,9 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
         resolveTag(revision, inventory.revisions),
         name,
       );
-      return { kind, bucket, isMachines, size: sum(Object.entries(running)), remaining, injected, stuck, activity };
+      const direction = remaining.from.every((each) => isLowerVersion(remaining.to, each, fleet)) ? 'back' : 'forward';
+      const size = sum(Object.entries(running));
+      return { kind, bucket, isMachines, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
 }
@@ -58,8 +61,8 @@ export function isBehind({ remaining }: Counted): boolean {
   return remaining.pods > 0;
 }
 
-export function isBack({ remaining: { from, to } }: Counted): boolean {
-  return from.every((each) => isLowerVersion(to, each));
+export function isBack({ direction }: Counted): boolean {
+  return direction === 'back';
 }
 
 /** Machines whose revision is unknown are left out, because they would never count as moved. */

@@ -16,6 +16,7 @@ for (const [image, version] of images)
 const names: readonly (readonly [name: string, version: string | undefined])[] = [
   ['1-26-0', '1.26.0'],
   ['asm-1-27', '1.27.0'],
+  ['asm-11910-9', '1.19.10'],
   ['v1-25-2-canary', '1.25.2'],
   ['canary-1-2', undefined],
   ['stable', undefined],

@@ -7,9 +7,10 @@ export function versionOfImage(image: string): string | undefined {
   return minor === undefined ? undefined : `1.${minor}.${patch}`;
 }
 
-/** For names such as `1-26-0` and `asm-1-27`. */
+/** For names such as `1-26-0` and `asm-1-27`, and Google's `asm-1208-1` for 1.20.8. */
 export function versionOfRevision(name: string): string | undefined {
-  const [, minor, patch = '0'] = /(?:^|-)v?1-(\d\d)(?:-(\d+))?(?:-|$)/.exec(name) ?? [];
+  const [, minor, patch = '0'] =
+    /(?:^|-)v?1-(\d\d)(?:-(\d+))?(?:-|$)/.exec(name) ?? /^asm-1(\d\d)(\d+)-\d+$/.exec(name) ?? [];
   return minor === undefined ? undefined : `1.${minor}.${patch}`;
 }
 

@@ -81,7 +81,7 @@ function reasonOf(
   if (target === undefined) return undefined;
   if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
   if (target.isHeld) return 'held';
-  return fleet.mover.pace === 0 && isLowerVersion(target.revision, revision) ? 'rollback' : 'upgrade';
+  return fleet.mover.pace === 0 && isLowerVersion(target.revision, revision, fleet) ? 'rollback' : 'upgrade';
 }
 
 /** Urgent pods wait neither for their turn nor for a window. */

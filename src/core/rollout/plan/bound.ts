@@ -22,7 +22,7 @@ interface Edit {
 export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets, stuck, nowMs }: Edit): PromisedBound {
   const names = new Set(arriving.map(({ namespace }) => namespace));
   const leaving = inventory.namespaces.length > 0 ? arriving.map(podsOfMove) : buckets.flatMap(podsOfBucket);
-  const isBack = leaving.every(({ revision = '', to = '' }) => isLowerVersion(to, revision));
+  const isBack = leaving.every(({ revision = '', to = '' }) => isLowerVersion(to, revision, fleet));
   const reasons = new Map(stuck.map(({ workload, because }) => [workload, because]));
   const workloads = meshedIn(inventory, names).map(({ namespace, kind, name, pods }) => ({
     kind,

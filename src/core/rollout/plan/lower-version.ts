@@ -1,11 +1,19 @@
 // Which changes of the revision are rollbacks.
+import { type Fleet, proxyVersions } from '../fleet/index.ts';
 import { compareRevisions } from '../spec/index.ts';
 
 /**
- * Whether a change to `revision` is a rollback, which may ignore windows and freezes. Only versions such as `1-25-2` count.
- * `compareRevisions` also orders `canary` and `stable`, or `1-2` and `1-2-rc1`, which says nothing about their age.
+ * Whether a change to `revision` is a rollback, which may ignore windows and freezes. The versions of Istio decide. If they are equal or
+ * unknown, only numbers such as `2-6` in the names count. `compareRevisions` also orders `canary` and `stable`, or `1-2` and `1-2-rc1`,
+ * which says nothing about their age.
  */
-export function isLowerVersion(revision: string, than: string): boolean {
-  const [left, right] = [revision, than].map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]);
-  return left !== undefined && right !== undefined && compareRevisions(left, right) < 0;
+export function isLowerVersion(revision: string, than: string, fleet: Pick<Fleet, 'revisions'> | undefined): boolean {
+  const names = [revision, than];
+  const versions = names.map(proxyVersions(fleet).versionOf);
+  return (orderOf(versions) || orderOf(names.map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
+}
+
+/** 0 if one is unknown. */
+function orderOf([left, right]: readonly (string | undefined)[]): number {
+  return left === undefined || right === undefined ? 0 : compareRevisions(left, right);
 }

@@ -2,6 +2,7 @@
 // the old revision did not shrink or that of the new one did not grow.
 import type { Inventory } from '../inventory/index.ts';
 import { type Assignment, type Bucket, compareRevisions, type Resolver, type Rollouts } from '../spec/index.ts';
+import { isLowerVersion } from './lower-version.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
 import type { Side } from './side.ts';
 
@@ -38,6 +39,7 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
   const sides = {
     from: from === undefined ? undefined : sharesByBucket(from.rollouts),
     to: sharesByBucket(to.rollouts),
+    fleet: to.fleet,
     sameSalt: from?.fleet.salt === to.fleet.salt,
   };
   const formerBuckets = from && bucketsIfSamePatterns(from.rollouts, to.rollouts);
@@ -64,6 +66,7 @@ function bucketsIfSamePatterns(from: Rollouts, to: Rollouts): ReadonlyMap<string
 interface Sides {
   readonly from: ReadonlyMap<string, Bucket['shares']> | undefined;
   readonly to: ReadonlyMap<string, Bucket['shares']>;
+  readonly fleet: Side['fleet'];
   readonly sameSalt: boolean;
 }
 
@@ -91,7 +94,7 @@ function moveOf(
         ? 'entering'
         : to === undefined
           ? 'leaving'
-          : compareRevisions(to, from) > 0
+          : isForward(from, to, sides)
             ? 'forward'
             : 'backward',
     because: reasonOf(before, after, sides),
@@ -122,4 +125,9 @@ function isNeedless(from: string, to: string, sides: Sides, bucket = ''): boolea
   const loses = share(sides.to, from) < share(sides.from, from);
   const gains = share(sides.to, to) > share(sides.from, to);
   return !loses || !gains;
+}
+
+/** By the versions, or else by the order of the names. */
+function isForward(from: string, to: string, { fleet }: Sides): boolean {
+  return isLowerVersion(from, to, fleet) || (compareRevisions(to, from) > 0 && !isLowerVersion(to, from, fleet));
 }

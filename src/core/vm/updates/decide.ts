@@ -5,7 +5,17 @@ import type { Problem } from '../../std/errors.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { chooseMachines } from './group.ts';
-import { groupOf, type Machine, namespaceOf, revisionOf, type Tags, tagKeys, updateOf, updateTags } from './machine.ts';
+import {
+  groupOf,
+  type Machine,
+  namespaceOf,
+  revisionOf,
+  type Tags,
+  tagKeys,
+  updateOf,
+  updateTags,
+  type Versions,
+} from './machine.ts';
 
 export interface UpdateRules {
   /** Undefined: the machines of the namespace keep their revision. */
@@ -13,6 +23,7 @@ export interface UpdateRules {
   /** Returns the slot for the ID of a machine. */
   readonly slotOf: SlotOf;
   readonly mover: FleetMover;
+  readonly fleet?: Versions;
 }
 
 export interface TagChange {
@@ -55,13 +66,13 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
-  const { nowMs, mover } = pass;
+  const { nowMs, mover, fleet } = pass;
   const limits = mover.machines;
   const recordedMs = rolloutStartMs(machines, target);
   const startMs = recordedMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
-    chooseMachines({ name, machines: some, target, limits, isDue, nowMs }),
+    chooseMachines({ name, machines: some, target, fleet, limits, isDue, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
   const first = recordedMs === undefined ? machines.find((each) => revisionOf(each) !== target) : undefined;
@@ -69,7 +80,8 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
   const rollout = rolloutTag(target, startMs);
   const changes = machines.flatMap((machine): TagChange | [] => {
     const to = chosen.get(machine);
-    if (to !== undefined) return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs) } };
+    if (to !== undefined)
+      return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
     return machine === first ? { kind: 'schedule', machine, tags: rollout } : (cleanUp(machine, target) ?? []);
   });
   return { changes, problems: choices.flatMap(({ problems }) => problems) };

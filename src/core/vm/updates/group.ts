@@ -11,6 +11,7 @@ import {
   type UpdateState,
   updateOf,
   updateStartOf,
+  type Versions,
 } from './machine.ts';
 
 export interface Group {
@@ -19,6 +20,7 @@ export interface Group {
   /** In the order of their updates. */
   readonly machines: readonly Machine[];
   readonly target: string;
+  readonly fleet: Versions;
   readonly limits: FleetMover['machines'];
   /** Whether the time for the machine's upgrade has come. */
   readonly isDue: (machine: Machine) => boolean;
@@ -35,7 +37,7 @@ export function chooseMachines(group: Group): Choice {
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
   const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
-  const back = pending.filter(rollbackTest(target));
+  const back = pending.filter(rollbackTest(target, group.fleet));
   const due = isStopped || back.length > 0 ? [] : pending.filter(isDue);
   const firstRevision = (isStopped && failed[0]?.tags[tagKeys.previous]) || target;
   return {

@@ -1,5 +1,6 @@
 // What is known of a virtual machine: its tags, the health of its WorkloadEntry, and the report of its mxagent.
 
+import type { Fleet } from '../../rollout/fleet/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
@@ -42,21 +43,24 @@ export const revisionOf = ({ tags }: CloudMachine): string => tags[tagKeys.revis
 export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?? '';
 export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.updating] ?? '') !== '';
 
+/** The part of fairway.yml that gives revisions their versions. */
+export type Versions = Pick<Fleet, 'revisions'> | undefined;
+
 /** Returns a test of whether a machine had the target before, or has a higher version. It compares each revision once. */
-export function rollbackTest(target: string): (machine: CloudMachine) => boolean {
+export function rollbackTest(target: string, fleet: Versions): (machine: CloudMachine) => boolean {
   const known = new Map<string, boolean>();
   return (machine) => {
     const revision = revisionOf(machine);
-    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision));
+    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
     return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
   };
 }
 
 /** The tags that begin an update. The revision is last, for clouds that write one after the other. */
-export function updateTags(machine: Machine, revision: string, nowMs: number): Tags {
+export function updateTags(machine: Machine, revision: string, nowMs: number, fleet: Versions): Tags {
   return {
     [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}`,
-    [tagKeys.previous]: rollbackTest(revision)(machine) ? '' : revisionOf(machine),
+    [tagKeys.previous]: rollbackTest(revision, fleet)(machine) ? '' : revisionOf(machine),
     [tagKeys.revision]: revision,
   };
 }

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseFleet } from '../fleet-file/index.ts';
+import { isLowerVersion } from './index.ts';
+
+const parsed = parseFleet(
+  'revisions: {default: {proxyImage: "p:1.25.2"}, stable: {proxyImage: "p:1.25.3"}, canary: {proxyImage: "p:1.26.0"}}',
+);
+const fleet = parsed.kind === 'valid' ? parsed.value : assert.fail('fairway.yml is invalid');
+
+const rows: readonly (readonly [from: string, to: string, isRollback: boolean])[] = [
+  ['1-26-0', '1-25-2', true],
+  ['1-26-0', 'default', true],
+  ['default', '1-26-0', false],
+  ['canary', 'stable', true],
+  ['asm-11910-9', 'asm-1208-1', false],
+  ['asm-1208-1', 'asm-11910-9', true],
+  ['asm-1208-2', 'asm-1208-1', true],
+  ['2-6', '2-5', true],
+  ['green', 'blue', false],
+];
+for (const [from, to, isRollback] of rows)
+  test(`${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback`, () =>
+    assert.equal(isLowerVersion(to, from, fleet), isRollback));
