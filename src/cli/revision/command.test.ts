@@ -231,3 +231,10 @@ for (const [apiVersion, kind] of [
     const workload = { ...deployment('shop/web', { 'istio.io/rev': '1-25-2' }), apiVersion, kind };
     assert.match((await check('1-25-2', ...unused, workload)).stdout, /^shop\/\w+\/web +new pods request it/m);
   });
+
+test('revision check does not suggest adopt for an ambient namespace with sidecars', async () => {
+  const mist = namespace('mist', { 'istio.io/dataplane-mode': 'ambient', 'istio-injection': 'enabled' });
+  const { stdout } = await check('1-25-2', ...injectors, ...unused, mist, deployment('mist/web'));
+  assert.match(stdout, /^namespace mist .* change the label of the namespace yourself/m);
+  assert.doesNotMatch(stdout, /next safe step/);
+});

@@ -10,7 +10,7 @@ import {
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
+import { adoptHint, dataplaneModeKey, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 
 export interface Use {
@@ -45,15 +45,16 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     how: 'stands for it',
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
+  const hintFor = labelHintFinder(inventory);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = useOf(revision, workload) ?? unfinishedUse(workload);
+    const use = useOf(revision, workload, hintFor) ?? unfinishedUse(workload);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
     ...holdUses(revision, cluster),
     ...tags,
     ...webhookUses(revision, cluster),
-    ...labelsOf(revision, inventory),
+    ...labelsOf(revision, inventory, hintFor),
     ...workloads,
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
@@ -107,17 +108,32 @@ function webhookUse(by: string): Use {
   };
 }
 
+/** What to do about the label of a namespace. */
+type LabelHint = (namespace: string) => string;
+
+function labelHintFinder({ namespaces }: ClusterInventory): LabelHint {
+  const ambient = new Set(
+    namespaces.filter(({ labels }) => labels.get(dataplaneModeKey) === 'ambient').map(({ name }) => name),
+  );
+  const byHand = 'change the label of the namespace yourself: `fairway adopt` skips ambient namespaces';
+  return (namespace) => (ambient.has(namespace) ? byHand : adoptHint);
+}
+
 /** Namespaces whose label gives the revision to new pods, also to those of workloads that do not exist yet. */
-function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory): readonly Use[] {
+function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory, hintFor: LabelHint): readonly Use[] {
   return namespaces.flatMap(({ name, labels }) => {
     const { label, value } = overridingLabel(Object.fromEntries(labels)) ?? {};
     if (labelledRevision({ name, labels }, revisions) !== revision) return [];
-    return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: adoptHint }];
+    return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: hintFor(name) }];
   });
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
+function useOf(
+  revision: string,
+  workload: InventoryWorkload,
+  hintFor: LabelHint,
+): Pick<Use, 'how' | 'remedy'> | undefined {
   const { running = {}, renewing = {}, outsideMesh } = workload;
   const pods = running[revision] ?? 0;
   if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload) };
@@ -138,7 +154,7 @@ function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' |
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
   return workload.injected === revision
-    ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
+    ? { how: 'new pods get it from the label of the namespace', remedy: hintFor(workload.namespace) }
     : undefined;
 }
 
