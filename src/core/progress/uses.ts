@@ -47,7 +47,7 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   }));
   const hintFor = labelHintFinder(inventory);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = useOf(revision, workload, hintFor) ?? unfinishedUse(workload);
+    const use = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor) ?? unfinishedUse(workload);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
@@ -129,12 +129,8 @@ function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory,
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function useOf(
-  revision: string,
-  workload: InventoryWorkload,
-  hintFor: LabelHint,
-): Pick<Use, 'how' | 'remedy'> | undefined {
-  const { running = {}, renewing = {}, outsideMesh } = workload;
+function runningUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
+  const { running = {}, renewing = {} } = workload;
   const pods = running[revision] ?? 0;
   if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload) };
   const moved = renewing[revision] ?? 0;
@@ -146,6 +142,15 @@ function useOf(
           ? 'deploy it with `fairway mutate`, because new pods still request this revision'
           : 'replace the pods, for example with `kubectl rollout restart`',
     };
+  return undefined;
+}
+
+function templateUse(
+  revision: string,
+  workload: InventoryWorkload,
+  hintFor: LabelHint,
+): Pick<Use, 'how' | 'remedy'> | undefined {
+  const { outsideMesh } = workload;
   if (workload.templateProxy === revision)
     return {
       how: 'its template contains the proxy',

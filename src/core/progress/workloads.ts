@@ -45,12 +45,9 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const { bucket, revision } = assignment;
       const stuck = isMachines ? undefined : stuckAmong([workload], movement)[0]?.because;
       const activity = inventory.activity?.get(workloadKey(workload)) ?? {};
-      const remaining = remainingOf(
-        { ...workload, ...(stuck && { stuck }) },
-        resolveTag(revision, inventory.revisions),
-        name,
-      );
-      const direction = remaining.from.every((each) => isLowerVersion(remaining.to, each, fleet)) ? 'back' : 'forward';
+      const to = resolveTag(revision, inventory.revisions);
+      const remaining = remainingOf({ ...workload, ...(stuck && { stuck }) }, to, name);
+      const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
       const size = sum(Object.entries(running));
       return { kind, bucket, isMachines, size, remaining, injected, stuck, direction, activity };
     });
