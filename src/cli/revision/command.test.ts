@@ -181,7 +181,7 @@ test('revision retire writes a valid fairway.yml only when nothing uses the revi
 test('revision retire needs all clusters of fairway.yml', async () => {
   const { retire, file } = retiring();
   writeFileSync(file, 'clusters: {eu: {}, us: {}}\n');
-  assert.match((await retire()).stderr, /error: fairway.yml lists 2 clusters, but the command read only 1/);
+  assert.match((await retire()).stderr, /error: fairway.yml lists eu.*us, which the command did not read/);
 });
 
 test('revision check: without the right to read holds, nothing is proved', async () => {
@@ -221,4 +221,20 @@ test('revision check counts a gateway with its own proxy, which opts out of inje
   const annotations = { 'istio.io/rev': '1-25-2', 'sidecar.istio.io/inject': 'false' };
   const gateway = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'shop', name: 'edge', annotations } };
   assert.match((await check('1-25-2', ...unused, gateway)).stdout, /shop\/Pod\/edge +1 running pod/);
+});
+
+for (const [apiVersion, kind] of [
+  ['argoproj.io/v1alpha1', 'Rollout'],
+  ['apps.openshift.io/v1', 'DeploymentConfig'],
+])
+  test(`revision check reads a ${kind} among the objects`, async () => {
+    const workload = { ...deployment('shop/web', { 'istio.io/rev': '1-25-2' }), apiVersion, kind };
+    assert.match((await check('1-25-2', ...unused, workload)).stdout, /^shop\/\w+\/web +new pods request it/m);
+  });
+
+test('revision check does not suggest adopt for an ambient namespace with sidecars', async () => {
+  const mist = namespace('mist', { 'istio.io/dataplane-mode': 'ambient', 'istio-injection': 'enabled' });
+  const { stdout } = await check('1-25-2', ...injectors, ...unused, mist, deployment('mist/web'));
+  assert.match(stdout, /^namespace mist .* change the label of the namespace yourself/m);
+  assert.doesNotMatch(stdout, /next safe step/);
 });

@@ -2,6 +2,7 @@
 //
 //   its namespace is held on another revision       held, or the mover's stop on the way there
 //   a move has failed, whatever its pods record     move-failed
+//   it has its own proxy                            own-proxy
 //   the label of its namespace names another one    namespace-label
 //   it is stuck, and the mover has no way for it    the reason of `plan`
 //   the mover has stopped it or its revision        move-refused, revision-stopped
@@ -14,6 +15,8 @@ import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import {
+  defaultRevision,
+  labelGatewaysArguments,
   losingNamespace,
   overridingLabel,
   overridingLabelHint,
@@ -51,6 +54,7 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
   const [stopOf, stopped, isKept] = [stopFinder(stops), stoppedRevisions(stops), keptTest(cluster)];
   return (workload: Counted, hold: Hold | undefined): Reason | undefined => {
     const { remaining, stuck } = workload;
+    if (stuck === 'own-proxy') return ownReason(workload);
     if (isKept(workload)) return { because: 'namespace-label', remedy: labelRemedy(workload, cluster) };
     const stop = stopOf(workload, remaining.to);
     if (!isMovable(mover, workload)) return stuck === undefined && stop !== undefined ? stop : ownReason(workload);
@@ -103,11 +107,16 @@ function held(
 
 /** The label changes only to a revision that is installed: without an injector, new pods have no sidecar. */
 function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {
-  const { inventory, selections = [], namespaceLabels } = cluster;
+  const { inventory, selections = [], namespaceLabels, unlabelledGateways = [] } = cluster;
   if (!inventory.revisions.has(to)) return overridingLabelHint;
   const before = namespaceLabels?.get(namespace) ?? {};
   const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
   if (selecting.length > 0) return reselectHint(selecting);
+  // Such a Gateway would change its istiod at once, together with the namespace.
+  const gateways = unlabelledGateways.filter((key) => key.startsWith(`${namespace}/`));
+  const current = `${revisionKey}=${before[revisionKey] ?? defaultRevision}`;
+  if (gateways.length > 0)
+    return `kubectl ${labelGatewaysArguments(namespace, gateways, current)}${contextFlag(cluster)}`;
   return `${relabelCommand(namespace, to, namespaceLabels?.get(namespace))}${contextFlag(cluster)}`;
 }
 

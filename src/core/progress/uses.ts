@@ -10,7 +10,7 @@ import {
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
+import { adoptHint, dataplaneModeKey, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 
 export interface Use {
@@ -45,15 +45,16 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     how: 'stands for it',
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
+  const hintFor = labelHintFinder(inventory);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = useOf(revision, workload) ?? unfinishedUse(workload);
+    const use = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor) ?? unfinishedUse(workload);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
     ...holdUses(revision, cluster),
     ...tags,
     ...webhookUses(revision, cluster),
-    ...labelsOf(revision, inventory),
+    ...labelsOf(revision, inventory, hintFor),
     ...workloads,
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
@@ -107,18 +108,29 @@ function webhookUse(by: string): Use {
   };
 }
 
+/** What to do about the label of a namespace. */
+type LabelHint = (namespace: string) => string;
+
+function labelHintFinder({ namespaces }: ClusterInventory): LabelHint {
+  const ambient = new Set(
+    namespaces.filter(({ labels }) => labels.get(dataplaneModeKey) === 'ambient').map(({ name }) => name),
+  );
+  const byHand = 'change the label of the namespace yourself: `fairway adopt` skips ambient namespaces';
+  return (namespace) => (ambient.has(namespace) ? byHand : adoptHint);
+}
+
 /** Namespaces whose label gives the revision to new pods, also to those of workloads that do not exist yet. */
-function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory): readonly Use[] {
+function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory, hintFor: LabelHint): readonly Use[] {
   return namespaces.flatMap(({ name, labels }) => {
     const { label, value } = overridingLabel(Object.fromEntries(labels)) ?? {};
     if (labelledRevision({ name, labels }, revisions) !== revision) return [];
-    return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: adoptHint }];
+    return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: hintFor(name) }];
   });
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
-  const { running = {}, renewing = {}, outsideMesh } = workload;
+function runningUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
+  const { running = {}, renewing = {} } = workload;
   const pods = running[revision] ?? 0;
   if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload) };
   const moved = renewing[revision] ?? 0;
@@ -130,10 +142,24 @@ function useOf(revision: string, workload: InventoryWorkload): Pick<Use, 'how' |
           ? 'deploy it with `fairway mutate`, because new pods still request this revision'
           : 'replace the pods, for example with `kubectl rollout restart`',
     };
+  return undefined;
+}
+
+function templateUse(
+  revision: string,
+  workload: InventoryWorkload,
+  hintFor: LabelHint,
+): Pick<Use, 'how' | 'remedy'> | undefined {
+  const { outsideMesh } = workload;
+  if (workload.templateProxy === revision)
+    return {
+      how: 'its template contains the proxy',
+      remedy: outsideMesh ? remedyFor(workload) : 'inject it again with another revision, and deploy it',
+    };
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
   return workload.injected === revision
-    ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
+    ? { how: 'new pods get it from the label of the namespace', remedy: hintFor(workload.namespace) }
     : undefined;
 }
 
@@ -149,7 +175,5 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): P
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
 function remedyFor({ namespace, kind, outsideMesh }: InventoryWorkload): string {
   if (kind === 'Gateway') return unreachedHint('gateway');
-  return outsideMesh
-    ? 'install it again with another revision, for example with its Helm chart'
-    : `fairway move -n ${namespace}, or replace the pods`;
+  return outsideMesh ? unreachedHint('own-proxy') : `fairway move -n ${namespace}, or replace the pods`;
 }

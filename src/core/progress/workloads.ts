@@ -25,6 +25,7 @@ export interface Counted {
   readonly injected: string | undefined;
   /** Why it does not move without the mover. */
   readonly stuck: Unreached | undefined;
+  readonly direction: 'back' | 'forward';
   readonly activity: Activity;
 }
 
@@ -44,12 +45,11 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const { bucket, revision } = assignment;
       const stuck = isMachines ? undefined : stuckAmong([workload], movement)[0]?.because;
       const activity = inventory.activity?.get(workloadKey(workload)) ?? {};
-      const remaining = remainingOf(
-        { ...workload, ...(stuck && { stuck }) },
-        resolveTag(revision, inventory.revisions),
-        name,
-      );
-      return { kind, bucket, isMachines, size: sum(Object.entries(running)), remaining, injected, stuck, activity };
+      const to = resolveTag(revision, inventory.revisions);
+      const remaining = remainingOf({ ...workload, ...(stuck && { stuck }) }, to, name);
+      const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
+      const size = sum(Object.entries(running));
+      return { kind, bucket, isMachines, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
 }
@@ -58,8 +58,8 @@ export function isBehind({ remaining }: Counted): boolean {
   return remaining.pods > 0;
 }
 
-export function isBack({ remaining: { from, to } }: Counted): boolean {
-  return from.every((each) => isLowerVersion(to, each));
+export function isBack({ direction }: Counted): boolean {
+  return direction === 'back';
 }
 
 /** Machines whose revision is unknown are left out, because they would never count as moved. */

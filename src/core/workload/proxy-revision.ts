@@ -1,5 +1,6 @@
 // The revision of the proxy that runs in a pod. The pod's label may differ from it: it can name a revision tag.
 import { parseObject, textAt } from '../std/json.ts';
+import { maxRevisionLength, revisionNameProblem } from '../std/revision-name.ts';
 import { defaultRevision, injectionStatusKey, injectKey, type Labels, revisionKey } from './labels.ts';
 
 /** Annotation with the record of `fairway move`: the proxy that replaced the injected one. */
@@ -25,7 +26,13 @@ export function proxyRevision(pod: PodMetadata): string | undefined {
   if (labels[managedGatewayKey] !== undefined) return annotations[revisionKey];
   const injected = revisionIn(annotations[movedProxyKey]) ?? injectedRevision(pod);
   const hasOptedOut = (labels[injectKey] ?? annotations[injectKey]) === 'false';
-  return injected ?? (hasOptedOut ? annotations[revisionKey] : undefined);
+  return injected ?? (hasOptedOut ? (annotations[revisionKey] ?? unannotatedRevision(labels)) : undefined);
+}
+
+/** ztunnel has no annotation in the default revision, nor have the gateways of an older istioctl. The label alone does not show a proxy: istiod has it too. */
+function unannotatedRevision(labels: Labels): string | undefined {
+  const isGateway = labels['operator.istio.io/component']?.endsWith('gressGateways') === true;
+  return isGateway || labels['app'] === 'ztunnel' ? (labels[revisionKey] ?? defaultRevision) : undefined;
 }
 
 /** The revision whose injector added the proxy. '' is the control plane without a revision name. */
@@ -37,6 +44,12 @@ export function injectedRevision({ annotations = {} }: PodMetadata): string | un
 /** The name that labels, rollouts.yml and messages use for a revision, which may be ''. */
 export function revisionName(revision: string): string {
   return revision === '' ? defaultRevision : revision;
+}
+
+/** As `revisionName`, or else `unknown`: the owner of a pod can write any text into its annotations. */
+export function validRevisionName(revision: string): string {
+  const name = revisionName(revision);
+  return name.length <= maxRevisionLength && revisionNameProblem(name) === undefined ? name : 'unknown';
 }
 
 function revisionIn(json: string | undefined): string | undefined {
