@@ -15,16 +15,23 @@ fail() {
 }
 
 # A pull request can turn a file into a link to a secret of the runner, such as the token in .git/config, whose content would then be in the
-# comment. Absolute paths and those above the checkout come from the workflow.
+# comment. Absolute paths and those above the checkout come from the workflow. A link to a folder makes the links in that folder reachable, so they
+# are checked too, once for each folder.
+checked_folders=()
 check_links() {
-  local top path link real
+  local top path link real folder
   top=$(pwd -P)
   for path in "$@"; do
     case $path in '' | /* | ../*) continue ;; esac
     while IFS= read -r -d '' link; do
-      real=$(realpath -m -- "$link")
-      case $real in "$top"/.git | "$top"/.git/*) ;; "$top" | "$top"/*) continue ;; esac
-      fail "$link is a link to a file outside of the repository"
+      # The dot keeps line breaks at the end of the name.
+      real=$(realpath -m -- "$link" && echo .)
+      real=${real%$'\n.'}
+      [[ $real/ == "$top"/* && $real/ != "$top"/.git/* ]] || fail "$link is a link to a file outside of the repository"
+      [[ -L $link && -d $real ]] || continue
+      for folder in ${checked_folders[@]+"${checked_folders[@]}"}; do [ "$folder" != "$real" ] || continue 2; done
+      checked_folders+=("$real")
+      check_links ".${real#"$top"}"
     done < <(printf '%s\0' "./$path"; find -H "./$path" -type l -print0 2>/dev/null)
   done
 }

@@ -23,6 +23,8 @@ interface Ran {
 }
 
 interface Runner {
+  /** Targets by name. */
+  readonly links?: Readonly<Record<string, string>>;
   /** The comment that is there already. */
   readonly existing?: string;
   /** The checkout has only the merge commit, which is the default of actions/checkout. */
@@ -39,7 +41,7 @@ interface Runner {
 /** The action in a repository with a target branch and an edit on top of it. */
 function run(
   edit: string,
-  { existing = '', shallow = false, readOnly = false, link, env: more = {}, files = {} }: Runner = {},
+  { existing = '', shallow = false, readOnly = false, link, links = {}, env: more = {}, files = {} }: Runner = {},
 ): Ran {
   let cwd = mkdtempSync(join(top, 'repo-'));
   const git = (...args: string[]): void => {
@@ -68,6 +70,7 @@ function run(
     mkdirSync(join(cwd, dirname(name)), { recursive: true });
     writeFileSync(join(cwd, name), text);
   }
+  for (const [name, target] of Object.entries(links)) symlinkSync(target, join(cwd, name));
   mkdirSync(join(cwd, 'bin'));
   const gh = `#!/bin/sh\necho "$*" >>"${cwd}/calls"\ncase "$*" in *--paginate*) echo "${existing}" ;; *) ${readOnly ? 'echo 403 >&2; exit 1; ' : ''}for a; do case $a in body=@*) cp "\${a#body=@}" "${cwd}/body" ;; esac; done ;; esac\n`;
   writeFileSync(join(cwd, 'bin/gh'), gh, { mode: 0o755 });
@@ -178,6 +181,23 @@ test('action: a link to a secret of the runner is not read, one within the repos
     run(edit, { link: 'rollouts.yml', env: { NAMESPACES: 'link.yaml' } }).stdout.includes('is a link'),
     false,
   );
+});
+
+test('action: links behind a link to a folder are checked, and a cycle of links ends', () => {
+  const rules = 'production: {1-25-2: 100}\n';
+  const files = {
+    'fleet/rollouts.yml': rules,
+    'fleet/fairway.yml': 'clusters: {eu: {rollouts: sub/eu.yml}, us: {}}',
+    'other/real.yml': rules,
+  };
+  const validate = (target: string): Ran =>
+    run(rules, {
+      files,
+      links: { 'fleet/sub': '../other', 'other/back': '../fleet', 'other/eu.yml': target },
+      env: { MODE: 'validate', ROLLOUTS: 'fleet/rollouts.yml' },
+    });
+  assert.match(validate('../.git/config').stdout, /::error .*eu\.yml is a link to a file outside of the repository/);
+  assert.equal(validate('real.yml').status, 0);
 });
 
 test('action: the runner does not take names in the log or line breaks in inputs for commands', () => {
