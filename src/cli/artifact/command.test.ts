@@ -87,6 +87,17 @@ test('another artifact of a published revision needs --replace', async () => {
   assert.equal(await artifact('verify --store store --root keys/root.json', folder), '1-25-2/linux-x64.tar.zst ok\n');
 });
 
+test('two different artifacts of one revision and platform are an error, also with --replace', async () => {
+  const folder = copy();
+  const first = (await artifact(buildLine, folder)).trim();
+  writeFileSync(join(folder, 'files/bootstrap.json'), '{"new": true}');
+  const second = (await artifact(buildLine, folder)).trim();
+  const { code, stderr } = await run(`publish ${first} ${second} --replace ${signing}`, folder);
+  assert.equal(code, 2);
+  assert.ok(stderr.includes(`${first} and ${second} are different builds of 1-25-2/linux-x64`), stderr);
+  await artifact(`publish ${first} ${first} ${signing}`, folder);
+});
+
 test('a machine with the first root.json follows all changes of keys', async () => {
   const folder = copy();
   const keys = join(folder, 'keys');
@@ -120,6 +131,22 @@ test('an interrupted change of keys is finished by the next publish', async () =
   assert.equal(code, 1);
   await artifact(`publish ${signing}`, folder);
   assert.equal(await artifact('verify --store store --root keys/root.json', folder), '1-25-2/linux-x64.tar.zst ok\n');
+});
+
+test('a list that was signed with replaced keys after their replacement is not signed again', async () => {
+  const [folder, thief] = [copy(), copy()];
+  await artifact(`rotate targets online ${signing}`, folder);
+  writeFileSync(join(thief, 'files/bootstrap.json'), '{"forged": true}');
+  await artifact(`publish ${(await artifact(buildLine, thief)).trim()} --replace ${signing}`, thief);
+  // First only the list, then also the files that refer to it.
+  for (const path of ['store/metadata/3.targets.json', 'store']) {
+    cpSync(join(thief, path), join(folder, path), { recursive: true });
+    for (const command of ['publish', 'rotate targets']) {
+      const { code, stderr } = await run(`${command} ${signing}`, folder);
+      assert.equal(code, 2, `${command} after a change of ${path}`);
+      assert.match(stderr, /is not signed by the keys that root.json names/);
+    }
+  }
 });
 
 test('nothing is signed that others have written', async () => {

@@ -21,6 +21,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   const repository = await readRepository(flags, io);
   const published = repository.targets.signed.targets;
   const found = await Promise.all(files.map(async (file) => ({ file, target: await describe(file, io) })));
+  requireOneBuild(found);
   const added = found.filter(({ target }) => sha256Of(published[target.path]) !== sha256Of(target));
   const replaced = added.find(({ target }) => published[target.path] !== undefined);
   if (replaced !== undefined && flags.replace !== true)
@@ -32,6 +33,17 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   await sign(repository, Object.fromEntries(added.map(({ target }) => [target.path, target])), io.nowMs());
   for (const { target } of found) writeLine(io.stdout, `${target.path} ${sha256Of(target)}`);
   warnAboutRoot(repository, io);
+}
+
+/** Old builds stay in the folder, so a pattern of the shell can match several. */
+function requireOneBuild(found: readonly { readonly file: string; readonly target: TargetFile }[]): void {
+  for (const { file, target } of found) {
+    const other = found.find((each) => each.target.path === target.path && sha256Of(each.target) !== sha256Of(target));
+    if (other !== undefined)
+      throw new UsageError(`${file} and ${other.file} are different builds of ${target.path}`, {
+        hint: 'name only one of them, or delete the other',
+      });
+  }
 }
 
 function sha256Of(target: TargetFile | undefined): string {

@@ -1,15 +1,18 @@
 // Reads and verifies the state of a store before it is changed, so that nothing is signed that others have written. Expired
 // metadata is accepted, because publishing renews it.
+import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Metadata, MetadataKind, type Root, type Targets } from '@tufjs/models';
 import { metadataFolder } from '../../../adapters/artifacts/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
+import { asList } from '../../../core/std/json.ts';
 import type { Io } from '../../shared/io.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 import { type Keys, readKeys } from './keys.ts';
 import type { Store } from './store.ts';
 import { storeAt } from './store-at.ts';
+import { contentOf } from './write.ts';
 
 export interface StoreFlags {
   readonly store: string;
@@ -24,29 +27,34 @@ export interface Repository {
   readonly targets: Metadata<Targets>;
   /** The newest versions that exist. An interrupted command may have left newer files than timestamp.json names. */
   readonly versions: { readonly targets: number; readonly snapshot: number };
+  /** Of the timestamp, the snapshot and the list. */
+  readonly hashes: readonly string[];
 }
+
+/**
+ * A field of root.json with the `hashes` from before its creation. After an interrupted change of keys, these files still have
+ * signatures of replaced keys. No other file with such a signature is accepted, because the keys may be stolen.
+ */
+export const carriedOverField = 'x-fairway-carried-over';
 
 /** @throws UsageError if metadata is missing or has wrong signatures */
 export async function readRepository(flags: StoreFlags, io: Io): Promise<Repository> {
   const store = await storeAt(flags.store, io);
   const folder = resolve(io.cwd, flags.keys);
-  const roots = await readRoots(store, await readTrustedRoot(folder));
-  const root = roots.at(-1) as Metadata<Root>;
-  // After an interrupted change of keys, these two still have signatures of the keys before.
+  const root = await readNewestRoot(store, await readTrustedRoot(folder));
   const timestamp = Metadata.fromJSON(MetadataKind.Timestamp, await readJson(store, 'timestamp'));
-  requireSignature(store, roots, timestamp);
+  requireSignature(store, root, timestamp);
   const { version } = timestamp.signed.snapshotMeta;
   const snapshot = Metadata.fromJSON(MetadataKind.Snapshot, await readJson(store, `${version}.snapshot`));
-  requireSignature(store, roots, snapshot);
+  requireSignature(store, root, snapshot);
   const listed = snapshot.signed.meta['targets.json']?.version ?? 1;
   const versions = {
     targets: await newestFrom(store, listed, 'targets'),
     snapshot: await newestFrom(store, version, 'snapshot'),
   };
   const targets = Metadata.fromJSON(MetadataKind.Targets, await readJson(store, `${versions.targets}.targets`));
-  // A list with a signature of an earlier key is accepted only if the snapshot refers to it.
-  requireSignature(store, versions.targets === listed ? roots : [root], targets);
-  return { store, keys: readKeys(folder), root, targets, versions };
+  requireSignature(store, root, targets);
+  return { store, keys: readKeys(folder), root, targets, versions, hashes: [timestamp, snapshot, targets].map(hashOf) };
 }
 
 async function readTrustedRoot(folder: string): Promise<Metadata<Root>> {
@@ -57,24 +65,30 @@ async function readTrustedRoot(folder: string): Promise<Metadata<Root>> {
   }
 }
 
-/** The trusted root and all newer ones. Each is signed by the keys of the one before it. */
-async function readRoots(store: Store, trusted: Metadata<Root>): Promise<readonly Metadata<Root>[]> {
-  const roots = [trusted];
-  for (let last = trusted; ; roots.push(last)) {
-    const text = await readText(store, `${last.signed.version + 1}.root`);
-    if (text === undefined) return roots;
-    const next = Metadata.fromJSON(MetadataKind.Root, JSON.parse(text));
-    requireSignature(store, [last], next);
-    last = next;
-  }
+/** Each root is signed by the keys of the one before it. */
+async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Metadata<Root>> {
+  const text = await readText(store, `${trusted.signed.version + 1}.root`);
+  if (text === undefined) return trusted;
+  const next = Metadata.fromJSON(MetadataKind.Root, JSON.parse(text));
+  requireSignature(store, trusted, next);
+  // An old root that is copied to this name has valid signatures too.
+  if (next.signed.version !== trusted.signed.version + 1) throw notSigned(store, next);
+  return await readNewestRoot(store, next);
 }
 
 type Signed = Parameters<Metadata<Root>['verifyDelegate']>[1];
 
-function requireSignature(store: Store, roots: readonly Metadata<Root>[], metadata: Signed): void {
-  const role = metadata.signed.type;
-  if (roots.some((root) => isSignedFor(root, metadata))) return;
-  throw new UsageError(`${role}.json in ${store.name} is not signed by the keys that root.json names`, {
+function requireSignature(store: Store, root: Metadata<Root>, metadata: Signed): void {
+  const carriedOver = asList(root.signed.unrecognizedFields[carriedOverField]);
+  if (!(isSignedFor(root, metadata) || carriedOver.includes(hashOf(metadata)))) throw notSigned(store, metadata);
+}
+
+function hashOf(metadata: Signed): string {
+  return createHash('sha256').update(contentOf(metadata).text).digest('hex');
+}
+
+function notSigned(store: Store, { signed }: Signed): UsageError {
+  return new UsageError(`${signed.type}.json in ${store.name} is not signed by the keys that root.json names`, {
     hint: 'it is damaged or was changed by others: restore the folder `metadata` from a backup',
   });
 }

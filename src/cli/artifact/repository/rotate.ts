@@ -5,7 +5,7 @@ import { UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { createKey, type KeyKind, keyName, readKeys, rolesOf, signFor } from './keys.ts';
-import { type Repository, readRepository, type StoreFlags } from './read.ts';
+import { carriedOverField, type Repository, readRepository, type StoreFlags } from './read.ts';
 import { commonFields, fileOf, writeSnapshot, writeTargets } from './write.ts';
 
 /** A key that is replaced. */
@@ -22,7 +22,7 @@ export async function rotateKeys(names: readonly string[], flags: StoreFlags, io
   signFor(before, 'root', new Metadata(before.signed), repository.keys);
   const folder = resolve(io.cwd, flags.keys);
   const created = old.map((each) => ({ ...each, ...createKey(folder, each.kind) }));
-  const root = new Metadata(withKeys(before.signed, created, io.nowMs()));
+  const root = new Metadata(withKeys(repository, created, io.nowMs()));
   const keys = readKeys(folder);
   for (const signer of [before, root]) signFor(signer, 'root', root, keys);
   await repository.store.create(...fileOf(root));
@@ -51,12 +51,14 @@ function keysCalled(root: Root, name: string): readonly Old[] {
 }
 
 /** The next version of the root with some keys replaced. */
-function withKeys(before: Root, created: readonly (Old & { readonly key: Key })[], nowMs: number): Root {
+function withKeys(repository: Repository, created: readonly (Old & { readonly key: Key })[], nowMs: number): Root {
+  const before = repository.root.signed;
   const version = before.version + 1;
   const root = Root.fromJSON({
     ...structuredClone(before.toJSON()),
     version,
     expires: commonFields('root', version, nowMs).expires,
+    [carriedOverField]: [...repository.hashes],
   });
   for (const { kind, id, key } of created) {
     for (const role of rolesOf[kind]) {
