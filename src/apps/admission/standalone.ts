@@ -29,7 +29,8 @@ export function startStandalone(options: Options): Standalone {
   const loop = startLoop(
     () => readAll(pending, options),
     { intervalMs: retryMs },
-    (error) => options.log.warn({ error: String(error) }, 'cannot read all ReplicaSets without an owner; trying again'),
+    (error) =>
+      options.log.warn({ error: String(error) }, 'cannot read all ReplicaSets without a Deployment; trying again'),
   );
   return {
     add: (listed) => {
