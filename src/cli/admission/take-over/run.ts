@@ -1,6 +1,6 @@
 // `fairway admission take-over` and `give-back`: patch the webhook configurations of istiod's injector.
 
-import { type Configuration, findUncovered, injectorsOf } from '../../../core/admission/injectors/index.ts';
+import { type Configuration, findUncovered, injectorsOf, isAlias } from '../../../core/admission/injectors/index.ts';
 import {
   giveBack,
   injectConfigurationName,
@@ -8,7 +8,7 @@ import {
   takeOver,
 } from '../../../core/admission/install/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
-import { revisionKey, revisionTagKey } from '../../../core/workload/index.ts';
+import { revisionKey } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import type { ClusterAccess } from '../../shared/cluster-flags.ts';
 import { connectCluster } from '../../shared/connect-cluster.ts';
@@ -44,8 +44,8 @@ export async function switchInjector(
 }
 
 /** The configurations of revision tags are left out: they select pods by other labels. */
-function isIstiods({ metadata: { labels = {} } }: Configuration, revision: string): boolean {
-  return labels[revisionKey] === revision && labels[revisionTagKey] === undefined;
+function isIstiods(configuration: Configuration, revision: string): boolean {
+  return configuration.metadata.labels?.[revisionKey] === revision && !isAlias(configuration);
 }
 
 function noIstiod(revision: string): UsageError {

@@ -70,6 +70,14 @@ export function injectorsOf(configurations: readonly Configuration[]): readonly 
   );
 }
 
+/**
+ * Whether it serves another name for a revision. `istioctl install` serves the revision `default` by a tag of the same name, and
+ * switches the revision's own injector off (istioctl/pkg/tag/generate.go).
+ */
+export function isAlias({ metadata: { labels = {} } }: Configuration): boolean {
+  return labels[revisionTagKey] !== undefined && labels[revisionTagKey] !== labels[revisionKey];
+}
+
 /** Names of the configurations that contain Krispr's webhook. There should be one. */
 export function krisprsOf(configurations: readonly Configuration[]): readonly string[] {
   return configurations

@@ -6,6 +6,7 @@ export {
   type Injector,
   injectConfigurationName,
   injectorsOf,
+  isAlias,
   krisprsOf,
   matching,
   namedRevisions,

@@ -1,6 +1,5 @@
 // The revisions and revision tags that a cluster's injectors serve. A pod with another label gets no sidecar.
-import { revisionTagKey } from '../../workload/index.ts';
-import { type Configuration, injectorsOf, namedRevisions } from '../injectors/index.ts';
+import { type Configuration, injectorsOf, isAlias, namedRevisions } from '../injectors/index.ts';
 
 export interface Served {
   readonly revisions: ReadonlySet<string>;
@@ -10,8 +9,7 @@ export interface Served {
 /** The revisions of one webhook configuration; none if it is not an injector or is switched off. */
 export function servedBy(configuration: Configuration): Served {
   const names = new Set(namedRevisions(injectorsOf([configuration])));
-  const isTag = configuration.metadata.labels?.[revisionTagKey] !== undefined;
-  return isTag ? { revisions: none, tags: names } : { revisions: names, tags: none };
+  return isAlias(configuration) ? { revisions: none, tags: names } : { revisions: names, tags: none };
 }
 
 /** The union over a cluster's configurations. */
