@@ -16,7 +16,14 @@ import {
 } from '../../core/rollout/inventory/index.ts';
 import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
-import { dataplaneModeKey, type Labels, overridingKeys, ownerOf, selectableLabels } from '../../core/workload/index.ts';
+import {
+  dataplaneModeKey,
+  type Labels,
+  overridingKeys,
+  ownerOf,
+  revisionKey,
+  selectableLabels,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, namespacesOf, replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
 import type { Workload } from '../shared/lean-workload.ts';
@@ -24,11 +31,12 @@ import { list, listIfServed, metadataOnly, type Named } from '../shared/list-obj
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 import { readActivity } from './read-activity.ts';
 import { readRunning, withRunning } from './read-running.ts';
+import type { FindLost } from './selecting.ts';
 
 /** @param pods those that have not ended, if a `PodIndex` has them */
 export async function readInventory(
   cluster: ApiServer,
-  { kinds, ownerLabel }: Pick<Fleet, 'kinds' | 'ownerLabel'>,
+  { kinds, ownerLabel, findLost }: Pick<Fleet, 'kinds' | 'ownerLabel'> & { readonly findLost?: FindLost },
   pods?: Iterable<Named>,
 ): Promise<ClusterInventory> {
   const [configurations, namespaces, replicaSets] = await Promise.all([
@@ -36,7 +44,7 @@ export async function readInventory(
     namespacesOf(cluster),
     replicaSetsOf(cluster),
   ]);
-  const known = await readKnown(cluster, { configurations, namespaces, replicaSets, kinds, ownerLabel });
+  const known = await readKnown(cluster, { configurations, namespaces, replicaSets, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
   collectGarbage();
   return {
@@ -51,6 +59,7 @@ export async function readInventory(
 
 interface KnownOptions extends Pick<Fleet, 'kinds'> {
   readonly ownerLabel: string | undefined;
+  readonly findLost: FindLost | undefined;
   readonly configurations: readonly Configuration[];
   readonly namespaces: readonly LabelledNamespace[];
   readonly replicaSets: readonly Named[];
@@ -59,16 +68,20 @@ interface KnownOptions extends Pick<Fleet, 'kinds'> {
 /** The workloads, without their running pods. */
 async function readKnown(
   cluster: ApiServer,
-  { configurations, namespaces, replicaSets, kinds, ownerLabel }: KnownOptions,
+  { configurations, namespaces, replicaSets, kinds, ownerLabel, findLost }: KnownOptions,
 ): Promise<Required<Pick<ClusterInventory, 'workloads' | 'activity'>>> {
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const facts = await factsOf(cluster, workloads);
   const injectors = injectorsOf(configurations);
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
+  const revisions = [...revisionsOf(configurations).keys()];
   const summaries = workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
-    return summaryOf(workload, { facts: of, injected, ownerLabel });
+    const summary = summaryOf(workload, { facts: of, injected, ownerLabel });
+    if (summary.injected === undefined) return summary;
+    const lostWith = findLost?.(of.namespace, { ...of.podLabels, [revisionKey]: summary.injected }, revisions);
+    return lostWith === undefined ? summary : { ...summary, lostWith };
   });
   return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };
 }

@@ -1,4 +1,5 @@
 // Reads the chosen clusters and writes their snapshot to stdout.
+import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { type ClusterInventory, countMachines, formatSnapshot } from '../../core/rollout/inventory/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
@@ -6,6 +7,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
 import { readInventory } from './read-cluster.ts';
+import { readLostFinder } from './selecting.ts';
 
 export interface SnapshotFlags extends ClustersFlags {
   readonly fleet?: string;
@@ -14,7 +16,8 @@ export interface SnapshotFlags extends ClustersFlags {
 export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
   const fleet = await loadFleetFile(flags.fleet === undefined ? {} : { fleet: flags.fleet }, io);
   const clusters = await readClusters(flags, io, async (cluster, name) => {
-    const inventory = await readInventory(cluster, fleet);
+    const findLost = await readLostFinder(cluster, proxyVersions(fleet), io);
+    const inventory = await readInventory(cluster, { ...fleet, findLost });
     writeLine(io.stderr, sizeOf(inventory, name));
     return inventory;
   });

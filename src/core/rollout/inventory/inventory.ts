@@ -33,6 +33,8 @@ export interface InventoryWorkload {
   readonly stuck?: Unreached;
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
+  /** By installed revision: the objects (namespace/kind/name) that no longer apply to its pods if these get that revision. */
+  readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */
   readonly outsideMesh: boolean;
   /** terminationGracePeriodSeconds of its pods. */

@@ -58,6 +58,10 @@ const clusterShape = {
             'Why it does not move automatically. Not needed for Pods, Jobs and kinds that Krispr does not watch.',
           ),
         pinnedImage: name.optional().describe('The proxy image that its pod template names.'),
+        lostWith: z
+          .record(name, z.array(name))
+          .optional()
+          .describe('By revision: the objects, such as Services, that no longer apply to its pods if these get it.'),
         outsideMesh: z
           .boolean()
           .optional()

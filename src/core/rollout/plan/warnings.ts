@@ -6,7 +6,7 @@ import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
-import type { Inventory, InventoryWorkload } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, resolveTag, workloadKey } from '../inventory/index.ts';
 import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import type { Move } from './moves.ts';
@@ -47,6 +47,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...newlyExcluded(findings.moves),
     ...unserved(findings),
     ...retiredInUse(findings),
+    ...losingPods(findings),
     ...unreachedProblems(findings.stuck),
     ...unassignedProblems(findings.unassigned),
   ];
@@ -109,6 +110,25 @@ function retiredInUse({ workloads, to: { fleet } }: Findings): Problem[] {
       const message = `fairway.yml marks ${revision} as retired, but workloads still have it: ${names}`;
       const hint = `keep the control plane of ${revision} until their pods have moved: without it, these get no new configuration or certificates`;
       return { code: 'revision-in-use', severity: 'warning', message, hint };
+    },
+  );
+}
+
+/** One warning per object, also for workloads that an earlier edit moves. */
+function losingPods({ workloads, following, revisions = new Map() }: Findings): Problem[] {
+  const lost = workloads.flatMap((workload) => {
+    const assignment = following.get(workload.namespace);
+    if (workload.lostWith === undefined || assignment?.kind !== 'assigned') return [];
+    const objects = new Map(Object.entries(workload.lostWith)).get(resolveTag(assignment.revision, revisions)) ?? [];
+    return objects.map((object) => ({ object, workload }));
+  });
+  return Array.from(
+    Map.groupBy(lost, ({ object }) => object),
+    ([object, some]) => {
+      const names = listNames(some.map(({ workload }) => workloadKey(workload)));
+      const message = `${object} depends on the revision, and will not apply to the pods of ${names} when they move`;
+      const hint = `first remove ${revisionKey} from its selector and its labels, or add a patch for the new version to an EnvoyFilter`;
+      return { code: 'selector-loses-pods', severity: 'warning', message, hint };
     },
   );
 }

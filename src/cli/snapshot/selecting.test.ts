@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { capture } from '../testing/capture.ts';
+
+const injector = (revision: string): string => `
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata: {name: injector-${revision}, labels: {istio.io/rev: ${revision}}}
+webhooks:
+  - name: inject
+    rules: [{operations: [CREATE], apiGroups: [""], resources: [pods]}]
+    objectSelector: {matchLabels: {istio.io/rev: ${revision}}}
+`;
+
+const objects = (selector: string): string =>
+  [
+    injector('1-25-2'),
+    injector('1-26-0'),
+    '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}',
+    `{apiVersion: v1, kind: Service, metadata: {name: front, namespace: shop}, spec: {selector: ${selector}}}`,
+    `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: shop}
+spec: {template: {metadata: {labels: {app: web, istio.io/rev: 1-25-2}}, spec: {containers: [{name: web}]}}}`,
+  ].join('\n---\n');
+
+const rows = [
+  ['{app: web, istio.io/rev: 1-25-2}', '1-26-0', true],
+  ['{app: web, istio.io/rev: 1-25-2}', '1-25-2', false],
+  ['{app: other, istio.io/rev: 1-25-2}', '1-26-0', false],
+  ['{app: web}', '1-26-0', false],
+] as const;
+for (const [selector, revision, warns] of rows)
+  test(`plan for ${revision} ${warns ? 'warns' : 'does not warn'} of a snapshot's Service with ${selector}`, async (t) => {
+    const cwd = await mkdtemp(join(tmpdir(), 'fairway-'));
+    t.after(() => rm(cwd, { recursive: true }));
+    await writeFile(join(cwd, 'rollouts.yml'), `production: {${revision}: 100}`);
+    const snapshot = await capture(['snapshot', '--manifests=-'], { cwd, stdin: objects(selector) });
+    assert.equal(snapshot.code, 0, snapshot.stderr);
+    await writeFile(join(cwd, 'snapshot.json'), snapshot.stdout);
+    const { stdout, stderr } = await capture(['plan', '--from=none', '--snapshot=snapshot.json'], { cwd });
+    const warning = 'shop/Service/front depends on the revision, and will not apply to the pods of shop/Deployment/web';
+    assert.equal((stdout + stderr).includes(warning), warns, stdout + stderr);
+  });
