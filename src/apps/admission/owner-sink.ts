@@ -1,8 +1,6 @@
 // Writes a watch's objects into the index of owners.
 import { type OwnerIndex, type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
-import { asObject } from '../../core/std/json.ts';
-import { revisionKey } from '../../core/workload/index.ts';
 import type { Sink } from '../../ports/cluster.ts';
 import type { Standalone } from './standalone.ts';
 
@@ -17,7 +15,7 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
     put: (object) => {
       const record = ownerRecord({ group, kind }, object);
       if (record === undefined) return;
-      if (kind === 'ReplicaSet' && hasOwnSelector(record, object)) return standalone.add(record);
+      if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
       standalone.remove(record.uid);
       index.put(record);
       changed();
@@ -30,12 +28,7 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
   };
 }
 
-/**
- * Whether only the ReplicaSet itself shows if it selects by the revision label. The selector of a Deployment is watched. Other
- * controllers, such as Argo Rollouts, copy the labels of the pods to the ReplicaSet, so one without the label is not read.
- */
-function hasOwnSelector({ controller }: OwnerRecord, object: unknown): boolean {
-  if (controller === undefined) return true;
-  if (controller.group === 'apps' && controller.kind === 'Deployment') return false;
-  return revisionKey in asObject(asObject(asObject(object)['metadata'])['labels']);
+/** The selector of a Deployment is watched. With other controllers, such as Argo Rollouts, only the ReplicaSet shows it. */
+function hasDeployment({ controller }: OwnerRecord): boolean {
+  return controller?.group === 'apps' && controller.kind === 'Deployment';
 }
