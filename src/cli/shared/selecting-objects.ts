@@ -8,7 +8,7 @@ import {
   revisionKey,
   selectingTypes,
 } from '../../core/workload/index.ts';
-import type { Cluster } from '../../ports/cluster.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
 import { listIfServed } from './list-objects.ts';
 
 /** Types whose own label limits them to a revision. Only objects with this label are read. */
@@ -27,14 +27,14 @@ export function configurationTypes(): readonly { readonly group: string; readonl
 }
 
 /** In all namespaces. */
-export async function readSelecting(cluster: Cluster): Promise<readonly SelectingObject[]> {
+export async function readSelecting(cluster: ApiServer): Promise<readonly SelectingObject[]> {
   const lists = await Promise.all([readTypes(cluster, selectingTypes), readConfiguration(cluster)]);
   return lists.flat();
 }
 
 /** Those that may concern pods of one namespace, which include objects of `controllers`. */
 export async function readSelectingFor(
-  cluster: Cluster,
+  cluster: ApiServer,
   namespace: string,
   controllers: readonly ObjectType[],
 ): Promise<readonly SelectingObject[]> {
@@ -48,7 +48,7 @@ export async function readSelectingFor(
   return lists.flat();
 }
 
-async function readConfiguration(cluster: Cluster, namespace?: string): Promise<readonly SelectingObject[]> {
+async function readConfiguration(cluster: ApiServer, namespace?: string): Promise<readonly SelectingObject[]> {
   const lists = [
     readTypes(cluster, configuringTypes, { namespace }),
     readTypes(cluster, bound, { namespace, query: labelled }),
@@ -57,7 +57,7 @@ async function readConfiguration(cluster: Cluster, namespace?: string): Promise<
 }
 
 async function readTypes(
-  cluster: Cluster,
+  cluster: ApiServer,
   types: readonly ObjectType[],
   { namespace, query = '' }: { readonly namespace?: string | undefined; readonly query?: string } = {},
 ): Promise<readonly SelectingObject[]> {

@@ -3,7 +3,7 @@ import { selectingOf } from '../../core/admission/injectors/index.ts';
 import type { InventoryWorkload } from '../../core/rollout/inventory/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { type Labels, lostSelections, type ProxyVersions, revisionKey } from '../../core/workload/index.ts';
-import type { Cluster } from '../../ports/cluster.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
@@ -16,7 +16,7 @@ export type FindLost = (
 ) => InventoryWorkload['lostWith'];
 
 /** An account that may not list these objects gets a warning. */
-export async function readLostFinder(cluster: Cluster, versions: ProxyVersions, io: Io): Promise<FindLost> {
+export async function readLostFinder(cluster: ApiServer, versions: ProxyVersions, io: Io): Promise<FindLost> {
   const objects = await readSelecting(cluster).catch((error: unknown) => {
     if (!(error instanceof TransientError && error.message.includes('HTTP 403'))) throw error;
     writeLine(io.stderr, `warning: the snapshot lacks the objects that select pods by revision: ${error.message}`);
