@@ -1,5 +1,5 @@
 // Writes a watch's objects into the index of owners.
-import { type OwnerIndex, ownerRecord } from '../../core/admission/review/index.ts';
+import { type OwnerIndex, type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
 import type { Sink } from '../../ports/cluster.ts';
 import type { Standalone } from './standalone.ts';
@@ -15,7 +15,7 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
     put: (object) => {
       const record = ownerRecord({ group, kind }, object);
       if (record === undefined) return;
-      if (kind === 'ReplicaSet' && record.controller === undefined) return standalone.add(record);
+      if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
       standalone.remove(record.uid);
       index.put(record);
       changed();
@@ -26,4 +26,9 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
       changed();
     },
   };
+}
+
+/** The selector of a Deployment is watched. With other controllers, such as Argo Rollouts, only the ReplicaSet shows it. */
+function hasDeployment({ controller }: OwnerRecord): boolean {
+  return controller?.group === 'apps' && controller.kind === 'Deployment';
 }
