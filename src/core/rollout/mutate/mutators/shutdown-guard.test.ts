@@ -33,6 +33,7 @@ kind: Deployment
 metadata:
   name: web # the shop
 spec:
+  selector: {matchLabels: {app: web}}
   template:
     spec:${spec}
       containers:
@@ -95,6 +96,9 @@ const untouched: readonly (readonly [name: string, text: string, setting: Settin
   ],
   ['another bucket', deployment(''), { buckets: ['staging'] }, 'guard-bucket'],
   ['an old Kubernetes', deployment(''), { kubernetesMinor: 29 }, 'guard-kubernetes'],
+  ['a patch without a selector', deployment('').replace(/ {2}selector.*\n/, ''), {}, 'guard-patch'],
+  ['a patch without an image', deployment('\n      - name: second'), {}, 'guard-patch'],
+  ['a patch without containers', deployment('').replace(/ {2}selector.*/s, '  template: {spec: {}}\n'), {}, undefined],
   ['hostNetwork', deployment('', '\n      hostNetwork: true'), {}, 'host-network'],
 ];
 for (const [name, text, setting, code] of untouched) {

@@ -33,6 +33,7 @@ const [shortestSeconds, longestSeconds] = [5, 15];
 const firstMinor = 30;
 const defaultGraceSeconds = 30;
 const jobs: ReadonlySet<string> = new Set(['Job', 'CronJob']);
+const selecting: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Rollout']);
 
 export function shutdownGuard(options: ShutdownGuardOptions): Mutator {
   return {
@@ -68,8 +69,31 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
     const message = `Kubernetes 1.${kubernetesMinor} has no sleep action (1.${firstMinor} has): requests may be lost at the end of a pod`;
     return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
   }
+  const missing = missingPart(subject);
+  if (missing !== undefined) return { kind: 'skips', remark: patchRemark(missing) };
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
   return { kind: 'applies', remarks };
+}
+
+/** A required field that the workload lacks, so that it is probably a patch. Pods are complete at admission. */
+function missingPart(subject: Subject): string | undefined {
+  if (subject.kind === 'Pod' || subject.stateAt('template', ['spec', 'containers']) !== 'list') return undefined;
+  if (selecting.has(subject.kind) && subject.stateAt('workload', ['spec', 'selector']) !== 'map') return 'the selector';
+  for (let i = 0; ; i++) {
+    const path = ['spec', 'containers', String(i)];
+    if (subject.stateAt('template', path) === 'absent') return undefined;
+    const hasImage = subject.stateAt('template', [...path, 'image']) !== 'absent';
+    if (!hasImage && subject.at('template', [...path, 'name']) !== 'istio-proxy') return 'the image of a container';
+  }
+}
+
+function patchRemark(missing: string): Remark {
+  return {
+    severity: 'warning',
+    code: 'guard-patch',
+    message: `${missing} is missing, as in a patch, so the shutdown guard cannot see the pod's hooks and grace period, and skips it`,
+    hint: 'run mutate on the rendered manifests: kubectl kustomize FOLDER | fairway mutate -',
+  };
 }
 
 /** The cluster's mesh configuration is not known here, so fairway.yml stands for it. */
