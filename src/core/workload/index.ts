@@ -68,5 +68,5 @@ export {
 } from './proxy-revision.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
-export { shortDrain } from './short-drain.ts';
+export { holdSleepSeconds, shortDrain } from './short-drain.ts';
 export { type Controller, limitName, ownerOf, replacedKey, topControllers } from './top-controllers.ts';

@@ -3,6 +3,6 @@ import { test } from 'node:test';
 import { shortDrain } from './short-drain.ts';
 
 test('a drain duration in a comment does not count', () => {
-  assert.equal(shortDrain(20, 'terminationDrainDuration: 30s # for uploads').length, 0);
-  assert.equal(shortDrain(20, 'concurrency: 2\n# terminationDrainDuration: 30s').length, 1);
+  assert.equal(shortDrain(20, { image: '', proxyConfig: 'terminationDrainDuration: 30s # for uploads' }).length, 0);
+  assert.equal(shortDrain(20, { image: '', proxyConfig: 'concurrency: 2\n# terminationDrainDuration: 30s' }).length, 1);
 });

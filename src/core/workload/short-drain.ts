@@ -1,26 +1,51 @@
 // In a classic sidecar, Istio's agent ends Envoy after the drain duration, also if the application still waits in its preStop hook.
 import { parseDurationMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
+import { asList, type JsonObject, objectAt } from '../std/json.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 
 /** Istio's default for terminationDrainDuration. */
 const usualDrainMs = 5000;
 
+/** The preStop hook of a classic proxy with `hold` sleeps for this time. */
+export const holdSleepSeconds = 15;
+
+interface ClassicProxy {
+  readonly image: string;
+  /** The proxy's own hook, which delays its SIGTERM. */
+  readonly preStop?: JsonObject | undefined;
+  /** The pod's ProxyConfig as YAML or JSON. */
+  readonly proxyConfig: string;
+  /** The drain duration if `proxyConfig` has none. */
+  readonly drainMs?: number | undefined;
+}
+
 /**
- * A warning if the proxy ends before the hook.
- * @param proxyConfig the pod's ProxyConfig as YAML or JSON
- * @param drainMs the drain duration if `proxyConfig` has none
+ * A warning if the proxy ends before the application's hook. An image with `fairway` in its name counts as having Fairway's agent, which
+ * waits for the application.
  */
 export function shortDrain(
   hookSeconds: number,
-  proxyConfig: string,
-  drainMs = usualDrainMs,
+  { image, preStop, proxyConfig, drainMs = usualDrainMs }: ClassicProxy,
 ): readonly (Problem & { readonly severity: 'warning' })[] {
+  if (image.includes('fairway')) return [];
   const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
   const [, configured = ''] = /terminationDrainDuration"?: *["']?([\w.]+)/.exec(settings) ?? [];
   const drainSeconds = (parseDurationMs(configured) ?? drainMs) / 1000;
-  if (hookSeconds <= drainSeconds || /EXIT_ON_ZERO_ACTIVE_CONNECTIONS"?: *["']?true/.test(settings)) return [];
-  const message = `the application's preStop hook takes ${hookSeconds} s, but Istio's agent ends the proxy ${drainSeconds} s after SIGTERM, so the application has no network for the rest`;
-  const hint = `${nativeSidecarHint}, or set terminationDrainDuration to at least ${hookSeconds}s in the annotation proxy.istio.io/config`;
+  const delaySeconds = preStop === undefined ? 0 : longestSeconds(preStop);
+  const neededSeconds = hookSeconds - delaySeconds;
+  if (neededSeconds <= drainSeconds || /EXIT_ON_ZERO_ACTIVE_CONNECTIONS"?: *["']?true/.test(settings)) return [];
+  const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
+  const message = `the application's preStop hook takes ${hookSeconds} s, but Istio's agent ends the proxy ${drainSeconds} s after ${start}, so the application has no network for the rest`;
+  const hint = `${nativeSidecarHint}, or set terminationDrainDuration to at least ${neededSeconds}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
+}
+
+/** A hook that does more than sleep may wait for the application, so it has no limit. */
+function longestSeconds(hook: JsonObject): number {
+  const { seconds } = objectAt(hook, 'sleep');
+  if (typeof seconds === 'number') return seconds;
+  const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
+  const [, amount] = /^(?:[\w/]*sh -c )?(?:[\w/]*\/)?sleep (\d+)s?$/.exec(words.join(' ').trim()) ?? [];
+  return amount === undefined ? Number.POSITIVE_INFINITY : Number(amount);
 }

@@ -69,17 +69,13 @@ function earlyStopRisk(spec: JsonObject, proxy: JsonObject, { apps, at }: Place)
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint, path: at }];
 }
 
-/** Istio's own image, also in a mirror. Its agent ignores the settings of Fairway's. */
-const istioImage = /(?:^|\/)istio(?:-release)?\/proxyv2(?!.*fairway)/;
-
-/** Fairway's agent waits for the application's preStop hook. */
 function shortDrainRisk(proxy: JsonObject, { apps, at }: Place): readonly Problem[] {
   const variables = new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
-  const waits =
-    (variables.has('FAIRWAY_DRAIN_DEADLINE') && !istioImage.test(textAt(proxy, 'image') ?? '')) ||
-    variables.get('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') === 'true' ||
-    objectAt(proxy, 'lifecycle')['preStop'] !== undefined;
-  if (waits) return [];
-  const longest = Math.max(0, ...apps.map(preStopSeconds));
-  return shortDrain(longest, variables.get('PROXY_CONFIG') ?? '').map((problem) => ({ ...problem, path: at }));
+  if (variables.get('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') === 'true') return [];
+  const lifecycle = objectAt(proxy, 'lifecycle');
+  return shortDrain(Math.max(0, ...apps.map(preStopSeconds)), {
+    image: textAt(proxy, 'image') ?? '',
+    preStop: lifecycle['preStop'] === undefined ? undefined : objectAt(lifecycle, 'preStop'),
+    proxyConfig: variables.get('PROXY_CONFIG') ?? '',
+  }).map((problem) => ({ ...problem, path: at }));
 }

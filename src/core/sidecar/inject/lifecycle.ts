@@ -3,6 +3,7 @@
 
 import { formatDuration } from '../../std/duration.ts';
 import { type JsonObject, objectAt, sameJson, textAt } from '../../std/json.ts';
+import { holdSleepSeconds } from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
 import { agentName, supports } from './agent-version.ts';
 import { findProxy } from './container.ts';
@@ -24,7 +25,6 @@ export interface LifecycleInput {
 }
 
 const waitHook: JsonObject = { exec: { command: ['pilot-agent', 'wait'] } };
-const sleepSeconds = 15;
 const zeroConnections = 'EXIT_ON_ZERO_ACTIVE_CONNECTIONS';
 
 /** Sets the proxy's hooks. Returns warnings. */
@@ -130,8 +130,8 @@ function drainHook(proxy: JsonObject, port: number, warnings: string[]): Hooks {
 }
 
 function sleepHook(minor: number | undefined): JsonObject {
-  if (minor === undefined || minor >= 30) return { sleep: { seconds: sleepSeconds } };
-  return { exec: { command: ['/bin/sh', '-c', `sleep ${sleepSeconds}`] } };
+  if (minor === undefined || minor >= 30) return { sleep: { seconds: holdSleepSeconds } };
+  return { exec: { command: ['/bin/sh', '-c', `sleep ${holdSleepSeconds}`] } };
 }
 
 /** The hooks of custom templates, without those that Istio's template generates. */

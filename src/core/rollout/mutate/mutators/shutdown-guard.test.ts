@@ -137,6 +137,8 @@ const drains: readonly (readonly [what: string, annotations: string, setting: Se
     { proxies: { ...classic, lifecycle: { terminationDrainDurationMs: 20_000 } } },
     false,
   ],
+  ['hold', '', { seconds: 20, proxies: { ...classic, lifecycle: { hold: true } } }, false],
+  ['hold and a longer sleep', '', { seconds: 21, proxies: { ...classic, lifecycle: { hold: true } } }, true],
   ["Fairway's agent", '', { proxies: { ...classic, revisions: withAgent } }, false],
 ];
 for (const [what, annotations, setting, warns] of drains)

@@ -2,7 +2,8 @@
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
 import type { Value } from '../../../formats/manifest/index.ts';
-import { isNativeByDefault, nativeSidecarKey, pinnedImage, revisionKey, shortDrain } from '../../../workload/index.ts';
+import { asObject, objectAt } from '../../../std/json.ts';
+import { holdSleepSeconds, isNativeByDefault, nativeSidecarKey, pinnedImage, revisionKey, shortDrain } from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
@@ -103,12 +104,17 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
   const { hold = false, preStop, exitOnZero = 'off', terminationDrainDurationMs } = lifecycle ?? {};
   const chosen = annotationOf(subject, nativeSidecarKey);
   const isNative = chosen === '' ? isNativeByDefault(versionOf(revision), options.kubernetesMinor) : chosen !== 'false';
+  if (isNative || exitOnZero !== 'off') return [];
   const containers = containersOf(subject, 'containers');
-  const hasHook = hold || preStop !== undefined || containers.filter(isProxy).some(hasPreStop);
-  const image = pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '';
-  if (isNative || hasHook || exitOnZero !== 'off' || image.includes('fairway')) return [];
+  const ownHook = containers.filter(isProxy).find(hasPreStop);
+  const fleetHook = preStop ?? (hold ? { sleep: { seconds: holdSleepSeconds } } : undefined);
   const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
-  return shortDrain(seconds, annotationOf(subject, 'proxy.istio.io/config'), terminationDrainDurationMs);
+  return shortDrain(seconds, {
+    image: pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '',
+    preStop: ownHook === undefined ? fleetHook : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
+    proxyConfig: annotationOf(subject, 'proxy.istio.io/config'),
+    drainMs: terminationDrainDurationMs,
+  });
 }
 
 function annotationOf(subject: Subject, key: string): string {
