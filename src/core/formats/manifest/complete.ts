@@ -53,15 +53,12 @@ export function parseComplete(tape: Tape, start: number, end: number): ParseFail
   return undefined;
 }
 
-/**
- * How many lines in brackets and quotes may be indented less than YAML 1.2 requires. libyaml, and so kubectl, accepts
- * them.
- */
-const maxJoins = 200;
+/** How many places of a document `repaired` may change. The document is parsed again for each. */
+const maxRepairs = 200;
 
 function eventsOf(source: ByteString, start: number): Event[] | ParseFailure {
   let text = source.replace(/[\x80-\xff]/g, 'é');
-  for (let joins = 0; ; joins++) {
+  for (let repairs = 0; ; repairs++) {
     try {
       const events = parseEvents(text, { maxDepth: maxDepth });
       const documents = events.filter((event) => event.type === EVENT_ID.DOCUMENT).length;
@@ -69,12 +66,31 @@ function eventsOf(source: ByteString, start: number): Event[] | ParseFailure {
     } catch (error) {
       if (!isYamlException(error)) throw error;
       const position = error.mark?.position ?? 0;
-      const before = text.lastIndexOf('\n', position - 1);
-      const mayJoin = error.reason === 'deficient indentation' && before !== -1 && joins < maxJoins;
-      if (!mayJoin) return { message: error.reason, offset: start + position };
-      text = joinLine(text, before);
+      const next = repairs < maxRepairs ? repaired(text, error.reason, position) : undefined;
+      if (next === undefined) return { message: error.reason, offset: start + position };
+      text = next;
     }
   }
+}
+
+/**
+ * Replaces what libyaml, and so kubectl, accepts but YAML 1.2 forbids: too little indentation in brackets and quotes,
+ * `\'`, `[-]`, and a comment without a space before it. Offsets do not change, and values are read from the original.
+ */
+function repaired(text: ByteString, reason: string, at: number): ByteString | undefined {
+  const put = (part: string) => text.slice(0, at) + part + text.slice(at + part.length);
+  if (reason === 'deficient indentation') {
+    const before = text.lastIndexOf('\n', at - 1);
+    return before === -1 ? undefined : joinLine(text, before);
+  }
+  if (reason === 'unknown escape sequence') return text.charAt(at) === "'" ? put('t') : undefined;
+  if (/^-[,\]}]/.test(text.slice(at, at + 2))) return put('x');
+  return text.charAt(at) === '#' && startsComment(text, at) ? put(' '.repeat(lineEnd(text, at) - at)) : undefined;
+}
+
+/** Whether a `#` between two tokens starts a comment. */
+function startsComment(text: ByteString, at: number): boolean {
+  return ' \t\n\r,"\'[]{}'.includes(text.charAt(at - 1));
 }
 
 /** Checks the name, because the bundle loads js-yaml on first use and cannot import its class here. */
@@ -191,7 +207,7 @@ function skipBlanksAndComments(text: ByteString, from: number): number {
   let at = from;
   for (; at < text.length; at++) {
     const character = text.charAt(at);
-    if (character === '#' && ' \t\n\r'.includes(text.charAt(at - 1))) at = lineEnd(text, at);
+    if (character === '#' && startsComment(text, at)) at = lineEnd(text, at);
     else if (!' \t\r\n'.includes(character)) break;
   }
   return at;
@@ -203,7 +219,7 @@ function skipToContent(text: ByteString, from: number, characters: string): numb
   for (; at < text.length; at++) {
     const character = text.charAt(at);
     if (characters.includes(character)) return at;
-    if (character === '#' && ' \t\n\r,'.includes(text.charAt(at - 1))) at = lineEnd(text, at);
+    if (character === '#' && startsComment(text, at)) at = lineEnd(text, at);
   }
   return at;
 }

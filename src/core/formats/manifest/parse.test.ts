@@ -4,6 +4,7 @@ import { byteText } from './bytes.ts';
 import { parseComplete } from './complete.ts';
 import { parseFast } from './fast.ts';
 import { parseDocument } from './parse.ts';
+import { readDocument } from './read-document.ts';
 import { newTape, resetTape, sameTape } from './tape.ts';
 
 const fast: readonly string[] = [
@@ -74,6 +75,17 @@ for (const text of left)
     assert.equal(parseFast(tape, 0, text.length), false);
   });
 
+const likeKubectl: readonly (readonly [text: string, value: unknown])[] = [
+  ['a: [-O, -, b, -]\nc: {d: -}\n', { a: ['-O', '-', 'b', '-'], c: { d: '-' } }],
+  [String.raw`a: "it\'s \\' \\\'"`, { a: String.raw`it's \' \'` }],
+  ['a: "b"# c: d\ne:\n- \'f\'# g\n- [h]#\n', { a: 'b', e: ['f', ['h']] }],
+  ['a: [# ]\n  "b"# ]\n  ,# ]\n  ]\nc:\n', { a: ['b'], c: null }],
+];
+for (const [text, value] of likeKubectl)
+  test(`${JSON.stringify(text)} has the value that kubectl reads`, () => {
+    assert.deepEqual(readDocument(byteText(text)), { value, problems: [] });
+  });
+
 const broken: readonly string[] = [
   'a: 1\n b: 2\n',
   'a: b: c\n',
@@ -83,6 +95,8 @@ const broken: readonly string[] = [
   '- a\nb: c\n',
   'a: |\n   x\n  y\n',
   'a: "x" y\n',
+  'a: [b, - , c]\n',
+  'a: ["b" -]\n',
   'a: one # note\n  two\n',
   'a:\n  - b\n c\n',
   'a: "\\d"\n',

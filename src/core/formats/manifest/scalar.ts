@@ -24,7 +24,7 @@ export function scalarText(tape: Tape, node: number): string {
       if (raw.includes('\n')) return folded(raw.slice(1, -1), SCALAR_STYLE.SINGLE_QUOTED);
       return fromByteString(raw.slice(1, -1)).replaceAll("''", "'");
     case kinds.double:
-      if (/[\\\n]/.test(raw)) return folded(raw.slice(1, -1), SCALAR_STYLE.DOUBLE_QUOTED);
+      if (/[\\\n]/.test(raw)) return folded(withoutQuoteEscapes(raw.slice(1, -1)), SCALAR_STYLE.DOUBLE_QUOTED);
       return fromByteString(raw.slice(1, -1));
     default:
       return blockText(tape, node);
@@ -124,6 +124,11 @@ export function isPlainString(text: string): boolean {
   if (/^(?:y|n|yes|no|on|off|true|false|null)$/i.test(text)) return false;
   if (!/^[0-9_]/.test(text)) return true;
   return /^\d+-\d/.test(text) && !/^\d{4}-\d{1,2}-\d{1,2}/.test(text);
+}
+
+/** kubectl accepts `\'`, which js-yaml does not know. */
+function withoutQuoteEscapes(raw: ByteString): ByteString {
+  return raw.includes("\\'") ? raw.replaceAll(/\\['\\]/g, (pair) => (pair === "\\'" ? "'" : pair)) : raw;
 }
 
 function folded(raw: ByteString, style: ScalarEvent['style']): string {
