@@ -15,7 +15,7 @@ import {
   quoteOf,
   styleBelow,
 } from './flow-style.ts';
-import { hasMerge, isAliased, itemAt, items, member, noNode, ownKey, pairs, resolveAlias } from './node.ts';
+import { hasMerge, inherited, isAliased, itemAt, items, member, noNode, ownKey, pairs, resolveAlias } from './node.ts';
 import { isNull, type Quote, type Value, writeScalar } from './scalar.ts';
 import { endOf, isMap, isSeq, kindOf, kinds, nextOf, sliceOf, startOf, type Tape } from './tape.ts';
 
@@ -85,9 +85,25 @@ function editMap(editor: Editor, place: Place, change: ChangeWithin): void {
   for (const [key, inner] of change.members) {
     if (!editMember(editor, place, key, inner)) added.push([key, inner]);
   }
-  if (added.length === 0) return;
-  if (kindOf(editor.tape, place.node) === kinds.flowMap) insertIntoFlow(editor, place, added);
-  else insertIntoBlock(editor, place, added);
+  if (added.length > 0) {
+    if (kindOf(editor.tape, place.node) === kinds.flowMap) insertIntoFlow(editor, place, added);
+    else insertIntoBlock(editor, place, added);
+  }
+  if (editor.tape.hasProperties) checkLaterMerge(editor, place.node, change);
+}
+
+/** For kubectl a merge key replaces the members before it, for other parsers it does not. */
+function checkLaterMerge(editor: Editor, map: number, change: ChangeWithin): void {
+  const { tape } = editor;
+  const merge = ownKey(tape, map, map + 1, '<<');
+  if (merge === noNode) return;
+  for (const key of change.members.keys()) {
+    const own = ownKey(tape, map, map + 1, key);
+    // New members are the last edit.
+    const isBefore = own === noNode ? (editor.edits.at(-1)?.at ?? Number.POSITIVE_INFINITY) <= startOf(tape, merge) : own < merge;
+    if (isBefore && inherited(tape, map, key, { depth: 0, searched: new Set() }) !== noNode)
+      reportProblem(editor, merge, `kubectl reads "${key}" from this merge key`, `write "${key}" after the merge key`);
+  }
 }
 
 /** Changes an existing member. Returns false if it must be added. */

@@ -210,7 +210,7 @@ interface MergeSearch {
 }
 
 /** The value of a key in the mappings that a merge key names. */
-function inherited(tape: Tape, map: number, key: string, { depth, searched }: MergeSearch): number {
+export function inherited(tape: Tape, map: number, key: string, { depth, searched }: MergeSearch): number {
   if (depth > maxMergeDepth) return noNode;
   for (const source of mergeSources(tape, map)) {
     const target = resolveAlias(tape, source);

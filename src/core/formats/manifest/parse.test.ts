@@ -80,6 +80,8 @@ const likeKubectl: readonly (readonly [text: string, value: unknown])[] = [
   [String.raw`a: "it\'s \\' \\\'"`, { a: String.raw`it's \' \'` }],
   ['a: "b"# c: d\ne:\n- \'f\'# g\n- [h]#\n', { a: 'b', e: ['f', ['h']] }],
   ['a: [# ]\n  "b"# ]\n  ,# ]\n  ]\nc:\n', { a: ['b'], c: null }],
+  ['a: |\n  b\n  \t\n\nc: |2-\n  d\n  \t\n', { a: 'b\n\t\n', c: 'd\n\t' }],
+  ['a: |\n  b\n  \t\nc: d\n', { a: 'b\n\t\n', c: 'd' }],
 ];
 for (const [text, value] of likeKubectl)
   test(`${JSON.stringify(text)} has the value that kubectl reads`, () => {

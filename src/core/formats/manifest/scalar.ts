@@ -177,7 +177,7 @@ function endOfBlanks(text: ByteString, from: number): number {
   const lineEnd = text.indexOf('\n', from);
   if (lineEnd === -1) return text.length;
   let end = lineEnd + 1;
-  for (let at = end; at < text.length && ' \r\n'.includes(text.charAt(at)); at++)
+  for (let at = end; at < text.length && ' \t\r\n'.includes(text.charAt(at)); at++)
     if (text.charAt(at) === '\n') end = at + 1;
   return end;
 }

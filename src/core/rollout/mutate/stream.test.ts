@@ -68,6 +68,8 @@ const invalid: readonly (readonly [name: string, text: string, code: string])[] 
     'too-many-aliases',
   ],
   ['twenty thousand aliases', `x: &x y\n${head}      labels:\n${many}`, 'too-many-aliases'],
+  ['a label before a merge key that has it', `x: &x {istio.io/rev: a}\n${head}      labels: {istio.io/rev: b, <<: *x}\n`, 'edit-refused'],
+  ['a label that would be inserted before such a merge key', `x: &x {istio.io/rev: a}\n${head}      labels:\n        <<:\n        - *x\n`, 'edit-refused'],
   ['an empty namespace', head.replace('namespace: shop', "namespace: ''"), 'namespace-missing'],
 ];
 for (const [name, text, code] of invalid) {
@@ -90,6 +92,13 @@ test('a placeholder as revision label is replaced with a warning', () => {
     [['warning', 'label-placeholder']],
   );
   assert.equal(edits.length, 1);
+});
+
+test('a label after a merge key that has it is changed', () => {
+  for (const labels of ['{<<: *x, istio.io/rev: b}', '{<<: *x}']) {
+    const { codes, edits } = mutate(`x: &x {istio.io/rev: a}\n${head}      labels: ${labels}\n`);
+    assert.deepEqual([codes, edits.length], [[], 1]);
+  }
 });
 
 test('NEL and LS inside quotes are text', () => {
