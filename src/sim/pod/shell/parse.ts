@@ -157,19 +157,25 @@ function forLoop(parser: Parser): Statement {
   parser.at++;
   expect(parser, 'in');
   const values: Word[] = [];
+  const unknowns: Statement[] = [];
   for (let token = parser.tokens[parser.at]; token?.token === 'word'; token = parser.tokens[parser.at]) {
     values.push(token.word);
+    if (mayExpand(token.bare))
+      unknowns.push(unknown(parser, new UnsupportedSyntax(`the number of words in ${token.bare} is unknown`)));
     parser.at++;
   }
   const statements = body(parser);
-  return {
-    kind: 'group',
-    // The body is shared, so that loops inside loops do not multiply the program.
-    statements: values.flatMap((value): readonly Statement[] => [
-      { kind: 'assign', name, value },
-      { kind: 'group', statements },
-    ]),
-  };
+  // The body is shared, so that loops inside loops do not multiply the program.
+  const passes = values.flatMap((value): readonly Statement[] => [
+    { kind: 'assign', name, value },
+    { kind: 'group', statements },
+  ]);
+  return { kind: 'group', statements: [...unknowns, ...passes] };
+}
+
+/** Whether a shell may make several words of one: outside of quotes it has braces, a pattern, a variable or a command. */
+function mayExpand(source: string): boolean {
+  return /[{*?[$]/.test(source.replaceAll(/\\.|'[^']*'|"(?:[^"\\]|\\.)*"/gs, ''));
 }
 
 function simple(parser: Parser): Statement {
