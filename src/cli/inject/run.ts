@@ -14,6 +14,7 @@ import {
 import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import { textAt } from '../../core/std/json.ts';
 import { kindTable } from '../../core/workload/index.ts';
+import { joinOutputs } from '../mutate/join-outputs.ts';
 import { findFiles, readSource, type Source } from '../mutate/sources.ts';
 import { print } from '../mutate/write.ts';
 import type { Io } from '../shared/io.ts';
@@ -47,7 +48,8 @@ export async function run(paths: readonly string[], flags: InjectFlags, io: Io):
   if (state.problems.some(({ severity }) => severity === 'error')) throw new ManifestError(state.problems);
   for (const line of state.messages) writeLine(io.stderr, line);
   writeLine(io.stderr, `fairway inject: ${state.counts.injected} of ${state.counts.workloads} workloads injected`);
-  await print([flags.output === 'json' ? outputs.join('') : joinOutputs(outputs)], io.stdout);
+  const texts = outputs.filter((text) => text !== '');
+  await print(flags.output === 'json' ? texts : joinOutputs(texts.map((text) => [text])), io.stdout);
 }
 
 function checkRevision({ revision = '' }: InjectFlags, fleet: Fleet): void {
@@ -92,9 +94,4 @@ function proxyConfigsIn(objects: readonly JsonObject[], namespace = ''): readonl
 
 function isProxyConfig({ kind, apiVersion }: JsonObject): boolean {
   return kind === 'ProxyConfig' && typeof apiVersion === 'string' && apiVersion.startsWith('networking.istio.io/');
-}
-
-/** The sources one after the other, with a separator between two. */
-function joinOutputs(outputs: readonly string[]): string {
-  return outputs.reduce((all, next) => (all === '' ? next : `${all}${all.endsWith('\n') ? '' : '\n'}---\n${next}`), '');
 }

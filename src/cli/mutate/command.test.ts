@@ -53,6 +53,14 @@ test('a manifest from standard input gets one additional line', async () => {
   assert.match(stderr, /1 of 1 workloads changed/);
 });
 
+for (const command of [revision, ['inject', '--proxy-image', 'p:1.26.0']])
+  test(`${command[0]} prints several files as a stream of YAML, also if they are JSON`, async () => {
+    const cwd = folderWith({ 'a.json': '{"a": "}{"}\n{"b": 1}{"c": 1}', 'd.yaml': 'd: 1\n' });
+    const { stdout } = await capture([...command, '.'], { cwd });
+    assert.equal(stdout, '---\n{"a": "}{"}\n---\n{"b": 1}\n---\n{"c": 1}\n---\nd: 1\n');
+    assert.equal((await capture([...command, 'a.json'], { cwd })).stdout, '{"a": "}{"}\n{"b": 1}{"c": 1}');
+  });
+
 test('rollouts.yml selects the revision, fairway.yml excludes namespaces, and -n sets a namespace', async () => {
   const cwd = folderWith({
     'rollouts.yml': 'production: {1-24-5: 100}\nshop: {1-25-2: 100}\n',

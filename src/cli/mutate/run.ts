@@ -9,6 +9,7 @@ import { type Mutated, type MutateFlags, mutateAll } from './all.ts';
 import { limitCompilers } from './compiler-limits.ts';
 import { unifiedDiff } from './diff.ts';
 import { interruptible } from './interruption.ts';
+import { joinOutputs } from './join-outputs.ts';
 import { quotedName } from './quoted-name.ts';
 import { loadRevisions } from './revisions.ts';
 import { findFiles, readSource, type Source } from './sources.ts';
@@ -119,16 +120,7 @@ async function writeOutput(mutated: readonly Mutated[], flags: MutateFlags, io: 
       pieces: piecesOf(one),
     }));
     await interruptible((checkSignal) => writeAll(rewrites, checkSignal));
-  } else if (flags.diff !== true) await print(joinOutputs(mutated), io.stdout);
-}
-
-/** The pieces of every source, with a separator between two sources. */
-function joinOutputs(mutated: readonly Mutated[]): readonly Piece[] {
-  return mutated.flatMap((one, index) => {
-    const previous = index === 0 ? undefined : mutated[index - 1]?.source.bytes;
-    const gap = previous === undefined ? [] : [previous.at(-1) === 10 ? '---\n' : '\n---\n'];
-    return [...gap, ...piecesOf(one)];
-  });
+  } else if (flags.diff !== true) await print(joinOutputs(mutated.map(piecesOf)), io.stdout);
 }
 
 function piecesOf({ source, result }: Mutated): readonly Piece[] {
