@@ -1,7 +1,7 @@
 // Estimates how expensive a document's aliases and merge keys are for other parsers, which search an anchor again for
 // each alias and copy the members of each merge. Documents above the limit are not edited.
 import { isMergeKey, items, pairs, resolveAlias } from './node.ts';
-import { isMap, isSeq, kindOf, kinds, type Tape } from './tape.ts';
+import { isMap, isSeq, kindOf, kinds, nextOf, type Tape } from './tape.ts';
 
 /** The limit: ten thousand aliases, or merges that copy a hundred million members. Real manifests are far below it. */
 export const maxAliasCost = 1e8;
@@ -12,8 +12,11 @@ export function aliasCost(tape: Tape): number {
   let copies = 0;
   const known = new Map<number, number>();
   for (let node = 0; node < tape.count; node++) {
-    if (kindOf(tape, node) === kinds.alias) aliases++;
-    else if (isMap(tape, node)) copies = Math.max(copies, membersOf(tape, node, known));
+    if (kindOf(tape, node) === kinds.alias) {
+      // An alias inside of its own anchor has no end.
+      if (node < nextOf(tape, resolveAlias(tape, node))) return Number.POSITIVE_INFINITY;
+      aliases++;
+    } else if (isMap(tape, node)) copies = Math.max(copies, membersOf(tape, node, known));
   }
   return aliases * aliases + copies;
 }

@@ -142,6 +142,8 @@ interface Budget {
 
 function readNode(tape: Tape, at: number, budget: Budget): Value {
   const node = resolveAlias(tape, at);
+  // 64 bytes that an alias copies count as a node.
+  if (node !== at && node !== noNode) budget.left -= (endOf(tape, node) - startOf(tape, node)) >> 6;
   if (node === noNode || --budget.left < 0 || budget.depth > 500) return null;
   if (!isMap(tape, node) && !isSeq(tape, node)) return scalarValue(tape, node);
   budget.depth++;
@@ -200,7 +202,7 @@ function mergeSources(tape: Tape, map: number): readonly number[] {
   if (merge === noNode) return [];
   const target = resolveAlias(tape, merge);
   if (target === noNode) return [];
-  return isSeq(tape, target) ? [...items(tape, target)] : [target];
+  return isSeq(tape, target) ? [...items(tape, target)] : [merge];
 }
 
 interface MergeSearch {
