@@ -61,6 +61,13 @@ for (const command of [revision, ['inject', '--proxy-image', 'p:1.26.0']])
     assert.equal((await capture([...command, 'a.json'], { cwd })).stdout, '{"a": "}{"}\n{"b": 1}{"c": 1}');
   });
 
+test('--write changes files with the longest names', async () => {
+  const names = ['a', 'b'].map((last) => `${last.padStart(250, 'x')}.yaml`);
+  const cwd = folderWith(Object.fromEntries(names.map((name) => [name, deployment])));
+  assert.equal((await capture([...revision, '--write', '.'], { cwd })).code, 0);
+  assert.deepEqual(readdirSync(cwd).map((name) => readFileSync(join(cwd, name), 'utf8')), [labelled, labelled]);
+});
+
 test('rollouts.yml selects the revision, fairway.yml excludes namespaces, and -n sets a namespace', async () => {
   const cwd = folderWith({
     'rollouts.yml': 'production: {1-24-5: 100}\nshop: {1-25-2: 100}\n',

@@ -1,5 +1,5 @@
 // Replaces files atomically: readers see the old bytes or the new ones. The new bytes are written and flushed to a temporary file beside the
-// target, which is then renamed. Links, modes and owners are kept. If a run is killed, the next run removes its temporary files.
+// target, which is then renamed. Symbolic links, modes and owners are kept. If a run is killed, the next run removes its temporary files.
 import {
   accessSync,
   closeSync,
@@ -64,9 +64,12 @@ export function stage(path: string, blocks: Iterable<Uint8Array>): Staged {
   return { target, temporary };
 }
 
-/** A name beside the target that `removeLeftovers` recognizes. */
+let longNames = 0;
+
+/** A name beside the target that `removeLeftovers` recognizes. A long name is replaced by a number, because the limit is 255 bytes. */
 export function temporaryName(target: string, purpose = ''): string {
-  return join(dirname(target), `.${basename(target)}${purpose}.fairway-${process.pid}.tmp`);
+  const name = Buffer.byteLength(basename(target)) > 200 ? `long-name-${++longNames}` : basename(target);
+  return join(dirname(target), `.${name}${purpose}.fairway-${process.pid}.tmp`);
 }
 
 /** The status of the file at `path`; undefined if there is none. A rename would also replace a pipe, a device or a read-only file. */
