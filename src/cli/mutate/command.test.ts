@@ -65,7 +65,10 @@ test('--write changes files with the longest names', async () => {
   const names = ['a', 'b'].map((last) => `${last.padStart(250, 'x')}.yaml`);
   const cwd = folderWith(Object.fromEntries(names.map((name) => [name, deployment])));
   assert.equal((await capture([...revision, '--write', '.'], { cwd })).code, 0);
-  assert.deepEqual(readdirSync(cwd).map((name) => readFileSync(join(cwd, name), 'utf8')), [labelled, labelled]);
+  assert.deepEqual(
+    readdirSync(cwd).map((name) => readFileSync(join(cwd, name), 'utf8')),
+    [labelled, labelled],
+  );
 });
 
 test('rollouts.yml selects the revision, fairway.yml excludes namespaces, and -n sets a namespace', async () => {

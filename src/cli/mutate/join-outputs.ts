@@ -1,5 +1,5 @@
 // Joins the outputs of several files to one stream that kubectl reads.
-import { byteText, editedText, type Edit, type Piece, transformStream } from '../../core/formats/manifest/index.ts';
+import { byteText, type Edit, editedText, type Piece, transformStream } from '../../core/formats/manifest/index.ts';
 
 /** kubectl reads a stream that starts with `{` as JSON, which has no separators. So such a stream gets `---` as its first line. */
 export function joinOutputs(outputs: readonly (readonly Piece[])[]): readonly Piece[] {
@@ -30,7 +30,8 @@ function separateValues(text: string): string {
   const edits: Edit[] = [];
   let previousEnd = -1;
   transformStream(source, ({ start, end }) => {
-    if (start === previousEnd) edits.push({ at: start, remove: 0, insert: text[start - 1] === '\n' ? '---\n' : '\n---\n' });
+    if (start === previousEnd)
+      edits.push({ at: start, remove: 0, insert: text[start - 1] === '\n' ? '---\n' : '\n---\n' });
     previousEnd = end;
     return [];
   });

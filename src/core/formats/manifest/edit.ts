@@ -100,7 +100,8 @@ function checkLaterMerge(editor: Editor, map: number, change: ChangeWithin): voi
   for (const key of change.members.keys()) {
     const own = ownKey(tape, map, map + 1, key);
     // New members are the last edit.
-    const isBefore = own === noNode ? (editor.edits.at(-1)?.at ?? Number.POSITIVE_INFINITY) <= startOf(tape, merge) : own < merge;
+    const isBefore =
+      own === noNode ? (editor.edits.at(-1)?.at ?? Number.POSITIVE_INFINITY) <= startOf(tape, merge) : own < merge;
     if (isBefore && inherited(tape, map, key, { depth: 0, searched: new Set() }) !== noNode)
       reportProblem(editor, merge, `kubectl reads "${key}" from this merge key`, `write "${key}" after the merge key`);
   }

@@ -68,11 +68,24 @@ const invalid: readonly (readonly [name: string, text: string, code: string])[] 
     'too-many-aliases',
   ],
   ['twenty thousand aliases', `x: &x y\n${head}      labels:\n${many}`, 'too-many-aliases'],
-  ['a label before a merge key that has it', `x: &x {istio.io/rev: a}\n${head}      labels: {istio.io/rev: b, <<: *x}\n`, 'edit-refused'],
-  ['a label that would be inserted before such a merge key', `x: &x {istio.io/rev: a}\n${head}      labels:\n        <<:\n        - *x\n`, 'edit-refused'],
+  [
+    'a label before a merge key that has it',
+    `x: &x {istio.io/rev: a}\n${head}      labels: {istio.io/rev: b, <<: *x}\n`,
+    'edit-refused',
+  ],
+  [
+    'a label that would be inserted before such a merge key',
+    `x: &x {istio.io/rev: a}\n${head}      labels:\n        <<:\n        - *x\n`,
+    'edit-refused',
+  ],
   ['a mapping that merges itself', `x: &x {a: {<<: *x}}\n${head}      labels: {}\n`, 'too-many-aliases'],
   ...['*x', '{<<: *x}'].map(
-    (item) => [`a long text in many copies of ${item}`, `x: &x {a: ${'b'.repeat(100_000)}}\n${head}      labels: {}\n  selector: [${`${item}, `.repeat(500)}]\n`, 'too-many-aliases'] as const,
+    (item) =>
+      [
+        `a long text in many copies of ${item}`,
+        `x: &x {a: ${'b'.repeat(100_000)}}\n${head}      labels: {}\n  selector: [${`${item}, `.repeat(500)}]\n`,
+        'too-many-aliases',
+      ] as const,
   ),
   ['an empty namespace', head.replace('namespace: shop', "namespace: ''"), 'namespace-missing'],
 ];

@@ -74,13 +74,30 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
   ],
   [
     "Istio's image under another name",
-    { containers: [{ ...server, ...longHook }, proxy({ image: 'registry.istio.io/release/proxyv2:1.29.0', ...variable('FAIRWAY_DRAIN_DEADLINE', '30s') })] },
+    {
+      containers: [
+        { ...server, ...longHook },
+        proxy({ image: 'registry.istio.io/release/proxyv2:1.29.0', ...variable('FAIRWAY_DRAIN_DEADLINE', '30s') }),
+      ],
+    },
     ['proxy-stops-first'],
   ],
   ['a proxy that sleeps and drains for as long', { containers: [{ ...server, ...longHook }, proxy(sleeps)] }, []],
-  ['a proxy with a shorter sleep', { containers: [{ ...server, ...hook('sleep 21') }, proxy(sleeps)] }, ['proxy-stops-first']],
-  ['a proxy with a shorter sleep in a shell', { containers: [{ ...server, ...longHook }, proxy(hook('sleep 5'))] }, ['proxy-stops-first']],
-  ['a proxy that waits in a loop', { containers: [{ ...server, ...longHook }, proxy(hook('while nc -z localhost 80; do sleep 1; done'))] }, []],
+  [
+    'a proxy with a shorter sleep',
+    { containers: [{ ...server, ...hook('sleep 21') }, proxy(sleeps)] },
+    ['proxy-stops-first'],
+  ],
+  [
+    'a proxy with a shorter sleep in a shell',
+    { containers: [{ ...server, ...longHook }, proxy(hook('sleep 5'))] },
+    ['proxy-stops-first'],
+  ],
+  [
+    'a proxy that waits in a loop',
+    { containers: [{ ...server, ...longHook }, proxy(hook('while nc -z localhost 80; do sleep 1; done'))] },
+    [],
+  ],
   ['a native sidecar', { restartPolicy: 'Never', initContainers: [proxy(waits)], containers: [worker] }, []],
   ['no application', { containers: [proxy()] }, []],
 ];

@@ -29,7 +29,8 @@ const unsupported: readonly (readonly [command: readonly string[], reason: strin
     'true && '.repeat(1000),
   ].map((script) => [['sh', '-c', script], 'the script has too many commands inside commands'] as const),
   ...['{1..60}', '/run/*.pid', '$LIST', '$(cat /list)'].map(
-    (list) => [['bash', '-c', `for i in "*" ${list}; do sleep 1; done`], `the number of words in ${list} is unknown`] as const,
+    (list) =>
+      [['bash', '-c', `for i in "*" ${list}; do sleep 1; done`], `the number of words in ${list} is unknown`] as const,
   ),
   [['sleep', '1m30s'], 'sleep does not support "1m30s"'],
 ];

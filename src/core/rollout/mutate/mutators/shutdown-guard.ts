@@ -3,7 +3,14 @@
 // proxy are not changed.
 import type { Value } from '../../../formats/manifest/index.ts';
 import { asObject, objectAt } from '../../../std/json.ts';
-import { holdSleepSeconds, isNativeByDefault, nativeSidecarKey, pinnedImage, revisionKey, shortDrain } from '../../../workload/index.ts';
+import {
+  holdSleepSeconds,
+  isNativeByDefault,
+  nativeSidecarKey,
+  pinnedImage,
+  revisionKey,
+  shortDrain,
+} from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
