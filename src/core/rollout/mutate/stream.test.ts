@@ -112,8 +112,8 @@ test('a placeholder as revision label is replaced with a warning', () => {
 });
 
 test('a label after a merge key that has it is changed', () => {
-  for (const labels of ['{<<: *x, istio.io/rev: b}', '{<<: *x}']) {
-    const { codes, edits } = mutate(`x: &x {istio.io/rev: a}\n${head}      labels: ${labels}\n`);
+  for (const merged of ['{<<: *x, istio.io/rev: b}', '{<<: *x}']) {
+    const { codes, edits } = mutate(`x: &x {istio.io/rev: a}\n${head}      labels: ${merged}\n`);
     assert.deepEqual([codes, edits.length], [[], 1]);
   }
 });

@@ -2,7 +2,7 @@
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
 import type { Value } from '../../../formats/manifest/index.ts';
-import { asObject, objectAt } from '../../../std/json.ts';
+import { asObject, type JsonObject, objectAt } from '../../../std/json.ts';
 import {
   holdSleepSeconds,
   isNativeByDefault,
@@ -16,6 +16,7 @@ import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
 import type { RevisionOf } from './revision-label.ts';
+import { skipsPatch } from './skips-patch.ts';
 
 /** Annotation with the seconds that were added to the grace period, so that a second run does not add them again. */
 export const guardAnnotation = 'fairway.dev/shutdown-guard';
@@ -41,7 +42,6 @@ const [shortestSeconds, longestSeconds] = [5, 15];
 const firstMinor = 30;
 const defaultGraceSeconds = 30;
 const jobs: ReadonlySet<string> = new Set(['Job', 'CronJob']);
-const selecting: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Rollout']);
 
 export function shutdownGuard(options: ShutdownGuardOptions): Mutator {
   return {
@@ -77,31 +77,8 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
     const message = `Kubernetes 1.${kubernetesMinor} has no sleep action (1.${firstMinor} has): requests may be lost at the end of a pod`;
     return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
   }
-  const missing = missingPart(subject);
-  if (missing !== undefined) return { kind: 'skips', remark: patchRemark(missing) };
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
-  return { kind: 'applies', remarks };
-}
-
-/** A required field that the workload lacks, so that it is probably a patch. Pods are complete at admission. */
-function missingPart(subject: Subject): string | undefined {
-  if (subject.kind === 'Pod' || subject.stateAt('template', ['spec', 'containers']) !== 'list') return undefined;
-  if (selecting.has(subject.kind) && subject.stateAt('workload', ['spec', 'selector']) !== 'map') return 'the selector';
-  for (let i = 0; ; i++) {
-    const path = ['spec', 'containers', String(i)];
-    if (subject.stateAt('template', path) === 'absent') return undefined;
-    const hasImage = subject.stateAt('template', [...path, 'image']) !== 'absent';
-    if (!hasImage && subject.at('template', [...path, 'name']) !== 'istio-proxy') return 'the image of a container';
-  }
-}
-
-function patchRemark(missing: string): Remark {
-  return {
-    severity: 'warning',
-    code: 'guard-patch',
-    message: `${missing} is missing, as in a patch, so the shutdown guard cannot see the pod's hooks and grace period, and skips it`,
-    hint: 'run mutate on the rendered manifests: kubectl kustomize FOLDER | fairway mutate -',
-  };
+  return skipsPatch(subject) ?? { kind: 'applies', remarks };
 }
 
 /** The cluster's mesh configuration is not known here, so fairway.yml stands for it. */
@@ -118,7 +95,10 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
   const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
   return shortDrain(seconds, {
     image: pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '',
-    preStop: ownHook === undefined ? fleetHook : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
+    preStop:
+      ownHook === undefined
+        ? (fleetHook as JsonObject | undefined)
+        : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
     proxyConfig: annotationOf(subject, 'proxy.istio.io/config'),
     drainMs: terminationDrainDurationMs,
   });
