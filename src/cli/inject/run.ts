@@ -44,12 +44,11 @@ export async function run(paths: readonly string[], flags: InjectFlags, io: Io):
     messages: [],
     counts: { injected: 0, workloads: 0 },
   };
-  const outputs = sources.map((source) => injectSource(source, state));
+  const outputs = sources.map((source) => injectSource(source, state)).filter((text) => text !== '');
   if (state.problems.some(({ severity }) => severity === 'error')) throw new ManifestError(state.problems);
   for (const line of state.messages) writeLine(io.stderr, line);
   writeLine(io.stderr, `fairway inject: ${state.counts.injected} of ${state.counts.workloads} workloads injected`);
-  const texts = outputs.filter((text) => text !== '');
-  await print(flags.output === 'json' ? texts : joinOutputs(texts.map((text) => [text])), io.stdout);
+  await print(flags.output === 'json' ? outputs : joinOutputs(outputs.map((text) => [text])), io.stdout);
 }
 
 function checkRevision({ revision = '' }: InjectFlags, fleet: Fleet): void {
