@@ -24,7 +24,7 @@ export function scalarText(tape: Tape, node: number): string {
       if (raw.includes('\n')) return folded(raw.slice(1, -1), SCALAR_STYLE.SINGLE_QUOTED);
       return fromByteString(raw.slice(1, -1)).replaceAll("''", "'");
     case kinds.double:
-      if (/[\\\n]/.test(raw)) return folded(raw.slice(1, -1), SCALAR_STYLE.DOUBLE_QUOTED);
+      if (/[\\\n]/.test(raw)) return folded(withoutQuoteEscapes(raw.slice(1, -1)), SCALAR_STYLE.DOUBLE_QUOTED);
       return fromByteString(raw.slice(1, -1));
     default:
       return blockText(tape, node);
@@ -126,6 +126,11 @@ export function isPlainString(text: string): boolean {
   return /^\d+-\d/.test(text) && !/^\d{4}-\d{1,2}-\d{1,2}/.test(text);
 }
 
+/** kubectl accepts `\'`, which js-yaml does not know. */
+function withoutQuoteEscapes(raw: ByteString): ByteString {
+  return raw.includes("\\'") ? raw.replaceAll(/\\['\\]/g, (pair) => (pair === "\\'" ? "'" : pair)) : raw;
+}
+
 function folded(raw: ByteString, style: ScalarEvent['style']): string {
   const text = fromByteString(raw);
   return getScalarValue(text, { ...blankEvent, style, valueEnd: text.length });
@@ -172,7 +177,7 @@ function endOfBlanks(text: ByteString, from: number): number {
   const lineEnd = text.indexOf('\n', from);
   if (lineEnd === -1) return text.length;
   let end = lineEnd + 1;
-  for (let at = end; at < text.length && ' \r\n'.includes(text.charAt(at)); at++)
+  for (let at = end; at < text.length && ' \t\r\n'.includes(text.charAt(at)); at++)
     if (text.charAt(at) === '\n') end = at + 1;
   return end;
 }

@@ -2,12 +2,21 @@
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
 import type { Value } from '../../../formats/manifest/index.ts';
-import { isNativeByDefault, nativeSidecarKey, pinnedImage, revisionKey, shortDrain } from '../../../workload/index.ts';
+import { asObject, type JsonObject, objectAt } from '../../../std/json.ts';
+import {
+  holdSleepSeconds,
+  isNativeByDefault,
+  nativeSidecarKey,
+  pinnedImage,
+  revisionKey,
+  shortDrain,
+} from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
 import type { RevisionOf } from './revision-label.ts';
+import { skipsPatch } from './skips-patch.ts';
 
 /** Annotation with the seconds that were added to the grace period, so that a second run does not add them again. */
 export const guardAnnotation = 'fairway.dev/shutdown-guard';
@@ -69,7 +78,7 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
     return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
   }
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
-  return { kind: 'applies', remarks };
+  return skipsPatch(subject) ?? { kind: 'applies', remarks };
 }
 
 /** The cluster's mesh configuration is not known here, so fairway.yml stands for it. */
@@ -79,12 +88,20 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
   const { hold = false, preStop, exitOnZero = 'off', terminationDrainDurationMs } = lifecycle ?? {};
   const chosen = annotationOf(subject, nativeSidecarKey);
   const isNative = chosen === '' ? isNativeByDefault(versionOf(revision), options.kubernetesMinor) : chosen !== 'false';
+  if (isNative || exitOnZero !== 'off') return [];
   const containers = containersOf(subject, 'containers');
-  const hasHook = hold || preStop !== undefined || containers.filter(isProxy).some(hasPreStop);
-  const image = pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '';
-  if (isNative || hasHook || exitOnZero !== 'off' || image.includes('fairway')) return [];
+  const ownHook = containers.filter(isProxy).find(hasPreStop);
+  const fleetHook = preStop ?? (hold ? { sleep: { seconds: holdSleepSeconds } } : undefined);
   const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
-  return shortDrain(seconds, annotationOf(subject, 'proxy.istio.io/config'), terminationDrainDurationMs);
+  return shortDrain(seconds, {
+    image: pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '',
+    preStop:
+      ownHook === undefined
+        ? (fleetHook as JsonObject | undefined)
+        : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
+    proxyConfig: annotationOf(subject, 'proxy.istio.io/config'),
+    drainMs: terminationDrainDurationMs,
+  });
 }
 
 function annotationOf(subject: Subject, key: string): string {
