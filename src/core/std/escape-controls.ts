@@ -23,7 +23,7 @@ export const invisible = /[\u007f-\u009f\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** `\u` and the four hexadecimal digits of each UTF-16 code unit. */
 export function unicodeEscape(char: string): string {
-  return Array.from({ length: char.length }, (_, index) => {
-    return `\\u${char.charCodeAt(index).toString(16).padStart(4, '0')}`;
-  }).join('');
+  let escaped = '';
+  for (let i = 0; i < char.length; i++) escaped += `\\u${char.charCodeAt(i).toString(16).padStart(4, '0')}`;
+  return escaped;
 }

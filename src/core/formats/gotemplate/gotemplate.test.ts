@@ -140,5 +140,6 @@ test('errors in YAML have their line', () => {
     'a: &a [x,x,x,x,x,x,x,x,x]',
     ...'bcdefgh'.split('').map((name, i) => `${name}: &${name} [${`*${'abcdefgh'.charAt(i)},`.repeat(9)}]`),
   ];
-  assert.throws(() => readYaml(bomb.join('\n')), /more than 500000 values/);
+  assert.throws(() => readYaml(bomb.join('\n')), /aliases repeat more than 50000 characters/);
+  assert.throws(() => readYaml(`[${'1,'.repeat(500_000)}]`), /more than 500000 values/);
 });

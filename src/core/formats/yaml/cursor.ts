@@ -31,17 +31,22 @@ export interface Reader {
   readonly text: string;
   /** The places of the values, in order; undefined if they are not needed, or if values depend on others. */
   places: Place[] | undefined;
-  /** Anchored values with their numbers of nodes. */
+  /** Anchored values with the lengths of their texts, including what their aliases repeat. */
   readonly anchors: Map<string, { readonly value: Json; readonly size: number }>;
   at: number;
   lineStart: number;
   depth: number;
   nodes: number;
+  /** The characters that all aliases so far stand for. */
+  repeated: number;
 }
 
 export const maxDepth = 200;
 
 export const maxNodes = 500_000;
+
+/** An alias costs the reader nothing, but each user of the result copies or prints its value. */
+export const maxRepeated = 50_000;
 
 export const [newline, space, tab, hash, dash, colon, comma] = [10, 32, 9, 35, 45, 58, 44];
 
@@ -83,7 +88,7 @@ function isCommentPlace({ text, at, lineStart }: Reader): boolean {
 
 function skipTab(reader: Reader): void {
   const rest = /^[ \t]*(?=$|\n|\r|#)/.exec(reader.text.slice(reader.at, reader.at + 200));
-  if (rest === null && reader.text.slice(reader.lineStart, reader.at).trim() === '') {
+  if (rest === null && reader.text.slice(reader.lineStart, reader.at).trimEnd() === '') {
     fail(reader, 'found character that cannot start any token');
   }
   reader.at++;

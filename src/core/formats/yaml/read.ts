@@ -16,6 +16,7 @@ import {
   type Json,
   maxDepth,
   maxNodes,
+  maxRepeated,
   newline,
   type Place,
   type Reader,
@@ -61,7 +62,7 @@ export function readAgain(
 }
 
 function readerOf(text: string): Reader {
-  return { text, places: undefined, anchors: new Map(), at: 0, lineStart: 0, depth: 0, nodes: 0 };
+  return { text, places: undefined, anchors: new Map(), at: 0, lineStart: 0, depth: 0, nodes: 0, repeated: 0 };
 }
 
 function document(reader: Reader): Json {
@@ -130,11 +131,11 @@ function inline(reader: Reader, parent: number): Json {
 
 function anchored(reader: Reader, parent: number): Json {
   const name = word(reader);
-  const before = reader.nodes;
+  const before = reader.at + reader.repeated;
   let value: Json = null;
   if (!atLineEnd(reader)) value = node(reader, parent);
   else if (toContent(reader) && column(reader) > parent) value = node(reader, parent);
-  reader.anchors.set(name, { value, size: reader.nodes - before });
+  reader.anchors.set(name, { value, size: reader.at + reader.repeated - before });
   return value;
 }
 
@@ -142,8 +143,8 @@ function alias(reader: Reader): Json {
   const name = word(reader);
   const known = reader.anchors.get(name);
   if (known === undefined) return fail(reader, `unknown anchor '${name}' referenced`);
-  reader.nodes += known.size;
-  if (reader.nodes > maxNodes) fail(reader, `more than ${maxNodes} values`);
+  reader.repeated += known.size;
+  if (reader.repeated > maxRepeated) fail(reader, `aliases repeat more than ${maxRepeated} characters`);
   return known.value;
 }
 

@@ -28,6 +28,7 @@ import { type Mesh, proxyConfigOf } from './mesh.ts';
 import type { InjectRequest } from './params.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
+import { checkRenderedSize } from './size.ts';
 
 export interface Rendered {
   /** The pod with all templates merged. */
@@ -53,8 +54,11 @@ export function render(input: RenderInput): Rendered {
   let { pod } = input;
   let template: JsonObject = normalize(wholePod(), {}, '');
   let first = true;
-  for (const name of chosenTemplates(request, input.pod)) {
-    const patch = renderOne(request, name, data);
+  const names = chosenTemplates(request, input.pod);
+  for (const name of names) {
+    const text = renderOne(request, name, data);
+    const patch = parseRendered(name, text);
+    checkRenderedSize(patch, { length: text.length, templates: names.length });
     if (request.compat === 'fairway') joinProxies(template, patch);
     template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, '') : merge(template, clone(patch));
     first = false;
@@ -78,14 +82,14 @@ export function chosenTemplates({ config, defaultTemplates }: InjectRequest, pod
   return names.flatMap((name) => config.aliases.get(name) ?? [name]);
 }
 
-function renderOne({ config }: InjectRequest, name: string, data: Value): JsonObject {
+function renderOne({ config }: InjectRequest, name: string, data: Value): string {
   const template = config.templates.get(name);
   if (template === undefined) {
     throw new UnknownTemplateError(
       `requested template "${name}" not found; have ${[...config.templates.keys()].sort().join(', ')}`,
     );
   }
-  return parseRendered(name, run(name, template, data));
+  return run(name, template, data);
 }
 
 function run(name: string, template: Template, data: Value): string {

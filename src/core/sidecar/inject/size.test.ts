@@ -66,6 +66,39 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
   ],
   ['a label of 1 MB', { labels: { app: 'x'.repeat(1_000_000) } }, tooLarge],
   [
+    'a probe whose header grows in JSON',
+    {
+      containers: [
+        {
+          name: 'app',
+          livenessProbe: { httpGet: { port: 1, httpHeaders: [{ name: 'a', value: '<'.repeat(900_000) }] } },
+        },
+      ],
+    },
+    tooLarge,
+  ],
+  ['a label of control characters', { labels: { app: '\x01'.repeat(200_000) } }, tooLarge],
+  [
+    'a quantity of 100,000 digits',
+    { containers: [{ name: 'app', resources: { limits: { cpu: '1'.repeat(100_000) } } }] },
+    /quantity/,
+  ],
+  [
+    'a few aliases',
+    { annotations: { 'proxy.istio.io/config': 'proxyMetadata: \n  A: &s text\n  B: *s' } },
+    /^injected$/,
+  ],
+  [
+    'many aliases of a long text',
+    { annotations: { 'proxy.istio.io/config': `x: &s ${'x'.repeat(9000)}\ny: [${'*s,'.repeat(100)}]` } },
+    /aliases repeat more than 50000 characters/,
+  ],
+  [
+    'a text that a template makes into many fields',
+    { annotations: { 'sidecar.istio.io/userVolume': JSON.stringify(many(6000, () => ({}))) } },
+    tooLarge,
+  ],
+  [
     'a deep annotation',
     { annotations: { 'sidecar.istio.io/userVolume': deep } },
     /userVolume has more than 100 levels/,

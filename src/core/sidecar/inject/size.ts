@@ -31,14 +31,35 @@ export function checkSize(pod: JsonObject, templates: number): void {
   );
 }
 
+/** Templates render less than this for ordinary pods, which are not checked a second time. */
+const usualLength = 40_000;
+
+/**
+ * Limits the result of a template. Istio's templates write texts of the pod without quotes, so one text can become many fields.
+ * @param length that of the rendered text
+ * @throws InjectError if the result is too large
+ */
+export function checkRenderedSize(
+  patch: JsonObject,
+  { length, templates }: { length: number; templates: number },
+): void {
+  if (length * templates > usualLength) checkSize(patch, templates);
+}
+
 /** The number of fields and list items; a long text counts as several. */
 function sizeOf(value: JsonValue): number {
-  if (typeof value === 'string') return 1 + Math.floor(value.length / textLength);
+  if (typeof value === 'string')
+    return value.length < textLength ? 1 : 1 + Math.floor(escapedLength(value) / textLength);
   if (typeof value !== 'object' || value === null) return 1;
   let size = 1;
   if (Array.isArray(value)) for (const item of value) size += Math.max(minItemSize, sizeOf(item));
   else for (const key in value) size += sizeOfMember(key, value[key] ?? null);
   return size;
+}
+
+/** The injector copies probes and containers into JSON texts, where Go writes some characters as six (`\u003c`). */
+function escapedLength(text: string): number {
+  return text.length + 5 * (text.length - text.replace(/[<>&\p{C}\p{Zl}\p{Zp}]+/gu, '').length);
 }
 
 function sizeOfMember(key: string, value: JsonValue): number {
