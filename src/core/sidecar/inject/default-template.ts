@@ -281,7 +281,7 @@ spec:
     {{- end }}
     {{- with index $notes "sidecar.istio.io/userVolumeMount" }}
     {{- range $name, $mount := fromJSON . }}
-    - {{ toJson (merge (dict "name" $name) $mount) }}
+    - {{ toJson (merge $mount (dict "name" (toString $name))) }}
     {{- end }}
     {{- end }}
   volumes:
@@ -306,7 +306,7 @@ spec:
   {{- end }}
   {{- with index $notes "sidecar.istio.io/userVolume" }}
   {{- range $name, $volume := fromJSON . }}
-  - {{ toJson (merge (dict "name" $name) $volume) }}
+  - {{ toJson (merge $volume (dict "name" (toString $name))) }}
   {{- end }}
   {{- end }}
   {{- with .Values.global.imagePullSecrets }}

@@ -53,6 +53,16 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
     { annotations: { 'example.com/a': 'x'.repeat(200_000) } },
     /^injected$/,
   ],
+  [
+    'lists of volumes and mounts for the proxy',
+    {
+      annotations: {
+        'sidecar.istio.io/userVolume': JSON.stringify(many(2, (i) => ({ name: `v${i}`, emptyDir: {} }))),
+        'sidecar.istio.io/userVolumeMount': JSON.stringify(many(2, (i) => ({ name: `v${i}`, mountPath: `/v${i}` }))),
+      },
+    },
+    /^injected$/,
+  ],
   ['some templates', { annotations: templates(5) }, /^injected$/],
   ['100,000 containers', { containers: many(100_000, () => ({ name: 'c', image: 'x' })) }, tooLarge],
   ['50,000 ports', { containers: [{ name: 'app', ports: many(50_000, (i) => ({ containerPort: i })) }] }, tooLarge],
