@@ -472,3 +472,9 @@ test('standard input can arrive in many chunks', async () => {
   const { stdout } = await capture(revision, { stdin: text });
   assert.equal(stdout, `${labelled}---\n`.repeat(20_000));
 });
+
+test('JSON values in a row may contain the escapes that kubectl writes', async () => {
+  const stdin = '{"a": "x \\u0026\\u0026 y \\u003e z"}\n{"b": 1}\n';
+  const { code, stdout } = await capture(revision, { stdin });
+  assert.deepEqual([code, stdout], [0, stdin]);
+});

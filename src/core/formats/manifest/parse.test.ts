@@ -11,6 +11,7 @@ const fast: readonly string[] = [
   '',
   '# nothing\n\n',
   "a: 1\nb: two words\nc: \"q\\n\" # note\nd: 'it''s'\n",
+  String.raw`{"a": "\u0026\u0026 \u003c\u003e \u001b \u00e9 \ud83d\ude00"}`,
   'a:\nb: ~\nc:\n  d:\n',
   'a:\n- 1\n- b: 2\n  c: 3\n-\n  d: 4\n- - x\n  - y\nz: 1\n',
   'a:\n  - 1\n  -   b: 2\n      c: 3\n',

@@ -34,7 +34,7 @@ export function skipDouble(bytes: Uint8Array, open: number, end: number, column:
     if (special[code] === 0) continue;
     if (code === 34) return at + 1;
     if (code === 92) {
-      if (escapes[bytes[at + 1]!] !== 1) return -1;
+      if (escapes[bytes[at + 1]!] !== 1 && !isJsonEscape(bytes, at)) return -1;
       at++;
     } else if (code === 10) {
       at = beforeText(bytes, at, column);
@@ -42,6 +42,11 @@ export function skipDouble(bytes: Uint8Array, open: number, end: number, column:
     } else if (code !== 39 && !isLineEnd(bytes, at)) return -1;
   }
   return -1;
+}
+
+/** Go writes `&`, `<` and `>` as `\u0026` and so on. Other printable ASCII is left out: it could hide a key from a search for bytes. */
+function isJsonEscape(bytes: Uint8Array, at: number): boolean {
+  return /^u(?:0026|003[cCeE]|(?!00[2-7])[\da-fA-F]{4})$/.test(String.fromCharCode(...bytes.subarray(at + 1, at + 6)));
 }
 
 /** Whether a carriage return is part of a line break. On its own it would be a line break too. */
