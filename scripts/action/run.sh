@@ -15,13 +15,14 @@ fail() {
 }
 
 # A pull request can turn a file into a link to a secret of the runner, such as the token in .git/config, whose content would then be in the
-# comment. Absolute paths and those above the checkout come from the workflow. A link to a folder makes the links in that folder reachable, so they
+# comment. Paths outside of the checkout come from the workflow. A link to a folder makes the links in that folder reachable, so they
 # are checked too, once for each folder.
 checked_folders=()
 check_links() {
   local top path link real folder
   top=$(pwd -P)
   for path in "$@"; do
+    case $path in "$top" | "$top"/*) path=.${path#"$top"} ;; "$PWD" | "$PWD"/*) path=.${path#"$PWD"} ;; esac
     case $path in '' | /* | ../*) continue ;; esac
     while IFS= read -r -d '' link; do
       # The dot keeps line breaks at the end of the name.
@@ -99,8 +100,11 @@ find_base() {
 
 plan() {
   find_base
-  local from=$base:./$ROLLOUTS
-  git cat-file -e "$from" 2>/dev/null || from=none
+  # Git reads neither absolute paths nor links to folders.
+  local from note=
+  from=$base:./$(realpath -m --relative-to=. -- "$folder")/$(basename -- "$ROLLOUTS")
+  from=${from/:.\/.\//:./}
+  git cat-file -e "$from" 2>/dev/null || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }
   local args=(--from "$from" --to "$ROLLOUTS" -o markdown)
   [ -z "${SNAPSHOT:-}" ] || args+=(--snapshot "$SNAPSHOT")
   [ -z "${NAMESPACES:-}" ] || args+=(--namespaces "$NAMESPACES")
@@ -118,7 +122,7 @@ plan() {
     title="### Fairway plan: \`$subject\`"
   fi
   if [ -s "$work/out" ]; then
-    { printf '%s\n\n%s\n' "$marker" "$title"; tail -n +4 "$work/out"; } >"$work/plan.md"
+    { printf '%s\n\n%s\n' "$marker" "$title"; printf '%s' "$note"; tail -n +4 "$work/out"; } >"$work/plan.md"
   else
     { printf '%s\n\n%s\n\nNo plan: a file is invalid.\n\n' "$marker" "$title"; code_block "$work/log" text; } >"$work/plan.md"
   fi

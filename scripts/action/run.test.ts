@@ -270,3 +270,13 @@ test('action: a carriage return in a manifest cannot start a command of the runn
   const env = { MODE: 'mutate', MANIFESTS: 'pod.yaml' };
   assert.match(run('production: {1-25-2: 100}\n', { files: { 'pod.yaml': pod }, env }).stdout, /"%0D::add-mask::a/);
 });
+
+test('action: an absolute path or a link to a folder leads to the old version too', () => {
+  const edit = 'production: {1-25-2: 100}\n';
+  for (const path of ['/proc/self/cwd/rollouts.yml', 'here/rollouts.yml']) {
+    const { summary } = run(edit, { links: { here: '.' }, env: { ROLLOUTS: path } });
+    assert.match(summary, /1-24-5/);
+  }
+  const added = run(edit, { files: { 'new.yml': edit }, env: { ROLLOUTS: 'new.yml' } });
+  assert.match(added.summary, /The base has no such file/);
+});
