@@ -167,6 +167,14 @@ test('an unknown kind with a pod template: said once, with the line that makes i
   );
 });
 
+test('the pattern of a Kyverno policy is not a pod template', () => {
+  const spec = 'spec: {rules: [{validate: {pattern: {spec: {containers: [{name: "*"}]}}}}]}';
+  assert.deepEqual(
+    mutate(`apiVersion: kyverno.io/v1\nkind: ClusterPolicy\nmetadata: {name: a}\n${spec}\n`).remarks,
+    [],
+  );
+});
+
 const podSpec = (members: string) => `{metadata: {labels: {${members}}}, spec: {containers: [{name: a}]}}`;
 const unlisted: readonly (readonly [what: string, spec: string, hint: RegExp | undefined])[] = [
   ['a template elsewhere', `{worker: {template: ${podSpec('')}}}`, /template: \/spec\/worker\/template\}/],

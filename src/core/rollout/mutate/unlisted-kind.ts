@@ -39,6 +39,8 @@ export function unlistedTemplate(
   const { apiVersion, kind } = object;
   // Kubernetes' own kinds with a template are listed. Most other objects are of this version.
   if (apiVersion === undefined || kind === undefined || apiVersion === 'v1') return undefined;
+  // Kyverno's policies contain patterns for pods. A label there would be required of every pod.
+  if (apiVersion.startsWith('kyverno.io/')) return undefined;
   const ofTemplates = mutators.filter(({ target }) => target === 'template');
   for (const path of templatesOf(document, object, find)) {
     const rule = { apiVersion: apiVersion.split('/')[0] ?? apiVersion, kind, template: pointerOf(path) };
