@@ -478,3 +478,21 @@ test('JSON values in a row may contain the escapes that kubectl writes', async (
   const { code, stdout } = await capture(revision, { stdin });
   assert.deepEqual([code, stdout], [0, stdin]);
 });
+
+for (const command of [
+  ['mutate', '--strict'],
+  [...revision, '--strict'],
+  ['admission', 'manifests', '--image', 'x'],
+])
+  test(`${command.join(' ')} warns without --cluster if the clusters differ`, async () => {
+    const warns = async (eu: string, ...flags: string[]) => {
+      const cwd = folderWith({
+        'rollouts.yml': 'production: {1-25-2: 100}',
+        'fairway.yml': `clusters: {eu: ${eu}, us: {}}`,
+      });
+      const { stderr } = await capture([...command, ...flags], { cwd, stdin: deployment });
+      return stderr.includes('cluster-unknown');
+    };
+    const own = '{exclude: [shop]}';
+    assert.deepEqual([await warns(own), await warns(own, '--cluster', 'us'), await warns('{}')], [true, false, false]);
+  });

@@ -11,6 +11,7 @@ import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { KindRule } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { type RolloutFlags } from '../shared/rollout-flags.ts';
+import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 
 export interface RevisionFlags extends RolloutFlags {
   readonly revision?: string;
@@ -29,7 +30,15 @@ type Texts = Readonly<Record<string, string>>;
 
 /** Reads the files that the flags name, except those that are given as `texts`. @throws UsageError, SpecError */
 export async function loadRevisions(flags: RevisionFlags, io: Io, texts: Texts = {}): Promise<Revisions> {
-  if (flags.revision !== undefined) return fixed(flags.revision, flags, { io, texts });
+  const given = { io, texts };
+  const revisions = await (flags.revision === undefined ? resolved(flags, given) : fixed(flags.revision, flags, given));
+  const warnings = unnamedCluster(flags.cluster, revisions.fleet);
+  if (warnings.length === 0) return revisions;
+  (await import('../shared/print.ts')).writeProblems(warnings, io);
+  return { ...revisions, hasWarnings: true };
+}
+
+async function resolved(flags: RolloutFlags, { io, texts }: Given): Promise<Revisions> {
   const { loadRolloutFiles, usesCopy, withTexts } = await import('../shared/rollout-files.ts');
   const { writeProblems } = await import('../shared/print.ts');
   const { createResolver } = await import('../../core/rollout/spec/index.ts');

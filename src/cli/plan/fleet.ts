@@ -3,6 +3,7 @@ import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Io } from '../shared/io.ts';
+import { clustersDiffer } from '../shared/unnamed-cluster.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
@@ -10,9 +11,7 @@ import { loadSides, type Sides } from './sides.ts';
 /** The clusters that need a plan of their own: those of the snapshot, or those of fairway.yml if they differ. */
 export function clustersToPlan(fleet: Fleet, { clusters }: ReadInventory): readonly string[] {
   if (clusters.size > 0) return [...clusters.keys()];
-  const listed = [...(fleet.clusters ?? [])];
-  const differ = listed.some(([, { rollouts, exclude }]) => rollouts !== undefined || exclude.length > 0);
-  return differ ? listed.map(([name]) => name) : [];
+  return clustersDiffer(fleet) ? [...(fleet.clusters?.keys() ?? [])] : [];
 }
 
 interface Target {

@@ -19,6 +19,7 @@ import type { Io } from '../../shared/io.ts';
 import { writeProblems } from '../../shared/print.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
 import { systemFailure } from '../../shared/system-error.ts';
+import { unnamedCluster } from '../../shared/unnamed-cluster.ts';
 import { yamlText } from '../../shared/yaml-text.ts';
 import type { Mode } from '../flags.ts';
 
@@ -135,7 +136,7 @@ async function readConfig(
   const files = await requireRuleFiles(folder, cluster, io);
   const rules = readRules(files, cluster);
   if (rules.kind === 'invalid') throw new SpecError(rules.problems);
-  writeProblems(rules.problems, io);
+  writeProblems([...rules.problems, ...unnamedCluster(cluster, rules.value.fleet)], io);
   checkRevisions(inject, rules.value.fleet);
   for (const name of Object.keys(files)) checkKey(name);
   const kinds = rules.value.fleet.kinds.map(groupResourceOf);
