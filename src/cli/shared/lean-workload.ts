@@ -13,6 +13,8 @@ export interface Workload extends Named {
   readonly templateProxy?: string | undefined;
   readonly spec?: {
     readonly replicas?: number;
+    /** Of a Rollout whose template is in another workload. */
+    readonly workloadRef?: unknown;
     readonly paused?: boolean;
     readonly podManagementPolicy?: string;
     readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };

@@ -38,7 +38,9 @@ export function adoptionFacts(
     rules,
     namespaces,
     templates: workloads
-      .filter(({ isOutside }) => isOutside !== true)
+      .filter(
+        ({ isOutside, isIndirect, revision }) => isOutside !== true && (isIndirect !== true || revision !== undefined),
+      )
       .map(({ key, namespace, podLabels = {} }) => ({ workload: key, namespace, labels: podLabels })),
     dryRuns: new Map(),
   };

@@ -108,6 +108,7 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     stampMs: object.record?.stamp?.atMs,
     restartedMs: parseTimestamp(annotations['kubectl.kubernetes.io/restartedAt']),
     isOutside,
+    isIndirect: object.spec?.workloadRef !== undefined || ownerOf(object) !== undefined,
     templateProxy,
     podLabels: pod.labels,
     pinnedImage: object.pinnedImage,

@@ -22,6 +22,8 @@ export interface WorkloadFacts {
   readonly restartedMs?: number | undefined;
   /** Its pods get no sidecar in any namespace. */
   readonly isOutside?: boolean;
+  /** Another object has or writes its template, so CI cannot label it. */
+  readonly isIndirect?: boolean;
   /** The template's labels. */
   readonly podLabels?: Labels;
   readonly pinnedImage?: string | undefined;
