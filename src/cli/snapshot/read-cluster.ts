@@ -99,10 +99,14 @@ interface Found {
   readonly ownerLabel: string | undefined;
 }
 
+/** Kubernetes accepts any 64-bit number, which would make the snapshot invalid. */
+const maxGraceSeconds = 2 ** 31 - 1;
+
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
   const { metadata, spec, status } = workload;
   const identity = identityOf(workload);
+  const grace = spec?.template?.spec?.terminationGracePeriodSeconds;
   return {
     namespace,
     ...identity,
@@ -115,7 +119,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
-      graceSeconds: spec?.template?.spec?.terminationGracePeriodSeconds,
+      graceSeconds: grace === undefined ? undefined : Math.min(Math.max(grace, 0), maxGraceSeconds),
     }),
   };
 }

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { capture } from '../testing/capture.ts';
+
+for (const [given, written] of [
+  ['45', 45],
+  ['-1', 0],
+  ['9223372036854775807', 2 ** 31 - 1],
+] as const)
+  test(`a snapshot has a grace period of ${given} seconds as ${written}`, async () => {
+    const spec = `{"template": {"spec": {"terminationGracePeriodSeconds": ${given}}}}`;
+    const stdin = `{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "a", "namespace": "b"}, "spec": ${spec}}`;
+    const { stdout } = await capture(['snapshot', '--manifests', '-'], { stdin });
+    assert.match(stdout, new RegExp(`"graceSeconds": ?${written}\\b`));
+  });
