@@ -156,6 +156,8 @@ async function namespaceLabels(sources: readonly Source[], flags: MutateFlags, i
       ? []
       : await (await import('../shared/namespace-list.ts')).loadNamespaces(flags.namespaces, io);
   for (const { name, labels } of listed) known.set(name, Object.fromEntries(labels));
-  for (const source of sources) for (const { name, labels } of readNamespaces(source)) known.set(name, labels);
+  // Applying a manifest keeps the labels that others have set.
+  for (const source of sources)
+    for (const { name, labels } of readNamespaces(source)) known.set(name, { ...known.get(name), ...labels });
   return (namespace) => known.get(namespace);
 }

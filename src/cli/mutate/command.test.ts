@@ -496,3 +496,12 @@ for (const command of [
     const own = '{exclude: [shop]}';
     assert.deepEqual([await warns(own), await warns(own, '--cluster', 'us'), await warns('{}')], [true, false, false]);
   });
+
+test('a Namespace in the input keeps its labels from --namespaces', async () => {
+  const namespace = (labels: string) =>
+    `apiVersion: v1\nkind: Namespace\nmetadata: {name: shop, labels: {${labels}}}\n`;
+  const cwd = folderWith({ 'ns.yaml': namespace('istio.io/dataplane-mode: ambient') });
+  const stdin = `${namespace('team: a')}---\n${deployment}`;
+  const { code, stdout } = await capture([...revision, '--namespaces', 'ns.yaml'], { cwd, stdin });
+  assert.deepEqual([code, stdout], [0, stdin]);
+});
