@@ -51,9 +51,9 @@ export function prometheusPort(annotations: JsonObject): string | undefined {
 }
 
 function valueOf(annotations: JsonObject, name: string): string | undefined {
-  const key = Object.keys(annotations)
-    .sort()
-    .find((each) => labelName(each) === name);
+  const [key] = Object.keys(annotations)
+    .filter((each) => each.length === name.length && labelName(each) === name)
+    .sort();
   return key === undefined ? undefined : textAt(annotations, key);
 }
 
