@@ -1,13 +1,12 @@
 // Limits the work of V8's optimizing compilers for an input of some megabytes. Without limits they use two fifths of the processor time, partly for code
 // that is ready only when the run ends. These are not flags of the executable, because servers run long enough for V8's defaults.
 
-/** Only numbers that decide when and how much V8 optimizes. Other flags are not safe to change in a running process. */
+/** Only flags that decide when and how much V8 optimizes. Other flags are not safe to change in a running process. */
 const limits = [
   '--invocation-count-for-feedback-allocation=1',
-  '--invocation-count-for-turbofan=20000',
   '--minimum-invocations-after-ic-update=100',
-  '--max-inlined-bytecode-size-cumulative=300',
-  '--maglev-loop-peeling-max-size=0',
+  '--no-turbofan',
+  '--maglev-loop-peeling-max-size=60',
 ];
 
 /** That of Node 24. Another version may lack a flag, and would print an error. */

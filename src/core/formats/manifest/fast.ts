@@ -22,6 +22,7 @@ import {
   nextLine,
   restOfLine,
   type Scan,
+  skipOrdinary,
   space,
   special,
   startsPlain,
@@ -222,13 +223,13 @@ function nameText(bytes: Uint8Array, from: number, to: number): string {
 
 /** The end of the key that starts here; 0 if the line has no key; -1 if this parser does not support it. */
 function findKeyEnd(scan: Scan, at: number): number {
-  const { bytes } = scan;
+  const { bytes, end } = scan;
   const first = bytes[at]!;
   if (first === 34 || first === 39) return quotedKeyEnd(scan, at, first);
   if (first === 123 || first === 91) return 0;
   if (!startsPlain(bytes, at)) return -1;
-  let last = at;
-  for (let i = at; i < scan.end; i++) {
+  let last = skipOrdinary(bytes, at, end);
+  for (let i = last; i < end; i++) {
     const code = bytes[i]!;
     if (special[code] === 0) last = i + 1;
     else if (code === colon) {

@@ -171,11 +171,19 @@ export function firstText(scan: Scan, from: number): number {
   let at = from;
   for (; at < end; at++) {
     const code = bytes[at]!;
-    if (code === newline || code === carriage) line = at + 1;
-    else if (code !== space) break;
+    if (code === space) continue;
+    if (code !== newline && code !== carriage) break;
+    line = at + 1;
   }
   scan.textLine = line;
   scan.textAt = at;
+  return at;
+}
+
+/** The first offset from `from` on whose character needs a check, or `end`. Most bytes of a manifest pass through this loop. */
+export function skipOrdinary(bytes: Uint8Array, from: number, end: number): number {
+  let at = from;
+  while (at < end && special[bytes[at]!] === 0) at++;
   return at;
 }
 

@@ -12,6 +12,7 @@ import {
   newline,
   restOfLine,
   type Scan,
+  skipOrdinary,
   space,
   special,
   tab,
@@ -40,8 +41,8 @@ export function scanPlain(scan: Scan, start: number, column: number): number {
 function scanPlainLine(scan: Scan, start: number): number {
   const { bytes, end } = scan;
   scan.commented = false;
-  let last = start;
-  let at = start;
+  let last = skipOrdinary(bytes, start, end);
+  let at = last;
   for (; at < end; at++) {
     const code = bytes[at]!;
     if (special[code] !== 0) {

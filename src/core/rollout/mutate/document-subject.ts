@@ -3,7 +3,7 @@ import {
   isMap,
   isNull,
   isSeq,
-  locate,
+  locator,
   type ManifestObject,
   noNode,
   type ParsedDocument,
@@ -24,11 +24,10 @@ interface Found {
 export function documentSubject(document: ParsedDocument, object: ManifestObject, { rule, namespace }: Found): Subject {
   const { tape } = document;
   const identity = readIdentity(document, object, rule);
-  const template = locate(tape, object.root, pointerSegments(rule.template));
-  const find = (target: Target, path: readonly string[]): number => {
-    const root = target === 'template' ? template : object.root;
-    return root === noNode ? noNode : locate(tape, root, path);
-  };
+  const inWorkload = locator(tape, object.root);
+  const inTemplate = locator(tape, inWorkload(pointerSegments(rule.template)));
+  const find = (target: Target, path: readonly string[]): number =>
+    target === 'template' ? inTemplate(path) : inWorkload(path);
   return {
     ...identity,
     namespace: identity.namespace ?? namespace,
