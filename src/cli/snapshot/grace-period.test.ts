@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { capture } from '../testing/capture.ts';
 
+const webhooks =
+  '{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: a}}';
+
 for (const [given, written] of [
   ['45', 45],
   ['-1', 0],
@@ -9,7 +12,7 @@ for (const [given, written] of [
 ] as const)
   test(`a snapshot has a grace period of ${given} seconds as ${written}`, async () => {
     const spec = `{"template": {"spec": {"terminationGracePeriodSeconds": ${given}}}}`;
-    const stdin = `{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "a", "namespace": "b"}, "spec": ${spec}}`;
-    const { stdout } = await capture(['snapshot', '--manifests', '-'], { stdin });
+    const workload = `{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "a", "namespace": "b"}, "spec": ${spec}}`;
+    const { stdout } = await capture(['snapshot', '--manifests', '-'], { stdin: `${webhooks}\n---\n${workload}` });
     assert.match(stdout, new RegExp(`"graceSeconds": ?${written}\\b`));
   });

@@ -99,7 +99,7 @@ interface Found {
   readonly ownerLabel: string | undefined;
 }
 
-/** Kubernetes accepts any 64-bit number, which would make the snapshot invalid. */
+/** Kubernetes accepts any 64-bit number, which would make the snapshot invalid. Manifests yield a bigint for large ones. */
 const maxGraceSeconds = 2 ** 31 - 1;
 
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
@@ -119,7 +119,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
-      graceSeconds: grace === undefined ? undefined : Math.min(Math.max(grace, 0), maxGraceSeconds),
+      graceSeconds: grace === undefined ? undefined : Math.min(Math.max(Number(grace), 0), maxGraceSeconds),
     }),
   };
 }
