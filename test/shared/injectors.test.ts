@@ -25,7 +25,7 @@ test('c-two-webhooks-match: double injection, an injected control plane, and ist
       ['double-injection', 'two injectors select a pod with no labels in a namespace with no labels'],
       [
         'control-plane-injected',
-        'an injector selects a pod with no labels in a namespace with no labels if the namespace is istio-system: istiod would get a sidecar that waits for istiod',
+        'an injector selects a pod with no labels in a namespace with no labels if the namespace is istio-system: pods there need a running istiod, unless they switch injection off',
       ],
     ],
   );

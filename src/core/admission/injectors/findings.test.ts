@@ -65,6 +65,12 @@ test('two default revisions select the same pods', () => {
   assert.match(problem.path ?? '', /fairway-2-inject-a-1.* and fairway-2-inject-b-2/);
 });
 
+test('an injector for all namespaces is only a warning, because istiod switches injection off', () => {
+  const everywhere = injectorsOf(installed('a-1', true, true)).slice(-1);
+  const problems = classFindings(everywhere.map((each) => ({ ...each, namespaceSelector: undefined })));
+  assert.partialDeepStrictEqual(problems, [{ code: 'control-plane-injected', severity: 'warning' }]);
+});
+
 test('Krispr after an injector is a finding', () => {
   const late = installed('a-1', false).map((each) => ({
     ...each,

@@ -99,12 +99,13 @@ function doubleInjection(names: readonly string[], description: string): Problem
   };
 }
 
+/** Only a warning: Istio's `enableNamespacesByDefault` selects such pods, and the pods of istiod switch injection off. */
 function controlPlaneInjection(names: readonly string[], description: string): Problem {
   return {
     code: 'control-plane-injected',
-    severity: 'error',
+    severity: 'warning',
     path: names.join(' and '),
-    message: `an injector selects ${description} if the namespace is ${controlPlaneNamespace}: istiod would get a sidecar that waits for istiod`,
+    message: `an injector selects ${description} if the namespace is ${controlPlaneNamespace}: pods there need a running istiod, unless they switch injection off`,
     hint: `exclude ${controlPlaneNamespace} by ${namespaceNameKey}`,
   };
 }

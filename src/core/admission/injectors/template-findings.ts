@@ -16,8 +16,10 @@ export interface Injection {
 
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
   const { key: path, selectsRevision, revision, isOutside } = workload;
-  const always = [...(selectsRevision ? [selectorProblem] : []), ...containedProxy(workload, injection)];
-  if (isOutside === true) return at(path, always);
+  const contained = containedProxy(workload, injection);
+  // The selector matters only in the mesh. That of istiod contains the revision, too.
+  if (isOutside === true) return at(path, contained);
+  const always = [...(selectsRevision ? [selectorProblem] : []), ...contained];
   const { kind, because } = membershipOf({ namespace: { labels: injection.labelsOf(workload.namespace) } });
   // Injectors follow a revision label in ambient namespaces too, but Krispr does not correct it there.
   if (because === 'ambient' && revision !== undefined) {
@@ -25,7 +27,7 @@ export function templateFindings(workload: WorkloadFacts, injection: Injection):
     const found = unusable(revision, workload, { ...injection, hasKrispr: false });
     return at(path, [...always, ...found.map((problem) => ({ ...problem, hint }))]);
   }
-  if (kind === 'out') return at(path, always);
+  if (kind === 'out') return at(path, contained);
   const label = revision === undefined ? unselected(workload, injection) : unusable(revision, workload, injection);
   return at(path, [...always, ...label]);
 }
