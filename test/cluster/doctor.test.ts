@@ -231,7 +231,7 @@ test('an injector that selects the control plane, and missing or expired caBundl
   apply({
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'MutatingWebhookConfiguration',
-    metadata: { name: 'zz-rogue' },
+    metadata: { name: 'zz-rogue', labels: { 'istio.io/rev': 'a-1' } },
     webhooks: [rogue('none', ''), rogue('expired', expired.cert)],
   });
   const rogues = async (): Promise<string> =>

@@ -1,5 +1,5 @@
-// The injectors of a cluster: all mutating webhooks that API servers call for new pods and whose selectors contain one
-// of the mesh's labels.
+// The injectors of a cluster: the mutating webhooks of revisions that API servers call for new pods and whose selectors
+// contain one of the mesh's labels.
 import { compareCodePoints } from '../../std/order.ts';
 import {
   injectionKey,
@@ -58,16 +58,19 @@ const krisprName = 'krispr.fairway.dev';
 /** The injectors, in the order in which API servers call them. */
 export function injectorsOf(configurations: readonly Configuration[]): readonly Injector[] {
   const ordered = [...configurations].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-  return ordered.flatMap(({ metadata, webhooks = [] }) =>
-    webhooks.filter(isInjector).map(({ name, namespaceSelector, objectSelector }) => ({
+  return ordered.flatMap(({ metadata, webhooks = [] }) => {
+    const revision = metadata.labels?.[revisionKey] ?? metadata.labels?.['fairway.dev/revision'];
+    // Webhooks of other programs may select by the mesh's labels, too.
+    const own = webhooks.filter(({ name }) => revision !== undefined || name.endsWith('sidecar-injector.istio.io'));
+    return own.filter(isInjector).map(({ name, namespaceSelector, objectSelector }) => ({
       configuration: metadata.name,
       webhook: name,
-      revision: metadata.labels?.[revisionKey] ?? metadata.labels?.['fairway.dev/revision'] ?? metadata.name,
+      revision: revision ?? metadata.name,
       tag: metadata.labels?.[revisionTagKey],
       namespaceSelector,
       objectSelector,
-    })),
-  );
+    }));
+  });
 }
 
 /**

@@ -71,6 +71,16 @@ test('an injector for all namespaces is only a warning, because istiod switches 
   assert.partialDeepStrictEqual(problems, [{ code: 'control-plane-injected', severity: 'warning' }]);
 });
 
+for (const [name, count] of [
+  ['ca-injector.example.com', 0],
+  ['namespace.sidecar-injector.istio.io', 1],
+] as const)
+  test(`the webhook ${name} without a revision label is ${count === 0 ? 'no' : 'an'} injector`, () => {
+    const rules = [{ operations: ['CREATE'], resources: ['pods'] }];
+    const webhooks = [{ name, rules, namespaceSelector: { matchLabels: { 'istio-injection': 'enabled' } } }];
+    assert.equal(injectorsOf([{ metadata: { name: 'other' }, webhooks }]).length, count);
+  });
+
 test('Krispr after an injector is a finding', () => {
   const late = installed('a-1', false).map((each) => ({
     ...each,
