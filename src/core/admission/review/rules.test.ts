@@ -18,6 +18,14 @@ test('the rules of a rollouts.yml', () => {
   assert.deepEqual([isNewer('b-10', 'b-9'), isNewer('b-9', 'b-10')], [true, false]);
 });
 
+test('the versions of revisions decide which is newer', () => {
+  const fleet = 'revisions: {stable: {proxyImage: "p:1.25.2"}, canary: {proxyImage: "p:1.26.0"}}';
+  const rules = readRules({ 'rollouts.yml': 'production: {stable: 100}', 'fairway.yml': fleet });
+  assert.ok(rules.kind === 'valid');
+  const { isNewer } = rules.value.rules;
+  assert.deepEqual([isNewer('canary', 'stable'), isNewer('stable', 'canary')], [true, false]);
+});
+
 test('two patterns of one length leave a namespace unresolved', () => {
   const rules = readRules({ 'rollouts.yml': 'ab.*: {b-2: 100}\n.*ba: {b-2: 100}\nproduction: {a-1: 100}\n' });
   assert.ok(rules.kind === 'valid');

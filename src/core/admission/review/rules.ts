@@ -13,7 +13,8 @@ import {
   rolloutPaths,
   type TextFile,
 } from '../../rollout/index.ts';
-import { compareRevisions, createResolver, type Resolver } from '../../rollout/spec/index.ts';
+import { isNewer } from '../../rollout/plan/index.ts';
+import { createResolver, type Resolver } from '../../rollout/spec/index.ts';
 import type { Rules } from './decide.ts';
 
 /** The texts of rollouts.yml, fairway.yml and rollouts.lock by file name. Only rollouts.yml is required. */
@@ -60,7 +61,7 @@ export function noRules(files: RuleFiles, cluster?: string): ReadRules {
     remutateAfterMs: (bucket, revision) => remutateAfterMs(fleet, bucket, revision),
     isRetired: () => false,
     unlabelled: () => 'leave',
-    isNewer: (revision, than) => compareRevisions(revision, than) > 0,
+    isNewer: (revision, than) => isNewer(revision, than, fleet),
   };
   return { rules, fleet };
 }
@@ -84,7 +85,7 @@ function rulesOf(resolver: Resolver, fleet: Fleet): Rules {
     remutateAfterMs: (bucket, revision) => remutateAfterMs(fleet, bucket, revision),
     isRetired: (revision) => fleet.revisions?.get(revision)?.retired === true,
     unlabelled: remember(unlabelledAction(fleet)),
-    isNewer: (revision, than) => compareRevisions(revision, than) > 0,
+    isNewer: (revision, than) => isNewer(revision, than, fleet),
   };
 }
 

@@ -3,7 +3,7 @@
 export { latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
 export type { LatePair } from './late.ts';
-export { isLowerVersion } from './lower-version.ts';
+export { isLowerVersion, isNewer } from './lower-version.ts';
 export type { Move } from './moves.ts';
 export { type NextLock, nextLock } from './next-lock.ts';
 export { type StuckWorkload, shadowedBy, stuckAmong, tagTest, versionFinder } from './obstacles.ts';

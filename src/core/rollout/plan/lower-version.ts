@@ -13,6 +13,12 @@ export function isLowerVersion(revision: string, than: string, fleet: Pick<Fleet
   return (orderOf(versions) || orderOf(names.map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
 }
 
+/** The direction in reports: by the versions, or else by the order of the names. */
+export function isNewer(revision: string, than: string, fleet: Pick<Fleet, 'revisions'>): boolean {
+  if (isLowerVersion(than, revision, fleet)) return true;
+  return compareRevisions(revision, than) > 0 && !isLowerVersion(revision, than, fleet);
+}
+
 /** 0 if one is unknown. */
 function orderOf([left, right]: readonly (string | undefined)[]): number {
   return left === undefined || right === undefined ? 0 : compareRevisions(left, right);

@@ -1,8 +1,8 @@
 // The namespaces that an edit moves, with reasons. A move is needless if the shares did not require it: the bucket is the same, and the share of
 // the old revision did not shrink or that of the new one did not grow.
 import type { Inventory } from '../inventory/index.ts';
-import { type Assignment, type Bucket, compareRevisions, type Resolver, type Rollouts } from '../spec/index.ts';
-import { isLowerVersion } from './lower-version.ts';
+import { type Assignment, type Bucket, type Resolver, type Rollouts } from '../spec/index.ts';
+import { isNewer } from './lower-version.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
 import type { Side } from './side.ts';
 
@@ -94,7 +94,7 @@ function moveOf(
         ? 'entering'
         : to === undefined
           ? 'leaving'
-          : isForward(from, to, sides)
+          : isNewer(to, from, sides.fleet)
             ? 'forward'
             : 'backward',
     because: reasonOf(before, after, sides),
@@ -125,9 +125,4 @@ function isNeedless(from: string, to: string, sides: Sides, bucket = ''): boolea
   const loses = share(sides.to, from) < share(sides.from, from);
   const gains = share(sides.to, to) > share(sides.from, to);
   return !loses || !gains;
-}
-
-/** By the versions, or else by the order of the names. */
-function isForward(from: string, to: string, { fleet }: Sides): boolean {
-  return isLowerVersion(from, to, fleet) || (compareRevisions(to, from) > 0 && !isLowerVersion(to, from, fleet));
 }
