@@ -67,6 +67,16 @@ const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[]
 for (const [what, scene, expected] of rows)
   test(`a hold ${what}`, async () => assert.match(await place(scene), expected));
 
+for (const [labels, hint] of [
+  [{ 'istio-injection': 'enabled' }, /discoverySelectors.*Gateway there has its own label.*: kubectl label namespace/],
+  [{ 'istio-injection': 'disabled' }, /^new pods of this namespace get no sidecar/],
+] as const)
+  test(`the hint for a hold against ${JSON.stringify(labels)} keeps the namespace working`, async () => {
+    const send = async () => ({ status: 200, body: { metadata: { labels }, items: [] } });
+    const hold = { namespace: 'shop', revision: 'a-1', untilMs: dayMs, because: 'x' };
+    await assert.rejects(placeHold({ send }, hold, { nowMs: 0, sleep: async () => {} }), { hint });
+  });
+
 for (const [flag, value, message] of [
   ['--for', '31d', /from 1m to 30d/],
   ['--for', 'ever', /from 1m to 30d/],

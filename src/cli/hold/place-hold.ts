@@ -13,7 +13,7 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { asObject, type JsonObject, objectAt, textAt, textsAt } from '../../core/std/json.ts';
 import {
   overridingLabel,
-  relabelCommand,
+  relabelHint,
   requestedByNamespace,
   revisionKey,
   revisionName,
@@ -59,9 +59,13 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
   const object = await send(cluster, { method: 'GET', path: `/api/v1/namespaces/${namespace}` });
   const labels = textsAt(objectAt(object, 'metadata'), 'labels');
   const { label, value } = overridingLabel(labels) ?? {};
-  if (label !== undefined && requestedByNamespace(labels) !== revision)
+  const requested = requestedByNamespace(labels);
+  if (label !== undefined && requested !== revision)
     throw new UsageError(`a hold cannot take effect: the label ${label}=${value} of namespace ${namespace} wins`, {
-      hint: `ask an administrator to check that ${revision} is installed, and to run: ${relabelCommand(namespace, revision, labels)}`,
+      hint: 
+        requested === undefined
+          ? 'new pods of this namespace get no sidecar, so it needs no hold'
+          : `ask an administrator to check that ${revision} is installed, and to ${relabelHint(namespace, revision, labels)}`,
     });
   if (pod.kind === 'rejected' || pod.label !== revision) return;
   if (pod.injected !== undefined)

@@ -43,6 +43,7 @@ export {
   overridingLabel,
   overridingLabelHint,
   relabelCommand,
+  relabelHint,
   requestedByNamespace,
   selectableLabels,
   withoutOverriding,

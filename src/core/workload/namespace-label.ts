@@ -44,3 +44,10 @@ export function relabelCommand(namespace: string, revision: string, labels: Labe
   const removal = labels === undefined || injectionKey in labels ? ` ${injectionKey}-` : '';
   return `kubectl label namespace ${namespace}${removal} ${revisionKey}=${revision} --overwrite`;
 }
+
+/** `relabelCommand` with what to check first, for programs whose user may not read the objects that depend on the label. */
+export function relabelHint(namespace: string, revision: string, labels: Labels | undefined): string {
+  const unless = 'unless discoverySelectors, NetworkPolicies or Gateways select the namespace by it';
+  const gateways = `after each Gateway there has its own label ${revisionKey}`;
+  return `change the label, ${unless}, and only ${gateways}: ${relabelCommand(namespace, revision, labels)}`;
+}
