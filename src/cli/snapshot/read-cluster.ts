@@ -113,11 +113,19 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       revision,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
+      installedWith: installedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
       graceSeconds: spec?.template?.spec?.terminationGracePeriodSeconds,
     }),
   };
+}
+
+/** What `istioctl uninstall --revision` deletes besides istiod (istio/istio operator/pkg/uninstall/prune.go). */
+const prunedComponents: readonly string[] = ['IngressGateways', 'EgressGateways', 'Cni', 'Ztunnel'];
+
+function installedWith(labels: Labels = {}): string | undefined {
+  return prunedComponents.includes(labels['operator.istio.io/component'] ?? '') ? labels[revisionKey] : undefined;
 }
 
 /** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. */

@@ -37,6 +37,19 @@ for (const [what, workload, remedy] of [
     assert.equal(code, 1);
   });
 
+for (const [component, revision, code] of [
+  ['IngressGateways', '1-25-2', 1],
+  ['Cni', '1-25-2', 1],
+  ['Cni', '1-26-0', 0],
+  ['Pilot', '1-25-2', 0],
+] as const)
+  test(`the component ${component} of ${revision} ${code === 1 ? 'keeps' : 'does not keep'} 1-25-2 in use`, async () => {
+    const labels = { 'istio.io/rev': revision, 'operator.istio.io/component': component };
+    const workload = { ...deployment('shop/web'), metadata: { namespace: 'shop', name: 'web', labels } };
+    assert.equal((await run('revision check 1-25-2', workload)).code, code);
+    assert.doesNotMatch((await run('snapshot', workload)).stdout, /installedWith/);
+  });
+
 test('a proxy in a template does not count if an injector replaces it', async () => {
   const workload = withTemplate({ ...injected, labels: { 'istio.io/rev': '1-25-2' } });
   assert.doesNotMatch((await run('snapshot', workload)).stdout, /templateProxy/);

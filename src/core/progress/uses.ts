@@ -47,7 +47,7 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   }));
   const hintFor = labelHintFinder(inventory);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor) ?? unfinishedUse(workload);
+    const use = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor) ?? installationUse(revision, workload) ?? unfinishedUse(workload);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
@@ -161,6 +161,11 @@ function templateUse(
   return workload.injected === revision
     ? { how: 'new pods get it from the label of the namespace', remedy: hintFor(workload.namespace) }
     : undefined;
+}
+
+function installationUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
+  if (workload.installedWith !== revision) return undefined;
+  return { how: '`istioctl uninstall` deletes it with the revision', remedy: unreachedHint('own-proxy') };
 }
 
 /** A pod does not record which revision it leaves, so this applies to every revision. */

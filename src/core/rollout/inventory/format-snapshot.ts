@@ -23,7 +23,7 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
     ),
     rows(
       'workloads',
-      workloads.map(({ pods, outsideMesh, moving: _moving, unfinishedMoves: _unfinished, ...rest }) => ({
+      workloads.map(({ pods, outsideMesh, moving: _moving, unfinishedMoves: _moves, installedWith: _with, ...rest }) => ({
         ...rest,
         replicas: pods,
         ...(outsideMesh ? { outsideMesh } : {}),

@@ -26,11 +26,13 @@ export interface InventoryWorkload {
   readonly renewing?: Readonly<Record<string, number>>;
   /**
    * Those of `running` that the mover is moving. A pod records its new revision before it has that proxy.
-   * The file of a snapshot lacks this field and the next.
+   * The file of a snapshot lacks this field and the next two.
    */
   readonly moving?: Readonly<Record<string, number>>;
   /** Pods whose move has not ended, so that they may run a proxy of any revision. */
   readonly unfinishedMoves?: number;
+  /** The revision with which `istioctl uninstall` deletes it. Absent for istiod. */
+  readonly installedWith?: string;
   /** Why it does not move automatically, if the manifest or snapshot shows a reason. */
   readonly stuck?: Unreached;
   /** The proxy image that its pod template names. */
