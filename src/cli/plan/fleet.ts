@@ -2,15 +2,18 @@
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import type { Plan } from '../../core/rollout/plan/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
-/** The clusters that need a plan of their own: those of the snapshot, or those of fairway.yml if they differ. */
+/** The clusters that need a plan of their own: those of the snapshot and those that it lacks, or those of fairway.yml if they differ. */
 export function clustersToPlan(fleet: Fleet, { clusters }: ReadInventory): readonly string[] {
-  if (clusters.size > 0) return [...clusters.keys()];
   const listed = [...(fleet.clusters ?? [])];
+  if (listed.some(([name]) => clusters.has(name)))
+    return [...new Set([...clusters.keys(), ...listed.map(([name]) => name)])];
+  if (clusters.size > 0) return [...clusters.keys()];
   const differ = listed.some(([, { rollouts, exclude }]) => rollouts !== undefined || exclude.length > 0);
   return differ ? listed.map(([name]) => name) : [];
 }
@@ -18,6 +21,8 @@ export function clustersToPlan(fleet: Fleet, { clusters }: ReadInventory): reado
 interface Target {
   readonly sides: Sides;
   readonly inventory: Inventory;
+  /** The snapshot has only other clusters. */
+  readonly isMissing: boolean;
 }
 
 /** The plans by the names of the clusters. */
@@ -30,15 +35,25 @@ export async function planClusters(
   const targets = new Map<string, Target>();
   for (const name of names) {
     const sides = await loadSides({ ...flags, cluster: name }, io);
-    const inventory = withOwners(read.clusters.get(name) ?? read.inventory, sides.to.fleet.ownerLabel);
-    targets.set(name, { sides, inventory });
+    const isMissing = read.clusters.size > 0 && !read.clusters.has(name);
+    const own = isMissing ? joinInventories([]) : (read.clusters.get(name) ?? read.inventory);
+    targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing });
   }
   const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
   const plans = new Map<string, Plan>();
-  for (const [name, { sides, inventory }] of locked)
-    plans.set(name, await compare({ ...sides, inventory, sources: read.sources }, flags, io));
+  for (const [name, { sides, inventory, isMissing }] of locked) {
+    const plan = await compare({ ...sides, inventory, sources: read.sources }, flags, io);
+    plans.set(name, isMissing ? { ...plan, problems: [missingCluster, ...plan.problems] } : plan);
+  }
   return plans;
 }
+
+const missingCluster: Problem = {
+  code: 'cluster-missing',
+  severity: 'warning',
+  message: 'the snapshot lacks this cluster, so the plan shows only how its shares change',
+  hint: 'take a snapshot of all clusters of fairway.yml, or plan one cluster with --cluster',
+};
 
 /** Clusters with the same rollouts file share its lock, which then has the namespaces of all of them. */
 async function writeLocks(
@@ -51,9 +66,11 @@ async function writeLocks(
     const [first] = some;
     if (first === undefined) continue;
     const inventory = joinInventories(some.map(([, target]) => target.inventory));
-    const { lock } = await withLock({ ...first[1].sides, inventory }, flags, io);
-    for (const [name, { sides, inventory: own }] of some)
-      result.set(name, { sides: { ...sides, to: { ...sides.to, lock } }, inventory: own });
+    // The namespaces of a missing cluster may still exist.
+    const forget = flags.forget === true && !some.some(([, { isMissing }]) => isMissing);
+    const { lock } = await withLock({ ...first[1].sides, inventory }, { ...flags, forget }, io);
+    for (const [name, { sides, ...rest }] of some)
+      result.set(name, { ...rest, sides: { ...sides, to: { ...sides.to, lock } } });
   }
   return result;
 }

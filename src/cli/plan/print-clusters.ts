@@ -38,6 +38,7 @@ function headline(plans: Plans): string {
     return (
       relabelSentence(sum(({ relabels }) => relabels.length)) ?? `Nothing moves in ${pluralize(plans.size, 'cluster')}.`
     );
+  if (sum(({ moves }) => moves.length) === 0) return `Shares move in ${moving} of ${pluralize(plans.size, 'cluster')}.`;
   const pods = sum(({ totals }) => totals.moving.pods);
   const machines = sum(({ totals }) => totals.moving.machines ?? 0);
   const scale = sum(({ totals }) => totals.workloads) === 0 ? '' : ` (${podsText(pods, machines)})`;
@@ -51,6 +52,8 @@ function headline(plans: Plans): string {
 function row([name, plan]: readonly [string, Plan]): string[] {
   const { totals, moves, doneByMs, relabels } = plan;
   const pairs = revisionPairs(plan).map(({ from, to, namespaces }) => `${from} → ${to}: ${namespaces}`);
+  if (totals.namespaces === 0 && plan.somethingMoves)
+    pairs.push(...new Set(plan.buckets.flatMap(({ moved }) => moved.map(({ from, to }) => `${from} → ${to}`))));
   if (relabels.length > 0) pairs.push(`after a new label: ${relabels.length}`);
   return [
     name,

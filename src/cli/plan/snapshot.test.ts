@@ -1,6 +1,6 @@
 // Commands use the installed revisions and the virtual machines of a cluster.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -43,6 +43,23 @@ test('plan warns of a revision that a cluster does not have', async () => {
     assert.match((await run(`${plan} --snapshot -`, snapshot)).stderr, /1-26-0.*\[revision-unserved\]/);
     assert.equal((await run(`${plan} --to old.yml --strict --snapshot -`, snapshot)).code, 0);
   }
+});
+
+test('plan covers a cluster of fairway.yml that the snapshot lacks', async () => {
+  for (const [folder, revision] of [
+    ['before', '1-25-2'],
+    ['after', '1-26-0'],
+  ] as const) {
+    mkdirSync(join(cwd, folder));
+    writeFileSync(join(cwd, folder, 'fairway.yml'), 'clusters: {eu: {}, us: {}, asia: {rollouts: asia.yml}}');
+    writeFileSync(join(cwd, folder, 'rollouts.yml'), 'production: {1-25-2: 100}');
+    writeFileSync(join(cwd, folder, 'asia.yml'), `production: {${revision}: 100}`);
+  }
+  const snapshot = fleetOf(await snapshotOf(namespace('shop')));
+  const { code, stdout, stderr } = await run('plan --from before --to after --snapshot -', snapshot);
+  assert.match(stdout, /^Shares move in 1 of 3 clusters\..*\nasia .* 1-25-2 → 1-26-0\n/s);
+  assert.match(stderr, /asia: the snapshot lacks this cluster/);
+  assert.equal(code, 1);
 });
 
 for (const [labels, scale, date] of [
