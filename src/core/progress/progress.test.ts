@@ -55,6 +55,9 @@ const newer = { running: { '1-27-0': 3 } };
 const heldOn = (revision: string) => ({
   holds: new Map([['shop', { namespace: 'shop', revision, untilMs: 9 * dayMs, because: '' }]]),
 });
+const shopWith = (key: string, value: string) => ({ namespaces: [{ name: 'shop', labels: new Map([[key, value]]) }] });
+const [disabled, ambient] = [shopWith('istio-injection', 'disabled'), shopWith('istio.io/dataplane-mode', 'ambient')];
+const byDefault = { kind: 'Deployment', injected: '1-25-2' };
 const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['OnDelete with a running mover', onDelete, undefined],
   ['OnDelete with the pace off', { ...onDelete, settings: {} }, 'on-delete'],
@@ -82,6 +85,16 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['a tag with a running mover', { settings, workload: { stuck: 'tag' } }, undefined],
   ['a tag with only replace', { settings: replacing, workload: { kind: 'Deployment', stuck: 'tag' } }, 'tag'],
   ['a pause with only replace', { settings: replacing, workload: { kind: 'Deployment', stuck: 'paused' } }, 'paused'],
+  ['a proxy without a label', { workload: byDefault }, 'unlabelled'],
+  ['a proxy without a label, with a budget', { workload: { ...byDefault, stuck: 'undisrupted' } }, 'unlabelled'],
+  ['a proxy without a label, with only replace', { settings: replacing, workload: byDefault }, 'unlabelled'],
+  ['a proxy without a label, with a running mover', { settings, workload: byDefault }, undefined],
+  ['a default tag that has moved', { workload: { injected: to } }, undefined],
+  ['a label in an ambient namespace', { workload: { ...byDefault, revision: '1-25-2' }, inventory: ambient }, 'ambient'],
+  ['a new label in an ambient namespace', { workload: { injected: to, revision: to }, inventory: ambient }, undefined],
+  ['old sidecars in an ambient namespace', { inventory: ambient }, 'injection-off'],
+  ['old sidecars in a namespace without injection', { settings, inventory: disabled }, 'injection-off'],
+  ['a template with a proxy there', { workload: { templateProxy: '1-25-2' }, inventory: disabled }, 'own-proxy'],
   ['a bare pod whose namespace has the new label', { workload: { kind: 'Pod' }, inventory: labelled }, 'bare-pod'],
 ];
 for (const [title, given, expected] of reasons)

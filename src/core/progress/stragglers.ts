@@ -18,7 +18,6 @@ import {
   defaultRevision,
   labelGatewaysArguments,
   losingNamespace,
-  overridingLabel,
   overridingLabelHint,
   relabelCommand,
   reselectHint,
@@ -80,10 +79,9 @@ function stopFinder(stops: readonly Stop[]): (workload: Counted, to: string) => 
 
 /** Whether the label of the namespace gives new pods another revision than rollouts.yml. */
 function keptTest({ inventory: { namespaces, revisions } }: ClusterState): (workload: Counted) => boolean {
-  const labelled = namespaces.filter(({ labels }) => overridingLabel(Object.fromEntries(labels)) !== undefined);
-  const named = new Map(labelled.map((each) => [each.name, labelledRevision(each, revisions)]));
+  const named = new Map(namespaces.map((each) => [each.name, labelledRevision(each, revisions)]));
   return ({ injected, remaining: { namespace, to } }) =>
-    named.has(namespace) && ((injected ?? named.get(namespace)) !== to || !revisions.has(to));
+    named.get(namespace) !== undefined && ((injected ?? named.get(namespace)) !== to || !revisions.has(to));
 }
 
 function ownReason({ stuck, activity: { failure } }: Counted): Reason | undefined {

@@ -8,7 +8,7 @@ import {
   withOwners,
   workloadKey,
 } from '../rollout/inventory/index.ts';
-import { isLowerVersion, stuckAmong, tagTest, versionFinder } from '../rollout/plan/index.ts';
+import { isLowerVersion, movementOf, stuckAmong, tagTest } from '../rollout/plan/index.ts';
 import type { Unreached } from '../rollout/reach/index.ts';
 import { createResolver, slots } from '../rollout/spec/index.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -32,11 +32,7 @@ export interface Counted {
 /** Workloads whose namespace has no revision are left out. */
 export function countWorkloads({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Counted[] {
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
-  const movement = {
-    kinds: fleet.kinds,
-    isTag: tagTest([{ rollouts, fleet }]),
-    versionIn: versionFinder(resolve, fleet, inventory),
-  };
+  const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }]));
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
       const { namespace, kind, running, injected } = workload;

@@ -92,6 +92,11 @@ test('the first files give each namespace the revision that it has, and exclude 
   assert.equal(fleet.revisions?.get('1-25-2')?.discoveryAddress, 'istiod-1-25-2.istio-system.svc:15012');
 });
 
+test('Krispr labels no pods of a namespace that has switched injection off', () => {
+  const db = { labels: { 'istio-injection': 'disabled' }, running: { '1-25-2': 1 } };
+  assert.deepEqual(rulesOf(describeClusters(new Map([['', cluster({ db })]])).files).fleet.unlabelled, []);
+});
+
 test('plan finds nothing to move after the first files', () => {
   const { files } = describeClusters(new Map([['', eu]]));
   const to = rulesOf(files);

@@ -7,7 +7,7 @@ import { compareRevisions } from '../spec/index.ts';
 export interface NamespaceState {
   /** Undefined: it has no sidecars. */
   readonly revision: string | undefined;
-  /** Its own label decides about its pods. */
+  /** Its own label gives its pods a sidecar. */
   readonly isLabelled: boolean;
   /** Set if its pods and VMs have several revisions: how many have which. */
   readonly mixed: string | undefined;
@@ -50,7 +50,8 @@ function stateOf(
       (each) => (overriding ?? each.revision ?? each.injected ?? each.templateProxy ?? each.running) === undefined,
     )
     .map(({ kind, name }) => `${kind}/${name}`);
-  return { revision, isLabelled: overriding !== undefined, withoutSidecar, mixed };
+  const isLabelled = labelledRevision(namespace, cluster.revisions) !== undefined;
+  return { revision, isLabelled, withoutSidecar, mixed };
 }
 
 type Counts = readonly (readonly [revision: string, amount: number])[];

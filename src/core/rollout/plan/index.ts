@@ -6,7 +6,7 @@ export type { LatePair } from './late.ts';
 export { isLowerVersion, isNewer } from './lower-version.ts';
 export type { Move } from './moves.ts';
 export { type NextLock, nextLock } from './next-lock.ts';
-export { type StuckWorkload, shadowedBy, stuckAmong, tagTest, versionFinder } from './obstacles.ts';
+export { movementOf, type StuckWorkload, shadowedBy, stuckAmong, tagTest } from './obstacles.ts';
 export { type Plan, type PlanInput, plan } from './plan.ts';
 export { longestDrainMs } from './scale.ts';
 export type { ShareRow } from './shares.ts';

@@ -1,10 +1,10 @@
 // Namespaces and workloads that keep their revision although rollouts.yml assigns another one.
 
 import { hasVersion } from '../../std/revision-name.ts';
-import { isImageOf, membershipOf, type OverridingLabel, overridingLabel, revisionKey } from '../../workload/index.ts';
-import { type Fleet, type FleetKind, type FleetMover, proxyVersions } from '../fleet/index.ts';
+import { isImageOf, type Labels, membershipOf, type OverridingLabel, overridingLabel, revisionKey } from '../../workload/index.ts';
+import { type Fleet, type FleetKind, type FleetMover, proxyVersions, unlabelledAction } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, type Namespace, resolveTag, workloadKey } from '../inventory/index.ts';
-import { isMovable, isWatchedKind, type UnreachedWorkload, unreachedBecause } from '../reach/index.ts';
+import { isMovable, isWatchedKind, type Unreached, type UnreachedWorkload, unreached, unreachedBecause } from '../reach/index.ts';
 import type { Assignment } from '../spec/index.ts';
 import type { Side } from './side.ts';
 
@@ -21,25 +21,63 @@ export interface Shadowed extends OverridingLabel {
 interface Movement {
   readonly kinds: readonly FleetKind[];
   readonly isTag: (label: string) => boolean;
-  /** The version of Istio that a namespace should get. */
+  /** The revision that a namespace should get, also behind a revision tag. */
+  readonly revisionIn: (namespace: string) => string | undefined;
+  /** Its version of Istio. */
   readonly versionIn: (namespace: string) => string | undefined;
+  readonly labelsOf: (namespace: string) => Labels;
+  readonly unlabelled: (namespace: string) => 'label' | 'leave';
   /** If given, the workloads that it moves are not stuck. */
   readonly mover?: FleetMover;
 }
 
+export function movementOf(
+  resolve: (namespace: string) => Assignment,
+  fleet: Fleet,
+  { namespaces, revisions = new Map() }: Inventory,
+  isTag: Movement['isTag'],
+): Movement {
+  const { versionOf } = proxyVersions(fleet);
+  const labelled = namespaces.filter(({ labels }) => labels.size > 0);
+  const byName = new Map(labelled.map(({ name, labels }) => [name, Object.fromEntries(labels)]));
+  const revisionIn: Movement['revisionIn'] = (namespace) => {
+    const assignment = resolve(namespace);
+    return assignment.kind === 'assigned' ? resolveTag(assignment.revision, revisions) : undefined;
+  };
+  const versionIn: Movement['versionIn'] = (namespace) => {
+    const revision = revisionIn(namespace);
+    return revision === undefined ? undefined : versionOf(revision);
+  };
+  const labelsOf = (namespace: string): Labels => byName.get(namespace) ?? {};
+  return { kinds: fleet.kinds, isTag, revisionIn, versionIn, labelsOf, unlabelled: unlabelledAction(fleet) };
+}
+
 /** `workloads` are those that should move. */
-export function stuckAmong(
-  workloads: readonly InventoryWorkload[],
-  { kinds, isTag, versionIn, mover }: Movement,
-): readonly StuckWorkload[] {
+export function stuckAmong(workloads: readonly InventoryWorkload[], movement: Movement): readonly StuckWorkload[] {
+  const { kinds, isTag, versionIn, mover } = movement;
   return workloads.flatMap((workload) => {
     const { namespace, kind, name, pods, revision } = workload;
     const stuck = keepsImage(workload, versionIn) ? 'pinned-image' : workload.stuck;
     const hasTag = revision !== undefined && isTag(revision);
-    const because = stuck ?? unreachedBecause({ kind, isWatched: isWatchedKind(kind, kinds), hasTag });
+    const own = stuck ?? unreachedBecause({ kind, isWatched: isWatchedKind(kind, kinds), hasTag });
+    const skipped = kind === 'Job' ? undefined : skippedBecause(workload, movement);
+    const because = unreached.find((reason) => reason === own || reason === skipped);
     if (mover !== undefined && isMovable(mover, { kind, stuck: because })) return [];
     return because === undefined ? [] : [{ workload: workloadKey({ namespace, kind, name }), pods, because }];
   });
+}
+
+/** Why Krispr does not give new pods their revision. In manifests, no proxy is known, and CI adds the missing label. */
+function skippedBecause(
+  { namespace, revision, injected, templateProxy }: InventoryWorkload,
+  { revisionIn, labelsOf, unlabelled }: Movement,
+): Unreached | undefined {
+  const [labels, proxy] = [labelsOf(namespace), injected ?? templateProxy];
+  const { because } = membershipOf({ namespace: { labels } });
+  if (because === 'injection-off') return proxy === undefined ? because : 'own-proxy';
+  if (overridingLabel(labels) !== undefined || (proxy !== undefined && proxy === revisionIn(namespace))) return undefined;
+  if (because === 'ambient') return (revision ?? proxy) === undefined ? 'injection-off' : because;
+  return revision === undefined && proxy !== undefined && unlabelled(namespace) === 'leave' ? 'unlabelled' : undefined;
 }
 
 /** Gateways and ztunnel whose template contains the proxy of another revision. The label of their namespace does not matter. */
@@ -61,19 +99,6 @@ function keepsImage(
 ): boolean {
   if (pinnedImage === undefined || outsideMesh || kind === 'Gateway') return false;
   return !isImageOf(pinnedImage, versionIn(namespace));
-}
-
-/** The version of the revision of each namespace, also behind a revision tag. */
-export function versionFinder(
-  resolve: (namespace: string) => Assignment,
-  fleet: Fleet,
-  { revisions = new Map() }: Inventory,
-): Movement['versionIn'] {
-  const { versionOf } = proxyVersions(fleet);
-  return (namespace) => {
-    const assignment = resolve(namespace);
-    return assignment.kind === 'assigned' ? versionOf(resolveTag(assignment.revision, revisions)) : undefined;
-  };
 }
 
 /** Whether a label is a revision tag: none of the files lists it as a revision, and it has no version number. */

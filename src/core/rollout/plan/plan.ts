@@ -13,6 +13,7 @@ import { type Move, movesOf } from './moves.ts';
 import { getsNativeSidecars } from './native.ts';
 import {
   hasSidecars,
+  movementOf,
   type Relabel,
   relabelsAmong,
   type Shadowed,
@@ -20,7 +21,6 @@ import {
   shadowedBy,
   stuckAmong,
   tagTest,
-  versionFinder,
   withOtherProxy,
 } from './obstacles.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
@@ -83,9 +83,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   // A namespace that fairway.yml now excludes keeps its revision.
   const arriving = moves.filter((move) => move.to !== undefined);
   const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
-  const versionIn = versionFinder(after.resolve, to.fleet, inventory);
   const due = [...meshedIn(movable, arrivingNames), ...late, ...withOtherProxy(inventory, after.resolve)];
-  const stuck = stuckAmong(due, { ...to.fleet, isTag, versionIn });
+  const stuck = stuckAmong(due, { ...movementOf(after.resolve, to.fleet, inventory, isTag), mover: to.fleet.mover });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
   const needless = moves.filter((move) => move.needless).length;

@@ -8,15 +8,16 @@ interface Candidate {
   readonly stuck: Unreached | undefined;
 }
 
-/** The labels of these pods must stay as they are, or their proxy would stay the same. */
+/** The labels of these pods must stay as they are, or their proxy would stay the same, or no injector selects them. */
 const unmovable: ReadonlySet<Unreached | undefined> = new Set([
   'selector',
   'gateway',
   'own-proxy',
   'pinned-image',
+  'injection-off',
 ] as const);
-/** A new pod would keep the tag, and the mover replaces no pod of a paused Deployment. */
-const irreplaceable: ReadonlySet<Unreached | undefined> = new Set(['tag', 'paused'] as const);
+/** A new pod would keep its revision, and the mover replaces no pod of a paused Deployment. */
+const irreplaceable: ReadonlySet<Unreached | undefined> = new Set(['tag', 'ambient', 'unlabelled', 'paused'] as const);
 
 export function isMovable({ pace, ways }: FleetMover, { kind, stuck }: Candidate): boolean {
   if (pace === 'off' || unmovable.has(stuck)) return false;

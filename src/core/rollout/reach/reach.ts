@@ -11,6 +11,9 @@ export const unreached = [
   'own-proxy',
   'pinned-image',
   'bare-pod',
+  'injection-off',
+  'ambient',
+  'unlabelled',
   'on-delete',
   'partition',
   'paused',
@@ -132,6 +135,18 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   'bare-pod': [
     'no controller replaces a pod without an owner, and a recreated one counts as newly deployed',
     'run it as a Deployment, or change the label in its manifest',
+  ],
+  'injection-off': [
+    'the labels of the namespace give new pods no sidecar, but running pods still have one',
+    'restart the workload: its pods then have no sidecar',
+  ],
+  ambient: [
+    'the namespace is ambient, so neither `fairway mutate` nor Krispr changes the label of the pods',
+    'change the label istio.io/rev in its manifest, and deploy it',
+  ],
+  unlabelled: [
+    'the pods have a proxy but no label istio.io/rev, so Krispr does not change them',
+    'deploy it with `fairway mutate`, or set admission.unlabelled in fairway.yml',
   ],
   'on-delete': [
     'the update strategy is OnDelete, so a pod moves only when it is deleted or its node is replaced',
