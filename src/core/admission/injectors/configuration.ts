@@ -60,8 +60,7 @@ export function injectorsOf(configurations: readonly Configuration[]): readonly 
   const ordered = [...configurations].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   return ordered.flatMap(({ metadata, webhooks = [] }) => {
     const revision = metadata.labels?.[revisionKey] ?? metadata.labels?.['fairway.dev/revision'];
-    // Webhooks of other programs may select by the mesh's labels, too.
-    const own = webhooks.filter(({ name }) => revision !== undefined || name.endsWith('sidecar-injector.istio.io'));
+    const own = webhooks.filter((webhook) => revision !== undefined || isOfRevision(webhook));
     return own.filter(isInjector).map(({ name, namespaceSelector, objectSelector }) => ({
       configuration: metadata.name,
       webhook: name,
@@ -101,7 +100,7 @@ export function revisionBehind(injectors: readonly Injector[], label: string): s
 }
 
 /** All revisions and tags in the selectors, sorted. */
-export function namedRevisions(injectors: readonly Injector[]): readonly string[] {
+export function namedRevisions(injectors: readonly (Injector | Webhook)[]): readonly string[] {
   const selectors = injectors.flatMap(({ namespaceSelector, objectSelector }) => [namespaceSelector, objectSelector]);
   const named = selectors.flatMap((selector) => {
     const expressions = (selector?.matchExpressions ?? []).filter(
@@ -111,6 +110,11 @@ export function namedRevisions(injectors: readonly Injector[]): readonly string[
     return [...expressions.flatMap(({ values = [] }) => values), ...(label === undefined ? [] : [label])];
   });
   return [...new Set(named)].sort(compareCodePoints);
+}
+
+/** For configurations without a revision label. Webhooks of other programs may select by the mesh's labels, too. */
+function isOfRevision(webhook: Webhook): boolean {
+  return namedRevisions([webhook]).length > 0 || webhook.name.endsWith('sidecar-injector.istio.io');
 }
 
 function isInjector(webhook: Webhook): boolean {
