@@ -73,7 +73,10 @@ for (const [namespaceLabels, change] of [
     const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false, namespaceLabels });
     assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
     const [text = '', command] = prepared.refusal.hint?.split(': ') ?? [];
-    assert.match(text, /^check that b-2 is installed, then change the label, .*discoverySelectors.*Gateway there has its own label/);
+    assert.match(
+      text,
+      /^check that b-2 is installed, then change the label, .*discoverySelectors.*Gateway there has its own label/,
+    );
     assert.equal(command, `kubectl label namespace shop ${change} --overwrite`);
   });
 

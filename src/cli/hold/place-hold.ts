@@ -62,7 +62,7 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
   const requested = requestedByNamespace(labels);
   if (label !== undefined && requested !== revision)
     throw new UsageError(`a hold cannot take effect: the label ${label}=${value} of namespace ${namespace} wins`, {
-      hint: 
+      hint:
         requested === undefined
           ? 'new pods of this namespace get no sidecar, so it needs no hold'
           : `ask an administrator to check that ${revision} is installed, and to ${relabelHint(namespace, revision, labels)}`,

@@ -90,7 +90,11 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['a proxy without a label, with only replace', { settings: replacing, workload: byDefault }, 'unlabelled'],
   ['a proxy without a label, with a running mover', { settings, workload: byDefault }, undefined],
   ['a default tag that has moved', { workload: { injected: to } }, undefined],
-  ['a label in an ambient namespace', { workload: { ...byDefault, revision: '1-25-2' }, inventory: ambient }, 'ambient'],
+  [
+    'a label in an ambient namespace',
+    { workload: { ...byDefault, revision: '1-25-2' }, inventory: ambient },
+    'ambient',
+  ],
   ['a new label in an ambient namespace', { workload: { injected: to, revision: to }, inventory: ambient }, undefined],
   ['old sidecars in an ambient namespace', { inventory: ambient }, 'injection-off'],
   ['old sidecars in a namespace without injection', { settings, inventory: disabled }, 'injection-off'],

@@ -47,7 +47,11 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   }));
   const hintFor = labelHintFinder(inventory);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor) ?? installationUse(revision, workload) ?? unfinishedUse(workload);
+    const use =
+      runningUse(revision, workload) ??
+      templateUse(revision, workload, hintFor) ??
+      installationUse(revision, workload) ??
+      unfinishedUse(workload);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [

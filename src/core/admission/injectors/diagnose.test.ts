@@ -256,11 +256,7 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     { workloads: workload('old', true) },
     ['selector-has-revision', 'revision-in-use'],
   ],
-  [
-    'the selector of istiod',
-    { workloads: workload('a-1', true).map((each) => ({ ...each, isOutside: true })) },
-    [],
-  ],
+  ['the selector of istiod', { workloads: workload('a-1', true).map((each) => ({ ...each, isOutside: true })) }, []],
   [
     'a selector with the label in a namespace without injection',
     { workloads: workload('a-1', true), namespaces: [{ name: 'shop', labels: { 'istio-injection': 'disabled' } }] },

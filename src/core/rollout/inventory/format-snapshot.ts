@@ -23,11 +23,13 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
     ),
     rows(
       'workloads',
-      workloads.map(({ pods, outsideMesh, moving: _moving, unfinishedMoves: _moves, installedWith: _with, ...rest }) => ({
-        ...rest,
-        replicas: pods,
-        ...(outsideMesh ? { outsideMesh } : {}),
-      })),
+      workloads.map(
+        ({ pods, outsideMesh, moving: _moving, unfinishedMoves: _moves, installedWith: _with, ...rest }) => ({
+          ...rest,
+          replicas: pods,
+          ...(outsideMesh ? { outsideMesh } : {}),
+        }),
+      ),
     ),
     ...(machines.length === 0 ? [] : [rows('machines', machines)]),
   ].join(',\n');

@@ -1,10 +1,24 @@
 // Namespaces and workloads that keep their revision although rollouts.yml assigns another one.
 
 import { hasVersion } from '../../std/revision-name.ts';
-import { isImageOf, type Labels, membershipOf, type OverridingLabel, overridingLabel, revisionKey } from '../../workload/index.ts';
+import {
+  isImageOf,
+  type Labels,
+  membershipOf,
+  type OverridingLabel,
+  overridingLabel,
+  revisionKey,
+} from '../../workload/index.ts';
 import { type Fleet, type FleetKind, type FleetMover, proxyVersions, unlabelledAction } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, type Namespace, resolveTag, workloadKey } from '../inventory/index.ts';
-import { isMovable, isWatchedKind, type Unreached, type UnreachedWorkload, unreached, unreachedBecause } from '../reach/index.ts';
+import {
+  isMovable,
+  isWatchedKind,
+  type Unreached,
+  type UnreachedWorkload,
+  unreached,
+  unreachedBecause,
+} from '../reach/index.ts';
 import type { Assignment } from '../spec/index.ts';
 import type { Side } from './side.ts';
 
@@ -75,7 +89,8 @@ function skippedBecause(
   const [labels, proxy] = [labelsOf(namespace), injected ?? templateProxy];
   const { because } = membershipOf({ namespace: { labels } });
   if (because === 'injection-off') return proxy === undefined ? because : 'own-proxy';
-  if (overridingLabel(labels) !== undefined || (proxy !== undefined && proxy === revisionIn(namespace))) return undefined;
+  if (overridingLabel(labels) !== undefined || (proxy !== undefined && proxy === revisionIn(namespace)))
+    return undefined;
   if (because === 'ambient') return (revision ?? proxy) === undefined ? 'injection-off' : because;
   return revision === undefined && proxy !== undefined && unlabelled(namespace) === 'leave' ? 'unlabelled' : undefined;
 }
