@@ -56,7 +56,10 @@ test('plan covers a cluster of fairway.yml that the snapshot lacks', async () =>
     writeFileSync(join(cwd, folder, 'asia.yml'), `production: {${revision}: 100}`);
   }
   const snapshot = fleetOf(await snapshotOf(namespace('shop')));
-  const { code, stdout, stderr } = await run('plan --from before --to after --snapshot -', snapshot);
+  const { code, stdout, stderr } = await run(
+    'plan --from before/rollouts.yml --to after/rollouts.yml --snapshot -',
+    snapshot,
+  );
   assert.match(stdout, /^Shares move in 1 of 3 clusters\..*\nasia .* 1-25-2 → 1-26-0\n/s);
   assert.match(stderr, /asia: the snapshot lacks this cluster/);
   assert.equal(code, 1);

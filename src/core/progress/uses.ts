@@ -47,11 +47,7 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   }));
   const hintFor = labelHintFinder(inventory);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use =
-      runningUse(revision, workload) ??
-      templateUse(revision, workload, hintFor) ??
-      installationUse(revision, workload) ??
-      unfinishedUse(workload);
+    const use = workloadUse(revision, workload, hintFor);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
@@ -133,6 +129,11 @@ function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory,
 }
 
 /** Running pods first, because they fail at once without their control plane. */
+function workloadUse(revision: string, workload: InventoryWorkload, hintFor: LabelHint) {
+  const ofPods = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor);
+  return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
+}
+
 function runningUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
   const { running = {}, renewing = {} } = workload;
   const pods = running[revision] ?? 0;
