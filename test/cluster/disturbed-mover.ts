@@ -17,6 +17,8 @@ import type { Driver } from './replace-schedule.ts';
 const lease = '/apis/coordination.k8s.io/v1/namespaces/fairway-system/leases/fairway-mover';
 /** If each of twenty schedules killed the process, it would never get to its first write. */
 const failuresPerKill = 6;
+/** The mover lists many types before each move. Failures of these reads would only delay the writes that the schedules test. */
+const pagedList = /(?<!\/pods)\?.*\blimit=/;
 
 export class DisturbedMover {
   kills = 0;
@@ -73,7 +75,7 @@ export class DisturbedMover {
 
   async #answer(request: IncomingMessage, response: ServerResponse, port: number): Promise<void> {
     const schedule = this.#schedules.get(/\/namespaces\/([^/]+)\/(?!events)/.exec(request.url ?? '')?.[1]);
-    if (schedule === undefined) return passOn(request, response, port);
+    if (schedule === undefined || pagedList.test(request.url ?? '')) return passOn(request, response, port);
     const kill = this.#kill;
     const parsed = await parseRequest(request).catch(() => undefined);
     if (parsed === undefined) return;

@@ -17,25 +17,32 @@ interface Place {
   readonly selecting: readonly Selecting[];
 }
 
+interface After extends Pick<Destination, 'revision' | 'image'> {
+  /** Those of a new pod, whose label can be a revision tag or missing. A pod that moves in place gets `revision` as its label. */
+  readonly labels?: Labels;
+}
+
 export function lostObjects(
   pod: Pod,
-  { revision, image }: Destination,
+  { revision, image, labels: newLabels = { [revisionKey]: revision } }: After,
   { namespace, selecting }: Place,
 ): readonly Problem[] {
   const { labels = {} } = pod.metadata;
   const old = proxyRevision(pod.metadata) ?? '';
   const images = new Map([[old, proxyOf(pod)?.image ?? '']]).set(revision, image);
   const versions = proxyVersions(undefined, images);
-  const after = { ...labels, [revisionKey]: revision };
-  const lostFrom = (some: readonly Selecting[], before: Labels) =>
-    lostSelections(some, [{ namespace, before, after }], versions);
+  const lostFrom = (some: readonly Selecting[], before: Labels, label: string | undefined) => {
+    const { [revisionKey]: _, ...others } = labels;
+    const after = label === undefined ? others : { ...others, [revisionKey]: label };
+    return lostSelections(some, [{ namespace, before, after }], versions);
+  };
   // The label can be a revision tag, which istiod does not compare with its configuration.
   const [configuration, selectors] = [true, false].map((is) =>
     selecting.filter((each) => isConfiguration(each) === is),
   );
   const lost = [
-    ...lostFrom(configuration ?? [], { ...labels, [revisionKey]: old }),
-    ...lostFrom(selectors ?? [], labels),
+    ...lostFrom(configuration ?? [], { ...labels, [revisionKey]: old }, revision),
+    ...lostFrom(selectors ?? [], labels, newLabels[revisionKey]),
   ];
   return lost.map((each) => lostProblem(each, versions, `pods of ${revision}`));
 }

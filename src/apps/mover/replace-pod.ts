@@ -39,6 +39,8 @@ interface OldPod {
 interface Wanted {
   readonly namespace: string;
   readonly to: string;
+  /** A further check of the pod that a dry run has created. */
+  readonly checkNewPod?: (pod: Pod) => Promise<Refusal | undefined>;
 }
 
 const pollMs = 2000;
@@ -95,7 +97,7 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
 async function newPodRefusal(
   cluster: Cluster,
   set: ReplicaSet,
-  { namespace, to }: Wanted,
+  { namespace, to, checkNewPod }: Wanted,
 ): Promise<Refusal | undefined> {
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   try {
@@ -103,7 +105,7 @@ async function newPodRefusal(
     const revision = pod && proxyRevision(pod.metadata);
     if (pod === undefined || revision === undefined)
       return { because: 'a new pod would get no proxy', hint: '`fairway doctor` lists the injectors' };
-    if (revisionName(revision) === to) return undefined;
+    if (revisionName(revision) === to) return await checkNewPod?.(pod);
     const label = set.spec.template.metadata.labels?.[revisionKey];
     const { because, hint } = await sourceOf(cluster, pod, { namespace, label, revision: to });
     return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint };

@@ -28,17 +28,18 @@ export interface Inputs {
   readonly nowMs: () => number;
 }
 
-type PodSources = Pick<LeadContext, 'isServed' | 'readNamespace' | 'readPending' | 'readProgress' | 'cleanUp'>;
+type PodSources = Pick<
+  LeadContext,
+  'isServed' | 'readSelecting' | 'readMetrics' | 'readPending' | 'readProgress' | 'cleanUp'
+>;
 
 export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
   const withOwners = ownerFinder(cluster);
   return {
     isServed: (revision) => caches.served().has(revision),
     readPending: (rules) => withOwners(pendingPods(caches.pods.groups(), rules, caches.tags())),
-    readNamespace: async (namespace) => ({
-      selecting: await revisionSelectors(cluster, namespace),
-      metrics: await readMetrics(cluster, namespace),
-    }),
+    readSelecting: (namespace) => revisionSelectors(cluster, namespace),
+    readMetrics: (namespace) => readMetrics(cluster, namespace),
     readProgress: async (mover) => {
       const { files } = readRules();
       const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());

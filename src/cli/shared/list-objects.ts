@@ -95,13 +95,20 @@ function isNamed(item: unknown): boolean {
   return textAt(asObject(asObject(item)['metadata']), 'name') !== undefined;
 }
 
+const needsRight = 'the account needs the right to list it';
+
+/** Whether a list has failed because the account may not read it. */
+export function isForbidden(error: unknown): boolean {
+  return error instanceof TransientError && error.hint === needsRight;
+}
+
 export function failedRead(path: string, status: number, body: unknown): TransientError {
   const message = textAt(asObject(body), 'message');
   const hint =
     status === 401
       ? 'log in again: the credentials in the kubeconfig are not valid'
       : status === 403
-        ? 'the account needs the right to list it'
+        ? needsRight
         : status === 429 || status >= 500
           ? 'the API server is overloaded or has an error: try again later'
           : notAnApiServer;

@@ -1,5 +1,6 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
 import type { SelectingObject } from '../../core/admission/injectors/index.ts';
+import type { Role } from '../../core/admission/install/index.ts';
 import {
   configuringTypes,
   controlPlaneNamespace,
@@ -9,7 +10,7 @@ import {
   selectingTypes,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { listIfServed } from './list-objects.ts';
+import { isForbidden, listIfServed } from './list-objects.ts';
 
 /** Types whose own label limits them to a revision. Only objects with this label are read. */
 const bound: readonly ObjectType[] = [
@@ -20,10 +21,14 @@ const bound: readonly ObjectType[] = [
 
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
-/** The types of Istio's configuration, by their API group. */
-export function configurationTypes(): readonly { readonly group: string; readonly plurals: readonly string[] }[] {
+/** The rights to read Istio's configuration. */
+export function configurationRules(): Role['rules'] {
   const types = Map.groupBy([...configuringTypes, ...bound], ([apiVersion]) => apiVersion.split('/')[0] ?? '');
-  return Array.from(types, ([group, some]) => ({ group, plurals: some.map(([, , plural]) => plural) }));
+  return Array.from(types, ([group, some]) => ({
+    apiGroups: [group],
+    resources: some.map(([, , plural]) => plural),
+    verbs: ['list'],
+  }));
 }
 
 /** In all namespaces. */
@@ -42,10 +47,16 @@ export async function readSelectingFor(
     readTypes(cluster, [...selectingTypes, ...controllers], { namespace }),
     readConfiguration(cluster, namespace),
     // An account for a few namespaces may not read these. Routes of all namespaces apply to a pod's own requests.
-    readTypes(cluster, bound, { query: labelled }).catch(() => []),
-    readConfiguration(cluster, controlPlaneNamespace).catch(() => []),
+    readTypes(cluster, bound, { query: labelled }).catch(noneIfForbidden),
+    readConfiguration(cluster, controlPlaneNamespace).catch(noneIfForbidden),
   ]);
   return lists.flat();
+}
+
+/** After any other error, a pod could lose a policy of the whole mesh unnoticed. */
+function noneIfForbidden(error: unknown): readonly SelectingObject[] {
+  if (isForbidden(error)) return [];
+  throw error;
 }
 
 async function readConfiguration(cluster: ApiServer, namespace?: string): Promise<readonly SelectingObject[]> {

@@ -1,8 +1,9 @@
 // Finds the first way in which a pod can move. It changes nothing.
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
-import { type Pod, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
+import { type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
+import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-pod.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { replaceRefusal } from '../replace-pod.ts';
@@ -11,7 +12,8 @@ export interface WayContext {
   readonly cluster: Cluster;
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
-  readonly readNamespace: (namespace: string) => Promise<Pick<Wanted, 'selecting' | 'metrics'>>;
+  readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
+  readonly readMetrics: (namespace: string) => Promise<Wanted['metrics']>;
 }
 
 interface Request {
@@ -35,13 +37,14 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 }
 
 async function tryInPlace(
-  { cluster, isServed, readNamespace }: WayContext,
+  { cluster, isServed, readSelecting, readMetrics }: WayContext,
   pod: Pod,
   { namespace, to, isUrgent = false }: Request,
 ): Promise<Choice> {
   const isBack = recordOf(pod)?.from.revision === to && isServed(to);
   const prepared = await preparePod(cluster, pod, {
-    ...(await readNamespace(namespace)),
+    selecting: await readSelecting(namespace),
+    metrics: await readMetrics(namespace),
     namespace,
     revision: to,
     isMover: true,
@@ -59,9 +62,24 @@ async function tryInPlace(
   });
 }
 
-async function tryReplace({ cluster }: WayContext, pod: Pod, request: Request): Promise<Choice> {
-  const refusal = await replaceRefusal(cluster, pod, request);
+async function tryReplace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
+  const checkNewPod = (created: Pod) => lossRefusal(context, { pod, created }, request);
+  const refusal = await replaceRefusal(context.cluster, pod, { ...request, checkNewPod });
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
+}
+
+/** A new pod gets ready without its Service or its policies, so nothing else would stop the replacement of all pods. */
+async function lossRefusal(
+  { readSelecting }: WayContext,
+  { pod, created }: { readonly pod: Pod; readonly created: Pod },
+  { namespace, to }: Request,
+): Promise<Refusal | undefined> {
+  const after = { revision: to, image: proxyOf(created)?.image ?? '', labels: created.metadata.labels ?? {} };
+  const all = lostObjects(pod, after, { namespace, selecting: await readSelecting(namespace) });
+  // As in place, a pod may lose configuration when it returns to the revision that it was created with.
+  const isBack = recordOf(pod)?.from.revision === to;
+  const lost = all.find(({ code }) => !isBack || code !== 'config-loses-pods');
+  return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
 }
 
 export function refused(

@@ -2,7 +2,7 @@
 import { accountWithRoles, type KubeObject, type Role } from '../../../core/admission/install/index.ts';
 import { holdName } from '../../../core/rollout/hold/index.ts';
 import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
-import { configurationTypes } from '../../shared/selecting-objects.ts';
+import { configurationRules } from '../../shared/selecting-objects.ts';
 
 export interface AccountOptions {
   readonly namespace: string;
@@ -42,6 +42,6 @@ export const podsRole: Role = {
     { apiGroups: ['policy'], resources: ['poddisruptionbudgets'], verbs: ['list'] },
     // Whether a pod has room for a second proxy.
     { apiGroups: ['metrics.k8s.io'], resources: ['pods'], verbs: ['list'] },
-    ...configurationTypes().map(({ group, plurals }) => ({ apiGroups: [group], resources: plurals, verbs: ['list'] })),
+    ...configurationRules(),
   ],
 };

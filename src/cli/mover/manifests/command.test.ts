@@ -26,6 +26,12 @@ for (const [mover, flags, ways] of [
     assert.equal(/kind: ValidatingAdmissionPolicyBinding.*kind: ServiceAccount/s.test(stdout), ways.length > 0);
   });
 
+test('the way replace may list what a new pod could lose', async () => {
+  const { stdout } = await run('pace: now, ways: [replace]', '');
+  for (const type of ['envoyfilters', 'virtualservices', 'httproutes', 'statefulsets'])
+    assert.ok(stdout.includes(type), type);
+});
+
 test('mover manifests passes its flags on to the mover and its account', async () => {
   const { stdout } = await run(
     '',

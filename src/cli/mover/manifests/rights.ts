@@ -16,8 +16,9 @@ import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { watchedTypes } from '../../../core/rollout/reach/index.ts';
 import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
 import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
-import { configuringTypes, moverKey, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
+import { moverKey, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
 import { podsRole } from '../../move/manifests/objects.ts';
+import { configurationRules } from '../../shared/selecting-objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
 
 export interface RightsOptions extends Pick<InstallOptions, 'kinds'> {
@@ -68,7 +69,7 @@ const reportRules: Role['rules'] = [
   { apiGroups: [meshResource.group], resources: [`${meshResource.plural}/status`], verbs: ['update', 'patch'] },
 ];
 
-const selecting = [...selectingTypes, ...configuringTypes].map(([apiVersion, , resource]) => ({
+const selecting = selectingTypes.map(([apiVersion, , resource]) => ({
   group: apiVersion.split('/').at(-2) ?? '',
   resource,
 }));
@@ -83,6 +84,7 @@ const wayRules: Readonly<Record<Way, Role['rules']>> = {
     { apiGroups: ['apps'], resources: ['deployments', 'replicasets'], verbs: ['get'] },
     { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['get'] },
     ...rulesByGroup(selecting, ['list']),
+    ...configurationRules(),
   ],
 };
 

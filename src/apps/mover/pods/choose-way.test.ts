@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { selectingOf } from '../../../core/admission/injectors/index.ts';
+import { example, labels, podOf } from '../../../core/progress/replace/testing/example.ts';
+import type { ClusterRequest } from '../../../ports/cluster.ts';
+import { chooseWay } from './choose-way.ts';
+
+const rev = (label: string) => ({ 'istio.io/rev': label });
+const named = (apiVersion: string, kind: string, own = {}) => ({
+  apiVersion,
+  kind,
+  metadata: { name: 'x', namespace: 'shop', labels: own },
+});
+const service = (label: string) => ({ ...named('v1', 'Service'), spec: { selector: rev(label) } });
+const policy = named('security.istio.io/v1', 'AuthorizationPolicy', rev('a'));
+const filter = (proxyVersion: string) => ({
+  ...named('networking.istio.io/v1alpha3', 'EnvoyFilter'),
+  spec: { configPatches: [{ match: { proxy: { proxyVersion } } }] },
+});
+
+function injected(revision: string, version: string, label = revision) {
+  const annotations = { 'sidecar.istio.io/status': JSON.stringify({ revision }) };
+  const spec = { containers: [{ name: 'istio-proxy', image: `proxyv2:${version}` }] };
+  return { ...podOf('old', true, { annotations, labels: { ...labels, ...rev(label) } }), spec };
+}
+
+const rows: readonly (readonly [what: string, object: typeof policy, tag: string | undefined, RegExp])[] = [
+  ['a Service that selects the old revision', service('a'), undefined, /^shop\/Service\/x: its selector/],
+  ['a policy of the old revision', policy, undefined, /^shop\/AuthorizationPolicy\/x: its label/],
+  ['a policy of the old revision, behind a revision tag', policy, 'prod', /^shop\/AuthorizationPolicy\/x: its label/],
+  ['a filter for the old version', filter('^1\\.25'), undefined, /^shop\/EnvoyFilter\/x: it has a patch/],
+  ['a filter for both versions', filter('^1\\.2'), undefined, /^replace$/],
+  ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
+];
+for (const [what, object, tag, expected] of rows)
+  test(`the way replace checks ${what}`, async () => {
+    const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
+    const bodies: Readonly<Record<string, object>> = {
+      'replicasets/web-h1': set,
+      'deployments/web': replicas.deployment,
+      replicasets: { items: replicas.sets },
+      pods: { items: replicas.pods },
+    };
+    const send = async ({ method, path }: ClusterRequest) => ({
+      status: 200,
+      body: method === 'POST' ? injected('b', '1.26.0', tag) : (bodies[path.replace(/.*shop\/|\?.*/g, '')] ?? {}),
+    });
+    const context = {
+      cluster: { send, follow: () => assert.fail() },
+      isServed: () => true,
+      readSelecting: async () => selectingOf(object),
+      readMetrics: () => assert.fail('this way has no right to read metrics'),
+    };
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'] });
+    assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
