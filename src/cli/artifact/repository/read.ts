@@ -8,6 +8,8 @@ import { metadataFolder } from '../../../adapters/artifacts/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { asList } from '../../../core/std/json.ts';
 import type { Io } from '../../shared/io.ts';
+import { writeLine } from '../../shared/print.ts';
+import { replaceFile } from '../../shared/replace-file.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 import { type Keys, readKeys } from './keys.ts';
 import type { Store } from './store.ts';
@@ -41,9 +43,12 @@ export const carriedOverField = 'x-fairway-carried-over';
 export async function readRepository(flags: StoreFlags, io: Io): Promise<Repository> {
   const store = await storeAt(flags.store, io);
   const folder = resolve(io.cwd, flags.keys);
-  const root = await readNewestRoot(store, await readTrustedRoot(folder));
+  const trusted = await readTrustedRoot(folder);
+  const root = await readNewestRoot(store, trusted);
+  if (root !== trusted) trustRoot(root, flags, io);
   const timestamp = Metadata.fromJSON(MetadataKind.Timestamp, await readJson(store, 'timestamp'));
   requireSignature(store, root, timestamp);
+  await requireRoot(store, trusted);
   const { version } = timestamp.signed.snapshotMeta;
   const snapshot = Metadata.fromJSON(MetadataKind.Snapshot, await readJson(store, `${version}.snapshot`));
   requireSignature(store, root, snapshot);
@@ -64,6 +69,25 @@ async function readTrustedRoot(folder: string): Promise<Metadata<Root>> {
     throw systemFailure(error, `read ${folder}/root.json`);
   }
 }
+
+/** Writes root.json in the folder of the keys. With an older one, replaced keys are valid again if someone deletes the newer roots. */
+export function trustRoot(root: Metadata<Root>, { keys }: StoreFlags, io: Io): void {
+  try {
+    replaceFile(join(keys, 'root.json'), contentOf(root).text, io);
+  } catch (error) {
+    // A job may have its keys in a read-only folder, and must still renew the store.
+    const newer = `${metadataFolder}/${root.signed.version}.root.json`;
+    writeLine(io.stderr, `warning: ${(error as Error).message}; replace it with ${newer} of the store`);
+  }
+}
+
+/** Machines with an older root need this file to follow the change of keys. */
+async function requireRoot(store: Store, { signed: { version } }: Metadata<Root>): Promise<void> {
+  if ((await readText(store, `${version}.root`)) !== undefined) return;
+  throw new UsageError(`${store.name} has no ${metadataFolder}/${version}.root.json`, { hint: restoreHint });
+}
+
+const restoreHint = 'it is damaged or was changed by others: restore the folder `metadata` from a backup';
 
 /** Each root is signed by the keys of the one before it. */
 async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Metadata<Root>> {
@@ -89,7 +113,7 @@ function hashOf(metadata: Signed): string {
 
 function notSigned(store: Store, { signed }: Signed): UsageError {
   return new UsageError(`${signed.type}.json in ${store.name} is not signed by the keys that root.json names`, {
-    hint: 'it is damaged or was changed by others: restore the folder `metadata` from a backup',
+    hint: restoreHint,
   });
 }
 

@@ -5,7 +5,7 @@ import { UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { createKey, type KeyKind, keyName, readKeys, rolesOf, signFor } from './keys.ts';
-import { carriedOverField, type Repository, readRepository, type StoreFlags } from './read.ts';
+import { carriedOverField, type Repository, readRepository, type StoreFlags, trustRoot } from './read.ts';
 import { commonFields, fileOf, writeSnapshot, writeTargets } from './write.ts';
 
 /** A key that is replaced. */
@@ -26,6 +26,7 @@ export async function rotateKeys(names: readonly string[], flags: StoreFlags, io
   const keys = readKeys(folder);
   for (const signer of [before, root]) signFor(signer, 'root', root, keys);
   await repository.store.create(...fileOf(root));
+  trustRoot(root, flags, io);
   await signAgain({ ...repository, root, keys }, old, io.nowMs());
   for (const { kind, id, file } of created)
     writeLine(io.stdout, `${relative(io.cwd, file)} replaces ${keyName(kind, id)}.pem, which you can delete`);
