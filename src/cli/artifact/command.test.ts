@@ -117,7 +117,8 @@ test('a machine with the first root.json follows all changes of keys', async () 
     for (const line of (await artifact(`rotate ${kind} ${signing}`, folder)).trim().split('\n'))
       rmSync(join(keys, /replaces (\S+\.pem)/.exec(line)?.[1] ?? ''));
   await artifact(`publish ${signing}`, folder);
-  assert.equal(await artifact('verify --store store --root keys/root.json', folder), '1-25-2/linux-x64.tar.zst ok\n');
+  const verified = await artifact(`verify --store store --root ${original}/keys/root.json`, folder);
+  assert.equal(verified, '1-25-2/linux-x64.tar.zst ok\n');
 });
 
 test('an interrupted change of keys is finished by the next publish', async () => {
@@ -147,6 +148,21 @@ test('a list that was signed with replaced keys after their replacement is not s
       assert.match(stderr, /is not signed by the keys that root.json names/);
     }
   }
+});
+
+test('replaced keys stay invalid if someone deletes the newer root', async () => {
+  const [folder, job] = [copy(), copy()];
+  await artifact(`rotate targets ${signing}`, folder);
+  await artifact(`publish --store store --keys ${job}/keys`, folder);
+  const failsWith = async (message: RegExp) => {
+    for (const keys of ['keys', `${job}/keys`])
+      assert.match((await run(`publish --store store --keys ${keys}`, folder)).stderr, message);
+  };
+  rmSync(join(folder, 'store/metadata/2.root.json'));
+  await failsWith(/has no metadata\/2.root.json/);
+  rmSync(join(folder, 'store'), { recursive: true });
+  cpSync(join(original, 'store'), join(folder, 'store'), { recursive: true });
+  await failsWith(/has no metadata\/2.root.json/);
 });
 
 test('nothing is signed that others have written', async () => {
@@ -201,6 +217,21 @@ test('a store can be on a web server that accepts PUT', async () => {
   try {
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}/mesh`;
     await publishTo(`http://me:secret@${address}`, folder);
+    writeFileSync(join(folder, 'files/bootstrap.json'), '{"new": true}');
+    for (const [line, message] of [
+      [`init --keys other --store http://me:secret@${address}`, /already is a store/],
+      [
+        `publish ${(await artifact(buildLine, folder)).trim()} --keys new-keys --store http://me:secret@${address}`,
+        /already has another/,
+      ],
+      [`init --keys other --store htps://me:secret@${address}`, /is not the address of a store/],
+      ['init --keys other --store http://me:secret@host:port', /is not the address of a store/],
+      [`init --keys other --store http://me:1/secret@${address}`, /--store has an @ after the host/],
+    ] as const) {
+      const printed = (await run(line, folder)).stderr;
+      assert.match(printed, message);
+      assert.doesNotMatch(printed, /secret/);
+    }
     const { code, stderr } = await run(`publish --store http://${address} --keys new-keys`, folder);
     assert.equal(code, 69);
     assert.match(stderr, /HTTP 401/);

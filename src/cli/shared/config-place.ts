@@ -1,6 +1,7 @@
 // The places that `--config` can name: a folder, a bundle on a web server, or a folder of a Git repository. Git addresses have the forms of
 // Terraform's module sources and of Kustomize's remote targets.
 import { UsageError } from '../../core/std/errors.ts';
+import { withoutCredentials } from '../../core/std/without-credentials.ts';
 
 export interface BundlePlace {
   readonly kind: 'bundle';
@@ -29,7 +30,7 @@ const webStart = /^https?:\/\//;
 
 /** @throws UsageError if an address is not valid or not safe */
 export function parseConfigPlace(text: string): ConfigPlace {
-  requireClearHost(text);
+  requireClearHost(text, '--config');
   if (gitStart.test(text)) return gitPlace(text);
   if (!webStart.test(text)) return { kind: 'folder', path: text };
   const [address = ''] = text.split(/[?#]/);
@@ -37,16 +38,11 @@ export function parseConfigPlace(text: string): ConfigPlace {
 }
 
 /** After a password with one of these characters, any part of the address may be secret. So the error shows none. */
-function requireClearHost(text: string): void {
+export function requireClearHost(text: string, flag: string): void {
   if (!/(?<!file):\/\/[^/\\?#]*[/\\?#].*@/s.test(text)) return;
-  throw new UsageError('the address in --config has an @ after the host', {
+  throw new UsageError(`the address in ${flag} has an @ after the host`, {
     hint: 'in a password, write / as %2F, ? as %3F, # as %23 and \\ as %5C; after the host, write @ as %40',
   });
-}
-
-/** Names and passwords stand before the host. */
-export function withoutCredentials(text: string): string {
-  return text.replace(/\/\/[^/]*@/g, '//');
 }
 
 function bundlePlace(text: string): BundlePlace {

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import { promisify } from 'node:util';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { type GitPlace, withoutCredentials } from './config-place.ts';
+import { withoutCredentials } from '../../core/std/without-credentials.ts';
+import type { GitPlace } from './config-place.ts';
 import type { Io } from './io.ts';
 import type { ReadFile } from './read-rollouts.ts';
 

@@ -1,5 +1,6 @@
 // Downloads one file by HTTP: follows redirects, verifies certificates unless the host is configured as insecure, and
 // repeats requests whose failure may be temporary. Bytes and time are limited.
+import { withoutCredentials } from '../../../core/std/without-credentials.ts';
 import type { FetchResult, Host } from '../../../ports/host.ts';
 import type { DownloadOptions } from './options.ts';
 
@@ -81,5 +82,5 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
 }
 
 export function failed(problem: string): Failed {
-  return { kind: 'failed', problem };
+  return { kind: 'failed', problem: withoutCredentials(problem) };
 }

@@ -140,6 +140,12 @@ test(
   },
 );
 
+test('a problem does not show the password in the address', timeLimit, async () => {
+  const it = scene(() => ({ status: 404 }));
+  const fetched = await getModule(it, remoteModule('http://me:secret@m.test/a'));
+  assert.match(problemOf(fetched), /^http:\/\/m.test\/a: status 404/);
+});
+
 test('at most ten redirects are followed', timeLimit, async () => {
   const it = scene(({ host, path }) => {
     if (path === '/loop') return served(module, 302, { location: '/loop' });

@@ -21,8 +21,7 @@ export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   const folder = resolve(io.cwd, flags.keys);
   const rootFile = join(folder, 'root.json');
   if (existsSync(rootFile)) throw new UsageError(`${flags.keys} already has the keys of a store`);
-  if ((await store.get('metadata/1.root.json')) !== undefined)
-    throw new UsageError(`${flags.store} already is a store`);
+  if ((await store.get('metadata/1.root.json')) !== undefined) throw new UsageError(`${store.name} already is a store`);
   const nowMs = io.nowMs();
   const root = createRoot(folder, flags, nowMs);
   const keys = readKeys(folder);

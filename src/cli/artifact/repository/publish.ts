@@ -25,7 +25,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   const added = found.filter(({ target }) => sha256Of(published[target.path]) !== sha256Of(target));
   const replaced = added.find(({ target }) => published[target.path] !== undefined);
   if (replaced !== undefined && flags.replace !== true)
-    throw new UsageError(`${flags.store} already has another ${replaced.target.path}`, {
+    throw new UsageError(`${repository.store.name} already has another ${replaced.target.path}`, {
       hint: 'machines that have it keep it; --replace gives the new one to all others',
     });
   for (const { file, target } of added)

@@ -19,7 +19,7 @@ export function s3Store(address: URL, env: Io['env']): Store {
   // Servers that are compatible with S3 have neither a host name per bucket nor all checksums.
   const forcePathStyle = (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']) !== undefined;
   const client = new S3Client({ forcePathStyle, requestChecksumCalculation: 'WHEN_REQUIRED' });
-  const name = address.href.replace(/\/*$/, '');
+  const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
   const folder = address.pathname.replace(/^\/+|\/+$/g, '');
   const at = (path: string) => ({ Bucket: address.host, Key: folder === '' ? path : `${folder}/${path}` });
   const bucket: Bucket = { client, name, at };

@@ -1,6 +1,8 @@
 // Finds the store at an address.
 import { resolve } from 'node:path';
 import { UsageError } from '../../../core/std/errors.ts';
+import { withoutCredentials } from '../../../core/std/without-credentials.ts';
+import { requireClearHost } from '../../shared/config-place.ts';
 import type { Io } from '../../shared/io.ts';
 import { folderStore, type Store, webStore } from './store.ts';
 
@@ -8,9 +10,11 @@ import { folderStore, type Store, webStore } from './store.ts';
 export async function storeAt(address: string, { cwd, env }: Pick<Io, 'cwd' | 'env'>): Promise<Store> {
   const kind = /^([a-z0-9+]+):\/\//i.exec(address)?.[1]?.toLowerCase();
   if (kind === undefined) return folderStore(resolve(cwd, address));
-  if (kind === 'http' || kind === 'https') return webStore(new URL(address));
-  if (kind === 's3') return (await import('./s3-store.ts')).s3Store(new URL(address), env);
-  throw new UsageError(`${address} is not the address of a store`, {
+  requireClearHost(address, '--store');
+  const url = URL.parse(address);
+  if (url !== null && (kind === 'http' || kind === 'https')) return webStore(url);
+  if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, env);
+  throw new UsageError(`${withoutCredentials(address)} is not the address of a store`, {
     hint: 'use a folder, https://… or s3://BUCKET/…',
   });
 }
