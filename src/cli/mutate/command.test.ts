@@ -449,6 +449,12 @@ test('reading an endless device stops at the limit', async () => {
   assert.match(stderr, /too-large/);
 });
 
+test('only a command with --max-bytes names this flag in its hint', async () => {
+  assert.match((await capture([...revision, '--max-bytes', '1', '/dev/zero'])).stderr, /hint: .*--max-bytes/);
+  const { stderr } = await capture(['snapshot', '--manifests', '/dev/zero']);
+  assert.match(stderr, /hint: split it into several files/);
+});
+
 test("an exception of a user's mutator is reported as the user's error", async () => {
   const body = (mutate: string) =>
     `export const mutator = { name: 'mine', target: 'template', scope: ['/metadata/labels'], applies: () => ({ kind: 'applies', remarks: [] }), mutate: () => ${mutate} };\n`;

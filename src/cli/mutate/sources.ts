@@ -32,16 +32,24 @@ export async function findFiles(paths: readonly string[], cwd: string): Promise<
 
 /**
  * Reads one file or standard input.
- * @throws ManifestError for more than `limitBytes` and for text that is not UTF-8
+ * @param maxBytes the value of `--max-bytes`, if the command has this flag
+ * @throws ManifestError for too many bytes and for text that is not UTF-8
  */
-export async function readSource(name: string, io: Io, limitBytes: number): Promise<Source> {
-  if (name === standardInput) return sourceOf('<stdin>', undefined, await readStdin(io, limitBytes));
-  const path = resolve(io.cwd, name);
+export async function readSource(name: string, io: Io, maxBytes?: number): Promise<Source> {
+  const limitBytes = maxBytes ?? 2 ** 28;
+  const [shown, path] = name === standardInput ? ['<stdin>', undefined] : [name, resolve(io.cwd, name)];
+  const bytes = path === undefined ? await readStdin(io, limitBytes) : readPath(path, limitBytes);
+  if (bytes !== undefined) return sourceOf(shown, path, bytes);
+  const hint = maxBytes === undefined ? 'split it into several files' : 'split it, or allow more with --max-bytes';
+  const message = `is larger than ${limitBytes} bytes`;
+  throw new ManifestError([{ code: 'too-large', severity: 'error', file: shown, message, hint }]);
+}
+
+/** Undefined if it has more bytes than the limit. */
+function readPath(path: string, limitBytes: number): Buffer | undefined {
   const stats = statSync(path);
-  if (stats.size > limitBytes) throw tooLarge(name, limitBytes);
-  const bytes = stats.isFile() ? readFileSync(path) : readPipe(path, limitBytes);
-  if (bytes === undefined) throw tooLarge(name, limitBytes);
-  return sourceOf(name, path, bytes);
+  if (stats.size > limitBytes) return undefined;
+  return stats.isFile() ? readFileSync(path) : readPipe(path, limitBytes);
 }
 
 /** Reads a pipe or a device, whose size is unknown. Undefined if it has more bytes than the limit. */
@@ -77,12 +85,12 @@ function statOf(path: string, cwd: string): Stats {
 }
 
 /** Appends chunks to one buffer, because joining a list of them at the end would need twice the memory. */
-async function readStdin({ stdin }: Io, limitBytes: number): Promise<Buffer> {
+async function readStdin({ stdin }: Io, limitBytes: number): Promise<Buffer | undefined> {
   let buffer: Buffer = Buffer.allocUnsafeSlow(1 << 20);
   let size = 0;
   for await (const chunk of stdin) {
     const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Uint8Array);
-    if (size + bytes.length > limitBytes) throw tooLarge('<stdin>', limitBytes);
+    if (size + bytes.length > limitBytes) return undefined;
     if (size + bytes.length > buffer.length) buffer = enlarge(buffer, size, size + bytes.length);
     buffer.set(bytes, size);
     size += bytes.length;
@@ -117,11 +125,4 @@ function sourceOf(name: string, path: string | undefined, buffer: Buffer): Sourc
     slice: (start, end) => (text === undefined ? buffer.toString('latin1', start, end) : text.slice(start, end)),
     indexOf: (search, from) => buffer.indexOf(search, from, 'latin1'),
   };
-}
-
-function tooLarge(file: string, limitBytes: number): ManifestError {
-  const message = `is larger than ${limitBytes} bytes`;
-  return new ManifestError([
-    { code: 'too-large', severity: 'error', file, message, hint: 'split it, or allow more with --max-bytes' },
-  ]);
 }

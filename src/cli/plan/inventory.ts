@@ -23,8 +23,6 @@ export interface InventoryFlags {
   readonly snapshot?: string;
 }
 
-const limitBytes = 2 ** 28;
-
 export interface ReadInventory {
   readonly inventory: Inventory;
   /** The inventories of a snapshot with several clusters. */
@@ -70,7 +68,7 @@ async function readSnapshot(path: string, io: Io): Promise<Snapshot> {
 async function readSources(paths: readonly string[], io: Io): Promise<readonly Source[]> {
   const { findFiles, readSource } = await import('../mutate/sources.ts');
   const sources: Source[] = [];
-  for (const file of await findFiles(paths, io.cwd)) sources.push(await readSource(file, io, limitBytes));
+  for (const file of await findFiles(paths, io.cwd)) sources.push(await readSource(file, io));
   return sources;
 }
 

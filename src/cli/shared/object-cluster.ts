@@ -9,8 +9,6 @@ import type { Io } from './io.ts';
 import { list, type Named } from './list-objects.ts';
 import { withoutNulls } from './without-nulls.ts';
 
-const limitBytes = 2 ** 28;
-
 /** The kinds of objects that describe injection, for messages. */
 const neededKinds =
   'namespaces,deployments,statefulsets,daemonsets,cronjobs,jobs,replicasets,pods,poddisruptionbudgets,services,networkpolicies,nodes,workloadentries,mutatingwebhookconfigurations,validatingwebhookconfigurations';
@@ -20,7 +18,7 @@ const hint = `print all of them: kubectl get ${neededKinds} -A -o yaml`;
 export async function readObjectCluster(paths: readonly string[], io: Io): Promise<ApiServer> {
   const objects: JsonObject[] = [];
   for (const file of await findFiles(paths, io.cwd)) {
-    const source = await readSource(file, io, limitBytes);
+    const source = await readSource(file, io);
     const { problems } = transformStream(source, (document) => {
       // The items of a typed list have their kind from the list.
       for (const { root, apiVersion = '', kind = '' } of objectsOf(document))
