@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -50,6 +53,7 @@ const invalid: readonly (readonly [
   ['an unknown context', {}, 'three', /no context three/, /one, two/],
   ['no current context', { current: '' }, undefined, /no current context/, /--context; its contexts are: one, two/],
   ['no TLS', { server: 'http://127.0.0.1:8001' }, undefined, /does not use TLS: http/, /insecure-skip-tls-verify/],
+  ['no TLS, with a password', { server: 'http://me:secret@host' }, undefined, /TLS: http:\/\/host$/, /^/],
   ['an invalid URL', { server: 'nonsense' }, undefined, /not a valid URL: nonsense/, /^/],
 ];
 for (const [what, shape, context, message, hint] of invalid) {
@@ -83,6 +87,25 @@ test('requests that begin together start the login program once', async () => {
   connection.close();
   assert.deepEqual([sent.length, readFileSync(join(folder, 'log'), 'utf8')], [3, 'started\n']);
   rmSync(folder, { recursive: true });
+});
+
+test('requests and connections to pods go through HTTPS_PROXY', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'fairway-proxy-'));
+  const asked: unknown[] = [];
+  const proxy = createServer().on('connect', ({ url }, socket) => {
+    asked.push(url);
+    socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
+  });
+  t.after(() => proxy.close());
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const kubeconfig = join(folder, 'config');
+  writeFileSync(kubeconfig, config({ server: 'https://0.0.0.0:1' }).exportConfig());
+  const env = { HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+  const connection = await connect({ kubeconfig, env, nowMs: () => 0, log: () => {} });
+  rmSync(folder, { recursive: true });
+  await assert.rejects(connection.send({ method: 'GET', path: '/' }));
+  await assert.rejects(connection.podHttp({ namespace: 'a', pod: 'b', port: 1, method: 'GET', path: '/' }));
+  assert.deepEqual(asked, ['0.0.0.0:1', '0.0.0.0:1']);
 });
 
 test('the default configuration of the library is treated as a missing kubeconfig', () => {

@@ -4,15 +4,19 @@ import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { prng } from '../../core/std/prng.ts';
+import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { type FollowOptions, followResource } from './follow.ts';
 import { type KubeconfigChoice, loadKubeconfig } from './kubeconfig.ts';
 import { podHttp } from './pod-http.ts';
+import { type Environment, proxyFor } from './proxy-for.ts';
 import { type Server, transport } from './transport.ts';
 
 export interface ConnectOptions extends KubeconfigChoice {
   readonly context?: string | undefined;
+  /** For HTTPS_PROXY and NO_PROXY. */
+  readonly env?: Environment;
   /** A monotonic clock: it decides when requests are repeated. */
   readonly nowMs: () => number;
   readonly log: FollowOptions['log'];
@@ -29,7 +33,7 @@ export interface Connection extends Cluster {
 
 export async function connect(options: ConnectOptions): Promise<Connection> {
   const config = await loadKubeconfig(options);
-  const http = transport(serverOf(config, options.context));
+  const http = transport(serverOf(config, options));
   const followOptions: FollowOptions = {
     transport: http,
     nowMs: options.nowMs,
@@ -37,7 +41,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
     log: options.log,
   };
   return {
-    address: config.getCurrentCluster()?.server ?? '',
+    address: withoutCredentials(config.getCurrentCluster()?.server ?? ''),
     namespace: config.getContextObject(config.getCurrentContext())?.namespace ?? 'default',
     podHttp: podHttp(config),
     send: http.send,
@@ -46,8 +50,9 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
   };
 }
 
-function serverOf(config: KubeConfig, context: string | undefined): Server {
-  const { url, behindProxy } = clusterOf(config, context);
+function serverOf(config: KubeConfig, { context, env = {} }: ConnectOptions): Server {
+  const { url } = clusterOf(config, context);
+  const behindProxy = chooseProxy(config, proxyFor(url, env));
   const read = async (): Promise<RequestOptions> => {
     const applied: RequestOptions = {};
     await config.applyToHTTPSOptions(applied);
@@ -61,14 +66,20 @@ function serverOf(config: KubeConfig, context: string | undefined): Server {
   return { url, options: () => (reading ??= read().finally(() => (reading = undefined))) };
 }
 
+/** Returns whether there is a proxy. A pod reaches its own cluster directly: its HTTPS_PROXY is for the address in `--config`. */
+function chooseProxy(config: KubeConfig, ofEnvironment: string | undefined): boolean {
+  const cluster = config.getCurrentCluster();
+  if (cluster === null || config.getCurrentContext() === 'inClusterContext') return false;
+  const proxyUrl = cluster.proxyUrl || ofEnvironment;
+  Object.assign(cluster, { proxyUrl });
+  return proxyUrl !== undefined;
+}
+
 /** The library's default if there is neither a kubeconfig nor a service account. */
 const libraryDefault = { context: 'loaded-context', server: 'http://localhost:8080' };
 
 /** The API server of a context; undefined means the current context. @throws UsageError, TransientError without a kubeconfig */
-export function clusterOf(
-  config: KubeConfig,
-  context: string | undefined,
-): { readonly url: URL; readonly behindProxy: boolean } {
+export function clusterOf(config: KubeConfig, context: string | undefined): { readonly url: URL } {
   if (
     config.getCurrentContext() === libraryDefault.context &&
     config.getCurrentCluster()?.server === libraryDefault.server
@@ -82,15 +93,16 @@ export function clusterOf(
   const cluster = config.getCurrentCluster();
   if (cluster === null)
     throw new UsageError('the kubeconfig has no current context with a cluster', { hint: `set --context; ${known}` });
-  const { server, skipTLSVerify, proxyUrl = '' } = cluster;
-  if (!URL.canParse(server)) throw new UsageError(`the server in the kubeconfig is not a valid URL: ${server}`);
+  const { server, skipTLSVerify } = cluster;
+  const shown = withoutCredentials(server);
+  if (!URL.canParse(server)) throw new UsageError(`the server in the kubeconfig is not a valid URL: ${shown}`);
   const url = new URL(server);
   // The library would report this only with the first request.
   if (url.protocol === 'http:' && !skipTLSVerify)
-    throw new UsageError(`the server in the kubeconfig does not use TLS: ${server}`, {
+    throw new UsageError(`the server in the kubeconfig does not use TLS: ${shown}`, {
       hint: 'credentials would be sent unencrypted; to allow that, set insecure-skip-tls-verify: true for this cluster',
     });
-  return { url, behindProxy: proxyUrl !== '' };
+  return { url };
 }
 
 function noKubeconfig(): TransientError {

@@ -11,10 +11,10 @@ after(() => rmSync(folder, { recursive: true }));
 const path = (name: string): string => join(folder, name);
 const list = (...names: readonly string[]): string => names.map(path).join(delimiter);
 
-function write(name: string, server: string, current = name): void {
+function write(name: string, server: string, current = name, user: object = { token: server }): void {
   const config = {
     clusters: [{ name: 'c', cluster: { server: `https://${server}` } }],
-    users: [{ name: 'u', user: { token: server } }],
+    users: [{ name: 'u', user }],
     contexts: [{ name, context: { cluster: 'c', user: 'u' } }],
     'current-context': current,
   };
@@ -23,10 +23,12 @@ function write(name: string, server: string, current = name): void {
 write('first', 'one');
 write('second', 'two');
 write('without', 'three', '');
+writeFileSync(path('empty'), '');
 
 const rows: readonly (readonly [what: string, kubeconfigs: string, context: string, server: string])[] = [
   ['the first file wins, as in kubectl', list('first', 'second'), 'first', 'https://one'],
   ['a file that does not exist is skipped', list('missing', 'second'), 'second', 'https://two'],
+  ['an empty file is skipped', list('empty', 'second'), 'second', 'https://two'],
   ['the first current context that is set', list('without', 'second'), 'second', 'https://three'],
 ];
 for (const [what, kubeconfigs, context, server] of rows)
@@ -47,3 +49,27 @@ test('an error names the file', async () => {
   await assert.rejects(loadKubeconfig({ kubeconfigs: list('first', 'broken') }), named);
   await assert.rejects(loadKubeconfig({ kubeconfigs: list('missing') }), TransientError);
 });
+
+writeFileSync(path('token'), 'from-file\n');
+const login = `#!/bin/sh\necho "{\\"status\\": {\\"token\\": \\"$(echo "$KUBERNETES_EXEC_INFO" | tr -d '"')\\"}}"\n`;
+writeFileSync(path('login'), login, { mode: 0o755 });
+
+const users: readonly (readonly [what: string, user: object, header: string, expected: RegExp])[] = [
+  ['a relative tokenFile', { tokenFile: 'token' }, 'Authorization', /^Bearer from-file$/],
+  ['as-groups', { as: 'me', 'as-groups': ['a', 'b'] }, 'Impersonate-Group', /^a,b$/],
+  ['as-uid', { as: 'me', 'as-uid': '7' }, 'Impersonate-Uid', /^7$/],
+  ['as-user-extra', { as: 'me', 'as-user-extra': { 'a/b': ['c'] } }, 'Impersonate-Extra-a%2Fb', /^c$/],
+  [
+    'a relative login program that needs the cluster',
+    { exec: { apiVersion: 'v', command: './login', provideClusterInfo: true } },
+    'Authorization',
+    /apiVersion:v,kind:ExecCredential,.*server:https:\/\/one/,
+  ],
+];
+for (const [what, user, header, expected] of users)
+  test(`a user can have ${what}`, async () => {
+    write('user', 'one', 'user', user);
+    const options = { headers: {} as Record<string, string> };
+    await (await loadKubeconfig({ kubeconfigs: list('user', 'second') })).applyToHTTPSOptions(options);
+    assert.match(String(options.headers[header]), expected);
+  });

@@ -15,13 +15,13 @@ export interface KubeconfigChoice {
 
 /** @throws UsageError if a file cannot be read, TransientError if there is none */
 export async function loadKubeconfig({ kubeconfig, kubeconfigs = '' }: KubeconfigChoice): Promise<KubeConfig> {
-  const { KubeConfig } = await import('@kubernetes/client-node');
-  const readFile = (path: string): KubeConfig => read(new KubeConfig(), path);
+  const { KubectlConfig } = await import('./kubectl-config.ts');
+  const readFile = (path: string): KubeConfig => read(new KubectlConfig(), path);
   if (kubeconfig !== undefined) return readFile(kubeconfig);
   const paths = kubeconfigs.split(delimiter).filter((path) => path !== '');
-  if (paths.length === 0) return read(new KubeConfig());
+  if (paths.length === 0) return read(new KubectlConfig());
   const found = paths.filter((path) => existsSync(path));
-  if (found.length > 0) return merge(found.map(readFile), new KubeConfig());
+  if (found.length > 0) return merge(found.map(readFile), new KubectlConfig());
   throw new TransientError(`no kubeconfig found: there is no ${listNames(paths)}`, {
     hint: 'correct KUBECONFIG, or name the file with --kubeconfig',
   });

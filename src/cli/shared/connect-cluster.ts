@@ -11,5 +11,6 @@ export function connectCluster(
   log: ConnectOptions['log'] = () => {},
 ): Promise<Connection> {
   const kubeconfig = file === undefined ? undefined : resolve(io.cwd, file);
-  return connect({ kubeconfig, kubeconfigs: io.env['KUBECONFIG'], context, nowMs: () => performance.now(), log });
+  const { env } = io;
+  return connect({ kubeconfig, kubeconfigs: env['KUBECONFIG'], context, env, nowMs: () => performance.now(), log });
 }

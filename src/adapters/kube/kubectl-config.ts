@@ -1,0 +1,78 @@
+// The library's KubeConfig with what kubectl also supports: empty files, `tokenFile`, all fields of impersonation, and the
+// relative path and the input of a login program.
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import type { OutgoingHttpHeaders } from 'node:http';
+import { basename, dirname, resolve } from 'node:path';
+import { type Cluster, KubeConfig, type User } from '@kubernetes/client-node';
+import { loadAll } from 'js-yaml';
+import { asList, asObject, type JsonObject, objectAt, objectsAt, textAt } from '../../core/std/json.ts';
+
+interface FullUser extends User {
+  readonly tokenFile?: string | undefined;
+  readonly headers?: OutgoingHttpHeaders;
+}
+
+export class KubectlConfig extends KubeConfig {
+  override loadFromFile(path: string): void {
+    const [file] = loadAll(readFileSync(path, 'utf8'));
+    if (file === undefined || file === null) return;
+    super.loadFromFile(path);
+    const written = objectsAt(asObject(file), 'users');
+    this.users = this.users.map((user, index) => complete(user, asObject(written[index]?.['user']), dirname(path)));
+  }
+
+  override async applyToHTTPSOptions(options: Parameters<KubeConfig['applyToHTTPSOptions']>[0]): Promise<void> {
+    const user: FullUser | null = this.getCurrentUser();
+    if (user?.exec) setExecInfo(user.exec, this.getCurrentCluster());
+    await super.applyToHTTPSOptions(options);
+    // Other programs renew the file.
+    const token = user?.tokenFile ? (await readFile(user.tokenFile, 'utf8')).trim() : '';
+    const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };
+    Object.assign((options.headers ??= {}), user?.headers, authorization);
+  }
+}
+
+/** Paths are relative to the folder of the kubeconfig. A command without a folder is looked up in PATH. */
+function complete(user: User, written: JsonObject, folder: string): FullUser {
+  const [tokenFile, command = ''] = [textAt(written, 'tokenFile'), textAt(objectAt(written, 'exec'), 'command')];
+  const exec = basename(command) === command ? user.exec : { ...user.exec, command: resolve(folder, command) };
+  return { ...user, exec, tokenFile: tokenFile && resolve(folder, tokenFile), headers: impersonation(written) };
+}
+
+/** The library sends only the field `as`. */
+function impersonation(user: JsonObject): OutgoingHttpHeaders {
+  const uid = textAt(user, 'as-uid');
+  const extra = Object.entries(objectAt(user, 'as-user-extra'));
+  const headers: readonly (readonly [string, unknown])[] = [
+    ['Impersonate-Group', user['as-groups']],
+    ['Impersonate-Uid', uid ? [uid] : []],
+    ...extra.map(([key, values]) => [`Impersonate-Extra-${encodeURIComponent(key)}`, values] as const),
+  ];
+  const given = headers.filter(([, values]) => asList(values).length > 0);
+  return Object.fromEntries(given.map(([name, values]) => [name, asList(values).map(String)]));
+}
+
+interface Exec {
+  readonly apiVersion?: string;
+  readonly provideClusterInfo?: boolean;
+  env?: readonly { readonly name: string; readonly value: string }[] | null;
+}
+
+/** The library gives the program no terminal, so it is not interactive. */
+function setExecInfo(exec: Exec, cluster: Cluster | null): void {
+  const name = 'KUBERNETES_EXEC_INFO';
+  const spec = { interactive: false, cluster: exec.provideClusterInfo && cluster ? clusterInfo(cluster) : undefined };
+  const value = JSON.stringify({ apiVersion: exec.apiVersion, kind: 'ExecCredential', spec });
+  exec.env = [...(exec.env ?? []).filter((each) => each.name !== name), { name, value }];
+}
+
+function clusterInfo({ server, tlsServerName, skipTLSVerify, caData, caFile, proxyUrl }: Cluster): object {
+  return {
+    server,
+    'tls-server-name': tlsServerName,
+    'insecure-skip-tls-verify': skipTLSVerify,
+    'certificate-authority-data': caFile ? readFileSync(caFile, 'base64') : caData,
+    'proxy-url': proxyUrl,
+  };
+}
