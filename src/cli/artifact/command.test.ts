@@ -150,7 +150,7 @@ test('a list that was signed with replaced keys after their replacement is not s
   }
 });
 
-test('replaced keys stay invalid if someone deletes the newer root', async () => {
+test('replaced keys stay invalid if a thief deletes the newer root', async () => {
   const [folder, job] = [copy(), copy()];
   await artifact(`rotate targets ${signing}`, folder);
   await artifact(`publish --store store --keys ${job}/keys`, folder);

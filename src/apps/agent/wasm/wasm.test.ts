@@ -141,7 +141,7 @@ test(
 );
 
 test('a problem does not show the password in the address', timeLimit, async () => {
-  const it = scene(() => ({ status: 404 }));
+  const it = scene(() => answer(404));
   const fetched = await getModule(it, remoteModule('http://me:secret@m.test/a'));
   assert.match(problemOf(fetched), /^http:\/\/m.test\/a: status 404/);
 });

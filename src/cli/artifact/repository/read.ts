@@ -70,7 +70,7 @@ async function readTrustedRoot(folder: string): Promise<Metadata<Root>> {
   }
 }
 
-/** Writes root.json in the folder of the keys. With an older one, replaced keys are valid again if someone deletes the newer roots. */
+/** Writes root.json in the folder of the keys. With an older one, replaced keys are valid again if a thief deletes the newer roots. */
 export function trustRoot(root: Metadata<Root>, { keys }: StoreFlags, io: Io): void {
   try {
     replaceFile(join(keys, 'root.json'), contentOf(root).text, io);
