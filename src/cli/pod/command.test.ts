@@ -41,8 +41,8 @@ const files: Readonly<Record<string, string>> = {
       },
     ],
   }),
-  // Nine aliases of nine aliases, four times.
-  'aliases.yaml': `a: &a [x]\n${['ab', 'bc', 'cd', 'de'].map(([from, to]) => `${to}: &${to} [${`*${from}, `.repeat(9)}]\n`).join('')}`,
+  // Nine aliases of nine aliases, six times.
+  'aliases.yaml': `a: &a [x]\n${['ab', 'bc', 'cd', 'de', 'ef', 'fg'].map(([from, to]) => `${to}: &${to} [${`*${from}, `.repeat(9)}]\n`).join('')}`,
   'service.yaml': 'kind: Service\nmetadata: {name: x}\n',
   'out.yaml': `${pod.replace('name: web', 'name: ../../web\n  namespace: a_b')}---\nname: x\n`,
   'syntax.yaml': 'kind: Pod\n  metadata: {\n',
@@ -98,7 +98,7 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
   [['simulate', 'pod.yaml', '--kubelet-version', '1.20'], /Allowed choices are 1.33/],
   [['simulate', 'pod.yaml', '--scenario', 'scenario.yaml', '-o', 'yaml', '--at', '1h'], /the pod is deleted by then/],
   [['explain', 'broken.yaml'], /pod-invalid/],
-  [['explain', 'aliases.yaml'], /^aliases.yaml:1:1: error: .*too many aliases \[too-many-aliases\]\n {2}hint: /],
+  [['explain', 'aliases.yaml'], /^aliases.yaml:1:1: error: .*too many aliases and merge keys \[too-many-aliases\]\n {2}hint: /],
 ];
 
 for (const [args, stderr] of invalid) {
@@ -115,6 +115,17 @@ for (const args of [['get'], ['logs', 'web'], ['delete', 'web'], ['exec', 'web',
     const result = await run(...args.slice(0, 1), '--socket', 'none.sock', ...args.slice(1));
     assert.match(result.stderr, /^error: no fairway pod run listens at .*none\.sock\n {2}hint: start one/);
     assert.equal(result.code, 69);
+  });
+
+for (const more of [
+  '      args: [\n      "a"\n    ]\n',
+  "      workingDir: '/a\nb'\n",
+  '  hostNetwork: yes\n',
+  '  terminationGracePeriodSeconds: 9223372036854775807\n',
+])
+  test(`pod simulate reads ${JSON.stringify(more)} as kubectl does`, async () => {
+    const { code, stderr } = await capture(['pod', 'simulate', '--until', '1s', '-'], { cwd, stdin: pod + more });
+    assert.equal(code, 0, stderr);
   });
 
 test('pod explain: a folder is not a manifest', async () => {

@@ -1,8 +1,18 @@
 // Reads Kubernetes manifests for the commands of `fairway pod`: the objects of each document, with the items of Lists,
 // and the line and column of each field. It does not check what the objects are.
 
-import { type Document, isCollection, isNode, LineCounter, parseAllDocuments } from 'yaml';
-import { documentValue } from '../../../core/formats/spec-file/index.ts';
+import {
+  byteText,
+  copyTape,
+  locate,
+  noNode,
+  positionOf,
+  readValue,
+  startOf,
+  type Tape,
+  transformStream,
+  type Value,
+} from '../../../core/formats/manifest/index.ts';
 import { ManifestError, type Problem } from '../../../core/std/errors.ts';
 import { formatFieldPath } from '../../../core/std/field-path.ts';
 import { isObject } from '../../../core/std/json.ts';
@@ -17,8 +27,7 @@ export interface ManifestSource {
   readonly file: string;
   /** Number of the document; the first is 1. */
   readonly index: number;
-  readonly document: Document;
-  readonly lines: LineCounter;
+  readonly tape: Tape;
   readonly object: Fields;
   readonly path: FieldPath;
 }
@@ -33,34 +42,31 @@ export async function readManifests(files: readonly string[], io: Io): Promise<r
 }
 
 function sourcesOf(file: string, text: string): readonly ManifestSource[] {
-  const lines = new LineCounter();
-  const documents = [
-    ...parseAllDocuments(text, { lineCounter: lines, prettyErrors: false, merge: true, logLevel: 'silent' }),
-  ] as readonly Document[];
-  const broken = documents.flatMap(({ errors }) => errors.map((error) => syntaxProblem(file, error, lines)));
-  if (broken.length > 0) throw new ManifestError(broken);
-  return documents.flatMap((document, index) => {
-    const read = documentValue(document);
-    const place = { file, index: index + 1, document, lines };
-    if (read.kind === 'valid') return objectsOf(read.value).map((found) => ({ ...place, ...found }));
-    throw new ManifestError(placed({ ...place, object: {}, path: [] }, read.problems));
+  const documents: { readonly index: number; readonly tape: Tape; readonly value: Value | undefined }[] = [];
+  const { problems } = transformStream(byteText(Buffer.from(text).toString('latin1')), ({ number, tape }) => {
+    documents.push({ index: number, tape: copyTape(tape), value: readValue(tape, 0) });
+    return [];
+  });
+  if (problems.length > 0) throw new ManifestError(problems.map((problem) => ({ ...problem, file })));
+  return documents.flatMap(({ index, tape, value }) => {
+    if (value === undefined) throw new ManifestError([{ ...tooLarge, file, document: index }]);
+    return objectsOf(withNumbers(value)).map((found) => ({ file, index, tape, ...found }));
   });
 }
 
-function syntaxProblem(
-  file: string,
-  error: { readonly message: string; readonly pos: readonly [number, number] },
-  lines: LineCounter,
-): Problem {
-  const { line, col } = lines.linePos(error.pos[0]);
-  return {
-    code: 'yaml-syntax',
-    severity: 'error',
-    message: error.message.replace(/\s+/g, ' '),
-    file,
-    line,
-    column: col,
-  };
+const tooLarge: Problem = {
+  code: 'too-many-aliases',
+  severity: 'error',
+  message: 'the document has more than a million values with its aliases resolved',
+  hint: 'replace the aliases, or leave the document out',
+};
+
+/** Rounds integers above 2^53, such as the longest grace period, because the pod engine computes with numbers. */
+function withNumbers(value: unknown): unknown {
+  if (typeof value === 'bigint') return Number(value);
+  if (Array.isArray(value)) return value.map(withNumbers);
+  if (!isObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, withNumbers(member)]));
 }
 
 /** The object itself, or the items of a list. */
@@ -91,19 +97,13 @@ export function placed(source: ManifestSource, problems: readonly Problem[]): re
   }));
 }
 
-function placeOf(
-  { document, lines }: ManifestSource,
-  path: string,
-): { readonly line?: number; readonly column?: number } {
+function placeOf({ tape }: ManifestSource, path: string): { readonly line: number; readonly column: number } {
   const parts = path.split(/[.[\]]/).filter((part) => part !== '');
-  for (let length = parts.length; length >= 0; length--) {
-    const keys = parts.slice(0, length).map((part) => (/^\d+$/.test(part) ? Number(part) : part));
-    const node = length === 0 ? document.contents : document.getIn(keys, true);
-    if (!isNode(node) || node.range === undefined || node.range === null) continue;
-    const { line, col } = lines.linePos(node.range[0]);
-    return isCollection(node) && length === 0 ? { line, column: 1 } : { line, column: col };
+  for (let length = parts.length; length > 0; length--) {
+    const node = locate(tape, 0, parts.slice(0, length));
+    if (node !== noNode) return positionOf(tape.source.text, startOf(tape, node));
   }
-  return {};
+  return positionOf(tape.source.text, startOf(tape, 0));
 }
 
 export function fields(value: unknown): Fields {

@@ -26,4 +26,4 @@ export {
   type ParsedDocument,
   transformStream,
 } from './stream.ts';
-export { endOf, isMap, isSeq, startOf, type Tape } from './tape.ts';
+export { copyTape, endOf, isMap, isSeq, startOf, type Tape } from './tape.ts';

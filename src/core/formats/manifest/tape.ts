@@ -60,6 +60,11 @@ export function resetTape(tape: Tape, source: ByteText): void {
   tape.anchors = undefined;
 }
 
+/** A copy that stays valid when the tape is reused. */
+export function copyTape(tape: Tape): Tape {
+  return { ...tape, words: tape.words.slice(0, tape.count * stride) };
+}
+
 /** Appends a node without properties and children. Returns its number. */
 export function pushNode(tape: Tape, kind: number, start: number, end: number): number {
   const node = tape.count++;
