@@ -27,6 +27,7 @@ function hookExit({ statements, unknown }: ReturnType<typeof execHookCommand>): 
   return unknown[0] ?? exitOf({ kind: 'supported', statements });
 }
 
+const noIp = 'the value of IP is not in the manifest';
 const scripts: readonly (readonly [
   script: string,
   expected: Readonly<Record<'container' | 'probe' | 'hook', number | string>>,
@@ -37,6 +38,7 @@ const scripts: readonly (readonly [
   ['exit $$CODE', { container: 3, probe: 3, hook: 'unsupported expansion: $$CODE' }],
   ['[ "$LATE" = "$AFTER" ]', { container: 1, probe: 1, hook: 1 }],
   ['exit $(cat /n || echo 4)', { container: 4, probe: 4, hook: 4 }],
+  ['[ -n "$IP" ]', { container: noIp, probe: noIp, hook: noIp }],
   ['echo $(IP)', { container: 'the value of IP is not in the manifest', probe: 0, hook: 'unknown command "IP"' }],
 ];
 

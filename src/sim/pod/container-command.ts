@@ -4,6 +4,7 @@ import { expandKnown, probeCommand, staticEnvironment } from '../../core/pod/con
 import type { Container } from '../../core/pod/lifecycle/index.ts';
 import { type Statement, word } from './process/statement.ts';
 import { type ParsedCommand, parseCommand } from './shell/command.ts';
+import type { OnUnknown } from './shell/mode.ts';
 
 /** The command and arguments of the container itself. */
 export function containerCommand(container: Container): ParsedCommand {
@@ -16,7 +17,7 @@ export function containerCommand(container: Container): ParsedCommand {
     const name = [...environment.unknown].find((unknown) => words.some((text) => text.includes(`$(${unknown})`)));
     return { kind: 'unsupported', reason: `the value of ${name} is not in the manifest` };
   }
-  return withVariables(container, parseCommand(expanded));
+  return parseWithVariables(container, expanded);
 }
 
 /**
@@ -26,13 +27,13 @@ export function containerCommand(container: Container): ParsedCommand {
 export function staysShell({ command = [], args = [] }: Container): boolean {
   const words = [...command, ...args];
   const reasons: string[] = [];
-  parseCommand(words, (reason) => reasons.push(reason));
+  parseCommand(words, { onUnknown: (reason) => reasons.push(reason) });
   const isPipeOrBackground = reasons.some((reason) => /^(?:pipes|background commands) /.test(reason));
   return isPipeOrBackground && !words.some((text) => text.includes('trap'));
 }
 
 export function execProbeCommand(container: Container, command: readonly string[] = []): ParsedCommand {
-  return withVariables(container, parseCommand(probeCommand(container, command)));
+  return parseWithVariables(container, probeCommand(container, command));
 }
 
 /** The kubelet does not expand the commands of hooks. The commands in `unknown` are not simulated. */
@@ -41,19 +42,16 @@ export function execHookCommand(
   command: readonly string[] = [],
 ): { readonly statements: readonly Statement[]; readonly unknown: readonly string[] } {
   const unknown: string[] = [];
-  const parsed = withVariables(
-    container,
-    parseCommand(command, (reason) => unknown.push(reason)),
-  );
+  const parsed = parseWithVariables(container, command, (reason) => unknown.push(reason));
   return parsed.kind === 'supported'
     ? { statements: parsed.statements, unknown }
     : { statements: [{ kind: 'unknown' }], unknown: [parsed.reason] };
 }
 
-function withVariables(container: Container, parsed: ParsedCommand): ParsedCommand {
+function parseWithVariables(container: Container, command: readonly string[], onUnknown?: OnUnknown): ParsedCommand {
+  const { values } = staticEnvironment(container);
+  const parsed = parseCommand(command, { onUnknown, known: new Set(values.keys()) });
   if (parsed.kind === 'unsupported') return parsed;
-  const variables = [...staticEnvironment(container).values].map(
-    ([name, value]): Statement => ({ kind: 'assign', name, value: word(value) }),
-  );
+  const variables = [...values].map(([name, value]): Statement => ({ kind: 'assign', name, value: word(value) }));
   return { kind: 'supported', statements: [...variables, ...parsed.statements] };
 }

@@ -6,7 +6,9 @@ import type { UnsupportedSyntax } from './lex.ts';
 export type OnUnknown = (reason: string) => void;
 
 export interface Mode {
-  readonly onUnknown: OnUnknown | undefined;
+  readonly onUnknown?: OnUnknown | undefined;
+  /** The variables with a known value so far. Without it, as in a scenario, a variable that is not set is empty. */
+  readonly known?: Set<string> | undefined;
   /** As after `set -e`. */
   exitsOnError: boolean;
 }

@@ -5,14 +5,15 @@ import type { Statement, Word } from '../process/statement.ts';
 import { simpleCommand } from './commands.ts';
 import { keywords, type Token, textOf, tokensOf, UnsupportedSyntax } from './lex.ts';
 import { checkDepth, checkLength } from './limits.ts';
-import { exitingOnError, type Mode, type OnUnknown, unknown } from './mode.ts';
+import { exitingOnError, type Mode, unknown } from './mode.ts';
+import { followVariables } from './variables.ts';
 
 /**
  * The statements of a script. Throws UnsupportedSyntax. With `onUnknown`, a command that is not supported becomes the statement
  * `unknown`; only syntax that hides where commands begin and end is still an error.
  */
-export function parseShell(script: string, onUnknown?: OnUnknown, exitsOnError = false): readonly Statement[] {
-  return parseNested(script, 0, { onUnknown, exitsOnError });
+export function parseShell(script: string, mode: Partial<Mode> = {}): readonly Statement[] {
+  return parseNested(script, 0, { exitsOnError: false, ...mode });
 }
 
 /** `depth` is the number of commands around the script. */
@@ -164,12 +165,11 @@ function forLoop(parser: Parser): Statement {
       unknowns.push(unknown(parser, new UnsupportedSyntax(`the number of words in ${token.bare} is unknown`)));
     parser.at++;
   }
+  const assignments = values.map((value): Statement => ({ kind: 'assign', name, value }));
+  if (parser.known !== undefined) followVariables({ kind: 'group', statements: assignments }, parser.known);
   const statements = body(parser);
   // The body is shared, so that loops inside loops do not multiply the program.
-  const passes = values.flatMap((value): readonly Statement[] => [
-    { kind: 'assign', name, value },
-    { kind: 'group', statements },
-  ]);
+  const passes = assignments.flatMap((assignment): readonly Statement[] => [assignment, { kind: 'group', statements }]);
   return { kind: 'group', statements: [...unknowns, ...passes] };
 }
 
@@ -187,10 +187,11 @@ function simple(parser: Parser): Statement {
   if (first.token === 'word' && keywords.includes(first.bare))
     throw new UnsupportedSyntax(`"${first.bare}" is not supported here`);
   try {
-    const { depth, onUnknown } = parser;
+    const { depth, onUnknown, known } = parser;
     const statement = simpleCommand(tokens, (text, exitsOnError = false) =>
-      parseNested(text, depth, { onUnknown, exitsOnError }),
+      parseNested(text, depth, { onUnknown, known, exitsOnError }),
     );
+    if (known !== undefined) followVariables(statement, known);
     parser.exitsOnError ||= /^set -[a-z]*e/.test(tokens.map(textOf).join(' '));
     return statement;
   } catch (error) {
