@@ -2,7 +2,7 @@
 // manifest, if it is simple enough; otherwise a default. `assumptionsOf` lists every use of a default.
 import type { Container, ContainerRole, HookHandler, Pod, Probe, ProbeKind } from '../../core/pod/lifecycle/index.ts';
 import { containerCommand, execHookCommand, execProbeCommand, staysShell } from './container-command.ts';
-import { ignoreSignals, type Statement, serve, statementsOf } from './process/statement.ts';
+import { ignoreSignals, type Statement, serve, statementsOf, waitForever } from './process/statement.ts';
 import { durationMs } from './scenario/duration.ts';
 import type { Scenario, ScenarioAnswers, ScenarioContainer, ScenarioHook, ScenarioRun } from './scenario/format.ts';
 import type { ParsedCommand } from './shell/command.ts';
@@ -31,21 +31,24 @@ export interface Behaviour {
   probe(container: Container, run: number, kind: ProbeKind, spec: Probe): ProbeBehaviour;
   hook(container: Container, run: number, hook: HookName, handler: HookHandler): Program;
   readonly scenario: Scenario;
+  /** Whether the containers share a PID namespace, so that none of their processes is PID 1. */
+  readonly sharesProcesses: boolean;
 }
 
 export type HookName = 'preStop' | 'postStart';
 
 /** The behaviour of a pod in a scenario; an empty scenario is `{}`. */
-export function behaviourOf(scenario: Scenario): Behaviour {
+export function behaviourOf(scenario: Scenario, spec?: Pod['spec']): Behaviour {
   return {
     scenario,
+    sharesProcesses: spec?.['shareProcessNamespace'] === true || spec?.['hostPID'] === true,
     run: (container, role, run) => runBehaviour(container, role, runOf(scenarioOf(scenario, container.name), run)),
-    probe: (container, run, kind, spec) => {
+    probe: (container, run, kind, probe) => {
       const containerScenario = scenarioOf(scenario, container.name);
       return probeBehaviour(
         fullRun(runOf(containerScenario, run)).probes?.[kind] ?? containerScenario?.probes?.[kind],
         container,
-        spec,
+        probe,
       );
     },
     // oxlint-disable-next-line eslint/max-params -- container, run and hook select the scenario's entry; the handler is the default
@@ -112,7 +115,7 @@ function hookAssumptions(container: Container, containerScenario: ScenarioContai
 function runAssumption(container: Container, isRegularInit: boolean): readonly string[] {
   const { name, command } = container;
   const serves = staysShell(container)
-    ? 'its shell ignores the stop signal'
+    ? 'its shell has no handler for the stop signal'
     : 'it runs until its stop signal and then exits with 0';
   const assumed = isRegularInit ? 'it exits with 0 at once' : serves;
   return command === undefined
@@ -158,7 +161,7 @@ function runProgram(container: Container, role: ContainerRole, steps: FullRun['s
   if (steps === 'serve') return serve;
   if (steps === 'deaf') return ignoreSignals;
   if (steps !== undefined) return statementsOf(steps, parseShell);
-  const assumed = staysShell(container) ? ignoreSignals : serve;
+  const assumed = staysShell(container) ? waitForever : serve;
   return supported(containerCommand(container)) ?? (role === 'init' ? [] : assumed);
 }
 

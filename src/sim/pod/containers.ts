@@ -19,7 +19,7 @@ export function startRun(node: Node, effect: RuntimeEffect & { kind: 'startConta
     return node.after('failedStart', () => deliver({ kind: 'failed', call, reason, message }));
   }
   const files = node.files.view(container, instance);
-  const process = createProcess(behaviour.program, files);
+  const process = createProcess(behaviour.program, files, { isPid1: !node.behaviour.sharesProcesses });
   const run: Run = {
     instance,
     container,

@@ -55,7 +55,7 @@ const maxStatements = 1000;
 /** Runs the program to its end at once, and returns its exit code as an answer and its duration in virtual time. */
 function programAnswer(node: Node, run: Run, program: Program): Answer {
   const startMs = node.clock.nowMs;
-  const process = createProcess(program, run.files, maxStatements);
+  const process = createProcess(program, run.files, { maxStatements });
   let nowMs = startMs;
   let progress = process.wake(nowMs);
   while (progress.kind === 'waiting') {

@@ -51,7 +51,7 @@ export function startSimulatedPod(options: SimulatedPodOptions): SimulatedPod {
   const createdAtMs = clock.nowMs;
   const runtime = createRuntime({
     clock,
-    behaviour: behaviourOf(scenario),
+    behaviour: behaviourOf(scenario, manifest.spec),
     delays: delaysOf(policy.timing, manifest.metadata.name),
     observe: (entry) => observeNode(options, entry),
   });

@@ -55,3 +55,16 @@ for (const [name, terminationGracePeriodSeconds, containers, ends, neededSeconds
     assert.equal(seconds(termination.neededMs), neededSeconds);
   });
 }
+
+for (const [field, script, code] of [
+  ['shareProcessNamespace', 'sleep 3600', 143],
+  ['hostPID', 'while true; do sleep 5; done', 143],
+  ['hostPID', 'java | tee log', 143],
+  ['hostPID', stops, 0],
+  ['hostPID', deaf, 137],
+] as const)
+  test(`with ${field}, ${script} ends with ${code}`, () => {
+    const manifest = { metadata: { name: 'p' }, spec: { containers: [container('a', script)], [field]: true } };
+    const result = simulateTermination({ manifest, scenario: {}, policy: policyOf({}) });
+    assert.deepEqual(result.kind === 'drilled' && result.ends.map(({ exit }) => exit?.code), [code]);
+  });

@@ -4,14 +4,15 @@
 //   start ──▶ waiting ──wake──▶ waiting … ──▶ ended
 //                └──signal with a trap──▶ the trap's statements, then it continues where it was
 //
-// As in a container, the process is PID 1 of its namespace: a signal without a trap has no effect, except KILL.
+// As in a container, the process is PID 1 of its namespace: a signal without a trap has no effect, except KILL. In a
+// shared namespace it is not PID 1, and such a signal ends it.
 //
 // A script may wait for days in steps of a millisecond. So its simulation is limited: a loop whose iteration changed
 // nothing waits for a signal or for the change of a file, and a process runs at most `maxStatements`.
 
 import type { FileView } from './files.ts';
 import { done, expand, runSimple, type ShellState } from './simple-statement.ts';
-import type { Statement } from './statement.ts';
+import { type Statement, signalNumber } from './statement.ts';
 
 export interface Exit {
   readonly code: number;
@@ -42,23 +43,29 @@ export interface Process {
   isUncertain(): boolean;
 }
 
+export interface ProcessOptions {
+  readonly maxStatements?: number | undefined;
+  /** Default: true. */
+  readonly isPid1?: boolean;
+}
+
 /** A process that has not started yet. */
 export function createProcess(
   statements: readonly Statement[],
   files: FileView,
-  maxStatements = defaultMaxStatements,
+  options: ProcessOptions = {},
 ): Process {
-  const self = newSelf(files, maxStatements);
+  const self = newSelf(files, options);
   push(self, statements);
   return {
     wake: (nowMs) => advance(self, nowMs),
     signal: (name, nowMs) => receive(self, name, nowMs),
-    ignores: (name) => name !== 'KILL' && trapOf(self, name) === undefined,
+    ignores: (name) => exitBy(self, name) === undefined && trapOf(self, name) === undefined,
     isUncertain: () => self.counts.unknown > 0,
   };
 }
 
-function newSelf(files: FileView, maxStatements: number): Self {
+function newSelf(files: FileView, { maxStatements = defaultMaxStatements, isPid1 = true }: ProcessOptions): Self {
   const self: Self = {
     files,
     traps: new Map(),
@@ -70,6 +77,7 @@ function newSelf(files: FileView, maxStatements: number): Self {
     counts: { statements: 0, waits: 0, reads: 0, changes: 0, unknown: 0 },
     steadyAt: undefined,
     maxStatements,
+    isPid1,
     runUntilWait: (script) => void sequence(self, script).next(),
   };
   return self;
@@ -98,6 +106,7 @@ const noWait: Wait = { ms: 0, holds: false };
 
 interface Self extends ShellState {
   readonly maxStatements: number;
+  readonly isPid1: boolean;
   /** The call stack: the main program, then the traps that are running. */
   readonly frames: Frame[];
   /** Traps that run when the current command has ended. */
@@ -107,7 +116,8 @@ interface Self extends ShellState {
 }
 
 function receive(self: Self, name: string, nowMs: number): Progress {
-  if (name === 'KILL') return { kind: 'ended', exit: { code: 137 } };
+  const exit = exitBy(self, name);
+  if (exit !== undefined) return { kind: 'ended', exit };
   endRepetition(self, nowMs);
   const trap = trapOf(self, name);
   if (trap === undefined) return waiting(self);
@@ -115,6 +125,14 @@ function receive(self: Self, name: string, nowMs: number): Progress {
   if (self.frames.at(-1)?.wait.holds === true) self.pending.push(trap);
   else push(self, trap);
   return self.frames.at(-1)?.untilMs === Number.NEGATIVE_INFINITY ? advance(self, nowMs) : waiting(self);
+}
+
+/** The exit that the signal causes at once. */
+function exitBy({ traps, isPid1 }: Self, signal: string): Exit | undefined {
+  if (signal === 'KILL') return { code: 137 };
+  const number = signalNumber(signal);
+  const hasTrap = (traps.get(signal) ?? traps.get('*') ?? 'default') !== 'default';
+  return isPid1 || hasTrap || number === undefined ? undefined : { code: 128 + number };
 }
 
 function trapOf({ traps }: Self, signal: string): readonly Statement[] | undefined {

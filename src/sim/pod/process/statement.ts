@@ -73,8 +73,11 @@ export const serve: readonly Statement[] = [
   { kind: 'sleep', ms: Number.POSITIVE_INFINITY, holds: false },
 ];
 
+/** Runs without a handler for any signal. */
+export const waitForever: readonly Statement[] = [{ kind: 'sleep', ms: Number.POSITIVE_INFINITY, holds: true }];
+
 /** Runs until KILL and ignores all other signals. */
-export const ignoreSignals: readonly Statement[] = [{ kind: 'sleep', ms: Number.POSITIVE_INFINITY, holds: true }];
+export const ignoreSignals: readonly Statement[] = [{ kind: 'trap', signals: ['*'], does: 'ignore' }, ...waitForever];
 
 function stepStatements(step: Step, shell: Shell): readonly Statement[] {
   if (step.sleep !== undefined) return [{ kind: 'sleep', ms: durationMs(step.sleep), holds: false }];
@@ -115,4 +118,10 @@ const signalNames: Readonly<Record<string, string>> = {
 /** The name without `SIG`: `TERM` for TERM, SIGTERM and 15. */
 export function signalName(text: string): string {
   return signalNames[text] ?? text.replace(/^SIG/, '');
+}
+
+/** The number of a usual stop signal, such as `TERM`. Each of them ends a process that has no handler and is not PID 1. */
+export function signalNumber(name: string): number | undefined {
+  const found = Object.keys(signalNames).find((number) => signalNames[number] === name);
+  return found === undefined ? undefined : Number(found);
 }
