@@ -42,15 +42,17 @@ const scripts: readonly (readonly [
   ['echo $(IP)', { container: 'the value of IP is not in the manifest', probe: 0, hook: 'unknown command "IP"' }],
 ];
 
-test('a shell stays PID 1 above a pipe or a background command, and may have a trap', () => {
+test('a shell stays PID 1 above a pipe, a background command or a last loop, and may have a trap', () => {
   const commands = [
     'java -jar a.jar | tee log',
     'java -jar a.jar & wait',
     'java -jar a.jar',
     'trap x TERM; java & wait',
+    'while true; do ./work; sleep 5; done',
+    'until ./ready; do sleep 1; done; exec java',
   ];
   const results = commands.map((script) => staysShell({ name: 'c', command: ['/bin/sh', '-c', script] }));
-  assert.deepEqual(results, [true, true, false, false]);
+  assert.deepEqual(results, [true, true, false, false, true, false]);
 });
 
 test('variables that double each other do not exhaust the memory', () => {

@@ -21,15 +21,17 @@ export function containerCommand(container: Container): ParsedCommand {
 }
 
 /**
- * Whether a shell stays PID 1, because it runs other programs in a pipe or in the background. It has no handler for its stop
- * signal, so the signal has no effect.
+ * Whether a shell stays PID 1, because it runs other programs in a pipe, in the background, or in a loop at its end. It has
+ * no handler for its stop signal, so the signal has no effect.
  */
 export function staysShell({ command = [], args = [] }: Container): boolean {
   const words = [...command, ...args];
   const reasons: string[] = [];
-  parseCommand(words, { onUnknown: (reason) => reasons.push(reason) });
+  const { kind } = parseCommand(words, { onUnknown: (reason) => reasons.push(reason) });
   const isPipeOrBackground = reasons.some((reason) => /^(?:pipes|background commands) /.test(reason));
-  return isPipeOrBackground && !words.some((text) => text.includes('trap'));
+  const script = words.at(-1) ?? '';
+  const endsWithLoop = kind === 'supported' && /[;\n][ \t]*done\s*$/.test(script) && !script.includes('exec ');
+  return (isPipeOrBackground || endsWithLoop) && !words.some((text) => text.includes('trap'));
 }
 
 export function execProbeCommand(container: Container, command: readonly string[] = []): ParsedCommand {
