@@ -90,6 +90,27 @@ test('the label of a workload must not name a retired or unknown revision', asyn
   }
 });
 
+const unlabelled = pod().replace(', istio.io/rev: 1-25-2', '');
+
+test('a workload without a label needs the revision default in fairway.yml', async () => {
+  const args = ['inject', ...image, '--fleet', put('named.yml', 'revisions: {1-25-2: {}}\n'), '-'];
+  const { code, stderr } = await capture(args, { stdin: unlabelled, cwd: folder });
+  assert.equal(code, 2);
+  assert.match(stderr, /lists no revision "default" \[revision-unknown\]\n.*give --revision/);
+});
+
+for (const [flag, text, stdin, address] of [
+  ['--mesh-config', 'defaultConfig: {discoveryAddress: "istiod.mesh:15012"}', pod(), 'istiod.mesh:15012'],
+  ['--mesh-config', 'defaultConfig: {concurrency: 1}', pod(), 'istiod-1-25-2.istio-system.svc:15012'],
+  ['--fleet', 'revisions: {default: {discoveryAddress: "other:15012"}}', unlabelled, 'other:15012'],
+] as const)
+  test(`with ${flag} ${text}, configuration and certificates come from ${address}`, async () => {
+    const { stdout } = await capture(['inject', ...image, flag, put('address.yml', text), '-'], { stdin, cwd: folder });
+    const env = new Map(proxyIn(stdout).env.map(({ name, value }) => [name, value]));
+    assert.equal(env.get('CA_ADDR'), address);
+    assert.ok(env.get('PROXY_CONFIG')?.includes(`"discoveryAddress":"${address}"`));
+  });
+
 test('-o json and -o yaml convert every document', async () => {
   const stdin = `${service}---\n${pod()}`;
   const json = await capture(['inject', ...image, '-o', 'json', '-'], { stdin, cwd: folder });

@@ -14,6 +14,7 @@ import {
   parseInjector,
 } from '../../core/sidecar/inject/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
+import { asObject, isObject, textAt } from '../../core/std/json.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { systemFailure } from '../shared/system-error.ts';
@@ -71,7 +72,10 @@ function parsed(texts: InjectorTexts, { template, values, meshConfig }: InjectFl
 
 function textsFor(revision: string, { template, values, mesh }: Files, setting: Setting): InjectorTexts {
   const data = template === undefined ? undefined : configMapData(template);
-  const discovery = discoveryOf(revision, setting.fleet);
+  const meshText = mesh === undefined ? '{}' : (configMapData(mesh)?.['mesh'] ?? mesh);
+  const given = discoveryIn(meshText);
+  const discovery = given ?? discoveryOf(revision, setting.fleet);
+  const keepsMesh = given !== undefined || (mesh !== undefined && setting.flags.compat === 'istio');
   const config = template === undefined ? defaultConfigText() : (data?.['config'] ?? asConfig(template));
   return {
     config,
@@ -79,20 +83,32 @@ function textsFor(revision: string, { template, values, mesh }: Files, setting: 
       values === undefined
         ? (data?.['values'] ?? ownValues(revision, discovery, setting))
         : (configMapData(values)?.['values'] ?? values),
-    mesh:
-      mesh === undefined
-        ? JSON.stringify({ defaultConfig: { discoveryAddress: discovery } })
-        : (configMapData(mesh)?.['mesh'] ?? mesh),
+    mesh: keepsMesh ? meshText : withDiscovery(meshText, discovery),
   };
+}
+
+function discoveryIn(meshText: string): string | undefined {
+  const mesh = mapOf(meshText);
+  const proxyConfig = asObject(mesh?.['defaultConfig'] ?? mesh?.['default_config']);
+  return textAt(proxyConfig, 'discoveryAddress') ?? textAt(proxyConfig, 'discovery_address');
+}
+
+/** An invalid mesh configuration stays as it is, so that its parser reports it. */
+function withDiscovery(meshText: string, discoveryAddress: string): string {
+  const mesh = mapOf(meshText);
+  const key = mesh?.['default_config'] === undefined ? 'defaultConfig' : 'default_config';
+  const proxyConfig = mesh?.[key] ?? {};
+  if (mesh === undefined || !isObject(proxyConfig)) return meshText;
+  return JSON.stringify({ ...mesh, [key]: { ...proxyConfig, discoveryAddress } });
 }
 
 function discoveryOf(revision: string, fleet: Fleet | undefined): string {
   const suffix = revision === '' || revision === 'default' ? '' : `-${revision}`;
-  return fleet?.revisions?.get(revision)?.discoveryAddress ?? `istiod${suffix}.istio-system.svc:15012`;
+  return fleet?.revisions?.get(revisionName(revision))?.discoveryAddress ?? `istiod${suffix}.istio-system.svc:15012`;
 }
 
 function ownValues(revision: string, discovery: string, { flags, fleet }: Setting): string {
-  const image = flags.proxyImage ?? fleet?.revisions?.get(revision)?.proxyImage;
+  const image = flags.proxyImage ?? fleet?.revisions?.get(revisionName(revision))?.proxyImage;
   if (image === undefined) {
     throw new UsageError(`the proxy's image of revision ${revisionName(revision)} is not known`, {
       hint: 'give --proxy-image, --template, or revisions.<name>.proxyImage in fairway.yml',

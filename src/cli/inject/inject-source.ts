@@ -15,7 +15,7 @@ import {
 } from '../../core/sidecar/inject/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, type JsonValue, textAt, valueAt } from '../../core/std/json.ts';
-import { type KindTable, revisionKey, templatePath } from '../../core/workload/index.ts';
+import { type KindTable, revisionKey, revisionName, templatePath } from '../../core/workload/index.ts';
 import type { Source } from '../mutate/sources.ts';
 import type { InjectFlags } from './flags.ts';
 import { refusalWarnings } from './namespace-rules.ts';
@@ -131,13 +131,16 @@ function excludedNamespace(object: JsonObject, { flags, fleet, kinds }: InjectSt
   return fleet?.exclude.some(({ matches }) => matches(namespace)) === true ? namespace : undefined;
 }
 
-/** Reports a label with a revision that `--revision` does not accept either. */
+/** Reports a revision that `--revision` does not accept either. A workload without a label has the revision `default`. */
 function isRefused(object: JsonObject, { source, document, state: { flags, fleet, kinds, problems } }: Place): boolean {
-  const label = revisionLabelOf(object, kinds) ?? '';
-  const trouble = flags.revision !== undefined || label === '' ? undefined : revisionTrouble(label, fleet);
+  const revision = flags.revision ?? revisionLabelOf(object, kinds) ?? '';
+  // These two files name the control plane.
+  if (revision === '' && flags.template !== undefined && flags.meshConfig !== undefined) return false;
+  const trouble = revisionTrouble(revisionName(revision), fleet);
   if (trouble === undefined) return false;
   const message = `${nameOf(object)}: ${trouble.message}`;
-  problems.push({ ...trouble, severity: 'error', message, file: source.name, document });
+  const more = revision === '' ? { hint: 'label the workload with fairway mutate first, or give --revision' } : {};
+  problems.push({ ...trouble, ...more, severity: 'error', message, file: source.name, document });
   return true;
 }
 
