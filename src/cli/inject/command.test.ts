@@ -122,6 +122,16 @@ test('-o json and -o yaml convert every document', async () => {
   assert.match(yaml.stdout, /^apiVersion: v1\nkind: Pod\n/);
 });
 
+test('the case of fields does not matter in userVolume and userVolumeMount, but it does in the pod', async () => {
+  const stdin = pod(`
+  annotations:
+    sidecar.istio.io/userVolume: '{"wasm": {"configmap": {"name": "module"}}}'
+    sidecar.istio.io/userVolumeMount: '{"wasm": {"mountpath": "/w", "readonly": true}}'`);
+  const { stdout } = await capture(['inject', ...image, '-'], { stdin: `${stdin}  hostpid: 5\n`, cwd: folder });
+  assert.match(stdout, /- configMap:\n +name: module\n +name: wasm\n/);
+  assert.match(stdout, /- mountPath: \/w\n +name: wasm\n +readOnly: true\n/);
+});
+
 test('each item of a List is injected', async () => {
   const list = { apiVersion: 'v1', kind: 'List', items: [readYaml(service), readYaml(pod())] };
   const { stdout } = await capture(['inject', ...image, '-'], { stdin: JSON.stringify(list), cwd: folder });

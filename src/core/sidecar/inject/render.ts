@@ -26,7 +26,7 @@ import { proxyImage, proxyInitImage } from './image.ts';
 import { strategicMerge } from './merge.ts';
 import { type Mesh, proxyConfigOf } from './mesh.ts';
 import type { InjectRequest } from './params.ts';
-import { normalize } from './schema/normalize.ts';
+import { normalize, templateOutput } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
 
 export interface Rendered {
@@ -56,7 +56,7 @@ export function render(input: RenderInput): Rendered {
   for (const name of chosenTemplates(request, input.pod)) {
     const patch = renderOne(request, name, data);
     if (request.compat === 'fairway') joinProxies(template, patch);
-    template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, '') : merge(template, clone(patch));
+    template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, templateOutput) : merge(template, clone(patch));
     first = false;
     moveOwnProxy(input, template, pod);
     pod = merge(pod, patch);
@@ -121,7 +121,7 @@ function hasDirectives(value: JsonValue): boolean {
 }
 
 function merge(pod: JsonObject, patch: JsonObject): JsonObject {
-  return normalize(wholePod(), strategicMerge(wholePod(), pod, patch), '');
+  return normalize(wholePod(), strategicMerge(wholePod(), pod, patch), templateOutput);
 }
 
 /** Moves the user's own istio-proxy from `containers` to `initContainers` if the template creates it there. */

@@ -8,7 +8,10 @@ import { InjectError } from '../error.ts';
 import { canonicalQuantity } from './quantity.ts';
 
 /** The path of a value. It is only formatted for errors, because most pods have none. */
-type Place = string | { readonly parent: Place; readonly key: string | number };
+type Place = string | typeof templateOutput | { readonly parent: Place; readonly key: string | number };
+
+/** The path of a pod that a template has written. Istio reads it with encoding/json, which ignores the case of fields. */
+export const templateOutput = Symbol('template output');
 
 /** Returns a new object in canonical form. @throws InjectError with the path of a value that has a wrong type */
 export function normalize(type: Type, value: JsonValue | undefined, path: Place): JsonObject {
@@ -16,13 +19,21 @@ export function normalize(type: Type, value: JsonValue | undefined, path: Place)
   if (!isObject(value)) throw mismatch(path, 'an object', value);
   const result: JsonObject = {};
   for (const key in value) {
-    const field = type.fields.get(key);
+    const field = type.fields.get(key) ?? fieldInOtherCase(type, key, path);
     const member = value[key] ?? null;
-    const normalized = field === undefined || member === null ? undefined : normalizeField(field, member, path);
-    if (normalized !== undefined) result[key] = normalized;
+    if (field === undefined || member === null) continue;
+    const normalized = normalizeField(field, member, path);
+    if (normalized !== undefined) result[field.name] = normalized;
   }
   for (const field of type.required) if (result[field.name] === undefined) addZero(result, field);
   return result;
+}
+
+function fieldInOtherCase(type: Type, key: string, path: Place): Field | undefined {
+  if (typeof path === 'object') return fieldInOtherCase(type, key, path.parent);
+  if (path !== templateOutput) return undefined;
+  const lower = key.toLowerCase();
+  return [...type.fields.values()].find(({ name }) => name.length === key.length && name.toLowerCase() === lower);
 }
 
 function defaults(type: Type): JsonObject {
@@ -149,6 +160,7 @@ function mismatch(path: Place, expected: string, value: JsonValue): InjectError 
 
 function formatPath(place: Place): string {
   if (typeof place === 'string') return place;
+  if (place === templateOutput) return '';
   const { parent, key } = place;
   const outer = formatPath(parent);
   if (typeof key === 'number') return `${outer}[${key}]`;
