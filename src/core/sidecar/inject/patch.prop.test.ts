@@ -46,6 +46,17 @@ test('adding a container before others is one operation', () => {
   ]);
 });
 
+test('an item with a name keeps the fields that the compared values lack', () => {
+  const names = fc.shuffledSubarray(['a', 'b', 'c', 'd']);
+  const listOf = (list: readonly string[]) => list.map((name) => ({ name }));
+  fc.assert(
+    fc.property(names, names, (from, to) => {
+      const itemOf = (name: string): JsonValue => (from.includes(name) ? { name, future: name } : { name });
+      assert.deepEqual(applyPatch(from.map(itemOf), diff(listOf(from), listOf(to))), to.map(itemOf));
+    }),
+  );
+});
+
 const tokens: readonly (readonly [key: string, token: string])[] = [
   ['istio.io/rev', 'istio.io~1rev'],
   ['a~b', 'a~0b'],

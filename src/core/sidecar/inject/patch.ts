@@ -1,11 +1,13 @@
 // Computes the difference of two JSON values as RFC 6902 operations, and applies such operations. In lists, the items
 // that are equal at the start and at the end are matched first, so that an added item is one operation.
+// Items with a name are moved, so that they keep the fields that the compared values lack.
 import { InvariantError } from '../../std/errors.ts';
-import { isObject, type JsonObject, type JsonValue, put, sameJson } from '../../std/json.ts';
+import { isObject, type JsonObject, type JsonValue, nameOf, put, sameJson } from '../../std/json.ts';
 import { escapeSegment, unescapeSegment } from '../../std/json-pointer.ts';
 
 export type PatchOperation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: JsonValue }
+  | { readonly op: 'move'; readonly from: string; readonly path: string }
   | { readonly op: 'remove'; readonly path: string };
 
 /** The operations that change `from` to `to`. */
@@ -41,15 +43,52 @@ function diffLists(from: readonly JsonValue[], to: readonly JsonValue[], path: s
   for (let i = 0; i < start; i++) operations.push(...diff(from[i] ?? null, to[i] ?? null, `${path}/${i}`));
   const tail: PatchOperation[] = [];
   const [oldEnd, newEnd] = [from.length - end, to.length - end];
-  const common = Math.min(oldEnd, newEnd);
-  for (let i = start; i < common; i++) operations.push(...diff(from[i] ?? null, to[i] ?? null, `${path}/${i}`));
-  for (let i = oldEnd - 1; i >= newEnd; i--) operations.push({ op: 'remove', path: `${path}/${i}` });
-  for (let i = oldEnd; i < newEnd; i++) operations.push({ op: 'add', path: `${path}/${i}`, value: to[i] ?? null });
+  const [old, wanted] = [from.slice(start, oldEnd), to.slice(start, newEnd)];
+  const pathOf = (index: number) => `${path}/${start + index}`;
+  const isByName = old.length > 0 && old.every(isNamed) && wanted.every(isNamed);
+  operations.push(...(isByName ? diffByName(old, wanted, pathOf) : diffByPosition(old, wanted, pathOf)));
   for (let i = 0; i < end; i++) {
     const [a, b] = [from[oldEnd + i] ?? null, to[newEnd + i] ?? null];
     tail.push(...diff(a, b, `${path}/${newEnd + i}`));
   }
   return [...operations, ...tail];
+}
+
+type PathOf = (index: number) => string;
+
+function isNamed(item: JsonValue): item is JsonObject {
+  return isObject(item) && typeof item['name'] === 'string';
+}
+
+function diffByPosition(from: readonly JsonValue[], to: readonly JsonValue[], pathOf: PathOf): PatchOperation[] {
+  const operations: PatchOperation[] = [];
+  const common = Math.min(from.length, to.length);
+  for (let i = 0; i < common; i++) operations.push(...diff(from[i] ?? null, to[i] ?? null, pathOf(i)));
+  for (let i = from.length - 1; i >= common; i--) operations.push({ op: 'remove', path: pathOf(i) });
+  for (let i = common; i < to.length; i++) operations.push({ op: 'add', path: pathOf(i), value: to[i] ?? null });
+  return operations;
+}
+
+function diffByName(from: readonly JsonObject[], to: readonly JsonObject[], pathOf: PathOf): PatchOperation[] {
+  const operations: PatchOperation[] = [];
+  const unmatched = Map.groupBy(from, nameOf);
+  const sources = to.map((item) => unmatched.get(nameOf(item))?.shift());
+  const kept = new Set(sources);
+  for (let i = from.length - 1; i >= 0; i--) if (!kept.has(from[i])) operations.push({ op: 'remove', path: pathOf(i) });
+  // The items that follow those which are already in their place.
+  const rest = from.filter((item) => kept.has(item));
+  for (const [i, value] of to.entries()) {
+    const source = sources[i];
+    if (source === undefined) {
+      operations.push({ op: 'add', path: pathOf(i), value });
+      continue;
+    }
+    const distance = rest.indexOf(source);
+    rest.splice(distance, 1);
+    if (distance > 0) operations.push({ op: 'move', from: pathOf(i + distance), path: pathOf(i) });
+    operations.push(...diff(source, value, pathOf(i)));
+  }
+  return operations;
 }
 
 /** Items with the same name are treated as one item that has changed. */
@@ -58,12 +97,15 @@ function sameItem(a: JsonValue | undefined, b: JsonValue | undefined): boolean {
   return sameJson(a, b);
 }
 
-/** Applies operations to a value in place and returns it. @throws InvariantError if a path does not exist */
+/**
+ * Applies operations to a value in place and returns it. A `move` must stay within one list.
+ * @throws InvariantError if a path does not exist
+ */
 export function applyPatch(target: JsonValue, operations: readonly PatchOperation[]): JsonValue {
   let root = target;
   for (const operation of operations) {
     if (operation.path === '') {
-      if (operation.op !== 'remove') root = operation.value;
+      if ('value' in operation) root = operation.value;
       continue;
     }
     const tokens = operation.path.slice(1).split('/').map(unescapeSegment);
@@ -84,9 +126,10 @@ function applyOne(parent: JsonValue | undefined, key: string, operation: PatchOp
   if (Array.isArray(parent)) {
     const at = key === '-' ? parent.length : Number(key);
     if (operation.op === 'add') parent.splice(at, 0, operation.value);
+    else if (operation.op === 'move') parent.splice(at, 0, ...parent.splice(Number(operation.from.split('/').at(-1)), 1));
     else if (operation.op === 'replace') parent[at] = operation.value;
     else parent.splice(at, 1);
-  } else if (isObject(parent)) {
+  } else if (isObject(parent) && operation.op !== 'move') {
     if (operation.op === 'remove') delete parent[key];
     else put(parent, key, operation.value);
   } else throw new InvariantError(`a patch to ${operation.path}, which has no parent`);
