@@ -332,6 +332,21 @@ test("a user's mutator that changes what a built-in mutator changes is the user'
   assert.match(stderr, /mutator "own" changes .*stamped-at, which another mutator changes too \(own\.yaml\)/);
 });
 
+for (const [operation, warns] of [
+  ['{op: add, path: /metadata/annotations, value: {b: c}}', true],
+  ['{op: add, path: /spec/tolerations, value: [{key: b}]}', true],
+  ['{op: add, path: /metadata/annotations, value: {a: c, b: c}}', false],
+  ['{op: add, path: /metadata/annotations/b~1c, value: c}', false],
+  ['{op: replace, path: /metadata/annotations, value: {b: c}}', false],
+] as const)
+  test(`the patch ${operation} ${warns ? 'warns' : 'does not warn'} of what it removes`, async () => {
+    const cwd = folderWith({ 'own.yaml': `name: own\npatch: [${operation}]\n` });
+    const stdin =
+      'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n  namespace: shop\n  annotations: {a: b}\nspec:\n  tolerations: [{key: a}]\n';
+    const { code, stderr } = await capture([...revision, '--mutator', 'own.yaml'], { stdin, cwd });
+    assert.deepEqual([code, stderr.includes('[patch-replaces]')], [0, warns], stderr);
+  });
+
 test('a declared patch for a missing item of a list is an error', async () => {
   const cwd = folderWith({
     'item.yaml': 'name: item\npatch:\n- {op: add, path: /spec/containers/0, value: {name: x}}\n',

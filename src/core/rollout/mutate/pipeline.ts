@@ -9,6 +9,7 @@ import {
   type Value,
 } from '../../formats/manifest/index.ts';
 import { InvariantError, UsageError } from '../../std/errors.ts';
+import { isObject } from '../../std/json.ts';
 import { pointerSegments } from '../../std/json-pointer.ts';
 import { type Mutator, type PatchOperation, pointerOf, type Remark, type Verdict } from './mutator.ts';
 import type { State, Subject } from './subject.ts';
@@ -37,7 +38,7 @@ export function runMutators(mutators: readonly Mutator[], subject: Subject): Mut
     const verdict = mutator.applies(subject);
     if (verdict.kind === 'applies') {
       remarks.push(...verdict.remarks);
-      failures.push(...addPatch(tree, mutator, subject));
+      failures.push(...addPatch(tree, mutator, subject, remarks));
     } else if (verdict.kind === 'fails') failures.push(verdict);
     else {
       skipped.push(mutator.name);
@@ -58,8 +59,8 @@ function checkedPatch(mutator: Mutator, subject: Subject): readonly PatchOperati
   return operations;
 }
 
-/** Adds the operations to the tree. Returns a failure for each `test` operation that fails. */
-function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject): readonly Failure[] {
+/** Adds the operations to the tree. Adds warnings to `remarks`, and returns a failure for each `test` operation that fails. */
+function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remarks: Remark[]): readonly Failure[] {
   const failures: Failure[] = [];
   const base = mutator.target === 'template' ? pointerSegments(subject.template) : [];
   for (const operation of checkedPatch(mutator, subject)) {
@@ -70,7 +71,10 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject): reado
     if (lost !== undefined) failures.push(lost);
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
     else if (list !== undefined) addItem(tree, base.concat(list), { mutator, operation, present });
-    else if (changes(operation, present)) addOperation(tree, base.concat(path), { mutator, operation, present });
+    else if (changes(operation, present)) {
+      addOperation(tree, base.concat(path), { mutator, operation, present });
+      if (mutator.origin !== undefined) remarks.push(...replacementWarnings({ mutator, operation, present }));
+    }
   }
   return failures;
 }
@@ -96,6 +100,20 @@ interface PlannedOperation {
   readonly mutator: Mutator;
   readonly operation: PatchOperation;
   readonly present: Value | undefined;
+}
+
+/** In JSON Patch, `add` replaces a map or list that exists. Its author rarely means that. */
+function replacementWarnings({ mutator, operation, present }: PlannedOperation): readonly Remark[] {
+  if (operation.op !== 'add' || !losesMembers(present, operation.value)) return [];
+  const message = `mutator "${mutator.name}": add replaces ${operation.path}, and so removes what it contains`;
+  const hint = 'add one key with its own path, or one item with /-; to replace everything, use op: replace';
+  return [{ severity: 'warning', code: 'patch-replaces', message, hint }];
+}
+
+function losesMembers(present: Value | undefined, value: Value): boolean {
+  if (Array.isArray(present) && Array.isArray(value))
+    return present.some((item) => !value.some((other) => sameValue(item, other)));
+  return isObject(present) && isObject(value) && Object.keys(present).some((key) => !Object.hasOwn(value, key));
 }
 
 /** A new map is added member by member, so that several mutators can add members to the same new parent. */
