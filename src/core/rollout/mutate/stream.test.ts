@@ -67,6 +67,15 @@ const invalid: readonly (readonly [name: string, text: string, code: string])[] 
     `x0: &x0 {a: b}\n${merges.join('')}${head}      labels:\n        <<: *x19\n`,
     'too-many-aliases',
   ],
+  ...(
+    [
+      ['a chain of 4,000 merges', 4000, '{<<: *x, a: b}'],
+      ['merges in values that double at each step', 40, '{a: {<<: *x}, b: {<<: *x}}'],
+    ] as const
+  ).map(([name, length, map]) => {
+    const lines = Array.from({ length }, (_, i) => `x${i + 1}: &x${i + 1} ${map.replaceAll('*x', `*x${i}`)}\n`);
+    return [name, `x0: &x0 {a: b}\n${lines.join('')}${head}      labels: {}\n`, 'too-many-aliases'] as const;
+  }),
   ['twenty thousand aliases', `x: &x y\n${head}      labels:\n${many}`, 'too-many-aliases'],
   [
     'a label before a merge key that has it',
