@@ -64,7 +64,7 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
   [['simulate', 'service.yaml'], /neither a pod nor a workload/],
   [['simulate', 'two.yaml'], /several pods: web, api\n {2}hint: choose one with --name/],
   [['simulate', 'two.yaml', '--name', 'x'], /no pod x\n {2}hint: there are: web, api/],
-  [['simulate', 'syntax.yaml'], /^syntax.yaml:\d+:\d+: error: .*\[yaml-syntax\]/],
+  [['simulate', 'syntax.yaml'], /^syntax.yaml:\d+:\d+: error: .*\[yaml-invalid\]/],
   [
     ['simulate', 'broken.yaml'],
     /broken.yaml:10:\d+: error: spec.containers\[0\].livenessProbe.successThreshold: Invalid value: 2: must be 1 \[pod-invalid\]\n/,
@@ -88,7 +88,7 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
   [['run', 'out.yaml'], /metadata.name: Invalid value: "\.\.\/\.\.\/web".*\n {2}hint: lower-case/],
   [['run', 'out.yaml'], /metadata.namespace: Invalid value: "a_b"/],
   [['run', 'out.yaml'], /out.yaml:\d+:\d+: error: document 2: kind: Required value/],
-  [['run', 'syntax.yaml'], /^syntax.yaml:\d+:\d+: error: .*\[yaml-syntax\]/],
+  [['run', 'syntax.yaml'], /^syntax.yaml:\d+:\d+: error: .*\[yaml-invalid\]/],
   [['simulate', 'pod.yaml', '--scenario', 'text-scenario.yaml'], /^text-scenario.yaml:1:1: error: Invalid input/],
   [['simulate', 'pod.yaml', '--scenario', 'nope.yaml'], /there is no nope.yaml/],
   [['simulate', 'pod.yaml', '--at', '3s'], /--at needs -o yaml/],
@@ -98,7 +98,10 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
   [['simulate', 'pod.yaml', '--kubelet-version', '1.20'], /Allowed choices are 1.33/],
   [['simulate', 'pod.yaml', '--scenario', 'scenario.yaml', '-o', 'yaml', '--at', '1h'], /the pod is deleted by then/],
   [['explain', 'broken.yaml'], /pod-invalid/],
-  [['explain', 'aliases.yaml'], /^aliases.yaml:1:1: error: .*too many aliases and merge keys \[too-many-aliases\]\n {2}hint: /],
+  [
+    ['explain', 'aliases.yaml'],
+    /^aliases.yaml:1:1: error: .*too many aliases and merge keys \[too-many-aliases\]\n {2}hint: /,
+  ],
 ];
 
 for (const [args, stderr] of invalid) {
