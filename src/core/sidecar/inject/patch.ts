@@ -126,7 +126,8 @@ function applyOne(parent: JsonValue | undefined, key: string, operation: PatchOp
   if (Array.isArray(parent)) {
     const at = key === '-' ? parent.length : Number(key);
     if (operation.op === 'add') parent.splice(at, 0, operation.value);
-    else if (operation.op === 'move') parent.splice(at, 0, ...parent.splice(Number(operation.from.split('/').at(-1)), 1));
+    else if (operation.op === 'move')
+      parent.splice(at, 0, ...parent.splice(Number(operation.from.split('/').at(-1)), 1));
     else if (operation.op === 'replace') parent[at] = operation.value;
     else parent.splice(at, 1);
   } else if (isObject(parent) && operation.op !== 'move') {

@@ -56,7 +56,8 @@ export function render(input: RenderInput): Rendered {
   for (const name of chosenTemplates(request, input.pod)) {
     const patch = renderOne(request, name, data);
     if (request.compat === 'fairway') joinProxies(template, patch);
-    template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, templateOutput) : merge(template, clone(patch));
+    template =
+      first && !hasDirectives(patch) ? normalize(wholePod(), patch, templateOutput) : merge(template, clone(patch));
     first = false;
     moveOwnProxy(input, template, pod);
     pod = merge(pod, patch);
