@@ -1,5 +1,5 @@
 // Public API of the simulated pod.
-export { assumptionsOf } from './behaviour.ts';
+export { assumptionsOf } from './assumptions.ts';
 export { createVirtualClock } from './clock.ts';
 export { hookDurationOf } from './hook-duration.ts';
 export { apiObject } from './output/api.ts';

@@ -175,3 +175,8 @@ function sum(text: string): Piece {
   }));
   return { kind: 'sum', terms };
 }
+
+/** Whether a shell may make several words of one: outside of quotes it has braces, a pattern, a variable or a command. */
+export function mayExpand(source: string): boolean {
+  return /[{*?[$]/.test(source.replaceAll(/\\.|'[^']*'|"(?:[^"\\]|\\.)*"/gs, ''));
+}

@@ -3,7 +3,7 @@
 // and /dev/null, and the commands of `commands.ts`. Everything else throws UnsupportedSyntax.
 import type { Statement, Word } from '../process/statement.ts';
 import { simpleCommand } from './commands.ts';
-import { keywords, type Token, textOf, tokensOf, UnsupportedSyntax } from './lex.ts';
+import { keywords, mayExpand, type Token, textOf, tokensOf, UnsupportedSyntax } from './lex.ts';
 import { checkDepth, checkLength } from './limits.ts';
 import { exitingOnError, type Mode, unknown } from './mode.ts';
 import { followVariables } from './variables.ts';
@@ -171,11 +171,6 @@ function forLoop(parser: Parser): Statement {
   // The body is shared, so that loops inside loops do not multiply the program.
   const passes = assignments.flatMap((assignment): readonly Statement[] => [assignment, { kind: 'group', statements }]);
   return { kind: 'group', statements: [...unknowns, ...passes] };
-}
-
-/** Whether a shell may make several words of one: outside of quotes it has braces, a pattern, a variable or a command. */
-function mayExpand(source: string): boolean {
-  return /[{*?[$]/.test(source.replaceAll(/\\.|'[^']*'|"(?:[^"\\]|\\.)*"/gs, ''));
 }
 
 function simple(parser: Parser): Statement {
