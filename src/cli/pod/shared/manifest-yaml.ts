@@ -4,6 +4,8 @@
 import {
   byteText,
   copyTape,
+  duplicateHint,
+  duplicateKeys,
   locate,
   noNode,
   positionOf,
@@ -47,11 +49,25 @@ function sourcesOf(file: string, text: string): readonly ManifestSource[] {
     documents.push({ index: number, tape: copyTape(tape), value: readValue(tape, 0) });
     return [];
   });
-  if (problems.length > 0) throw new ManifestError(problems.map((problem) => ({ ...problem, file })));
+  const all = [...problems, ...documents.flatMap(({ tape }) => duplicateProblems(tape))];
+  if (all.length > 0) throw new ManifestError(all.map((problem) => ({ ...problem, file })));
   return documents.flatMap(({ index, tape, value }) => {
     if (value === undefined) throw new ManifestError([{ ...tooLarge, file, document: index }]);
     return objectsOf(withNumbers(value)).map((found) => ({ file, index, tape, ...found }));
   });
+}
+
+/** The duplicate keys of all mappings, also of those in lists. */
+function duplicateProblems(tape: Tape): readonly Problem[] {
+  const nodes = Array.from({ length: tape.count }, (_, node) => node);
+  const duplicates = nodes.flatMap((node) => duplicateKeys(tape, node).filter(({ map }) => map === node));
+  return duplicates.map(({ key, text }) => ({
+    code: 'yaml-duplicate-key',
+    severity: 'error',
+    message: `the key ${JSON.stringify(text)} is duplicated`,
+    hint: duplicateHint,
+    ...positionOf(tape.source.text, startOf(tape, key)),
+  }));
 }
 
 const tooLarge: Problem = {
