@@ -2,7 +2,7 @@
 // manifest, if it is simple enough; otherwise a default. `assumptionsOf` lists every use of a default.
 import type { Container, ContainerRole, HookHandler, Pod, Probe, ProbeKind } from '../../core/pod/lifecycle/index.ts';
 import { containerCommand, execHookCommand, execProbeCommand, staysShell } from './container-command.ts';
-import { ignoreSignals, type Statement, serve, statementsOf } from './process/statement.ts';
+import { ignoreSignals, type Statement, serve, statementsOf, waitForever } from './process/statement.ts';
 import { durationMs } from './scenario/duration.ts';
 import type { Scenario, ScenarioAnswers, ScenarioContainer, ScenarioHook, ScenarioRun } from './scenario/format.ts';
 import type { ParsedCommand } from './shell/command.ts';
@@ -31,21 +31,24 @@ export interface Behaviour {
   probe(container: Container, run: number, kind: ProbeKind, spec: Probe): ProbeBehaviour;
   hook(container: Container, run: number, hook: HookName, handler: HookHandler): Program;
   readonly scenario: Scenario;
+  /** Whether the containers share a PID namespace, so that none of their processes is PID 1. */
+  readonly sharesProcesses: boolean;
 }
 
 export type HookName = 'preStop' | 'postStart';
 
 /** The behaviour of a pod in a scenario; an empty scenario is `{}`. */
-export function behaviourOf(scenario: Scenario): Behaviour {
+export function behaviourOf(scenario: Scenario, spec?: Pod['spec']): Behaviour {
   return {
     scenario,
+    sharesProcesses: spec?.['shareProcessNamespace'] === true || spec?.['hostPID'] === true,
     run: (container, role, run) => runBehaviour(container, role, runOf(scenarioOf(scenario, container.name), run)),
-    probe: (container, run, kind, spec) => {
+    probe: (container, run, kind, probe) => {
       const containerScenario = scenarioOf(scenario, container.name);
       return probeBehaviour(
         fullRun(runOf(containerScenario, run)).probes?.[kind] ?? containerScenario?.probes?.[kind],
         container,
-        spec,
+        probe,
       );
     },
     // oxlint-disable-next-line eslint/max-params -- container, run and hook select the scenario's entry; the handler is the default
@@ -60,77 +63,11 @@ export function behaviourOf(scenario: Scenario): Behaviour {
   };
 }
 
-/**
- * One sentence for each default that the simulation uses, because neither the scenario nor the manifest defines the
- * behaviour.
- */
-export function assumptionsOf(pod: Pick<Pod, 'spec'>, scenario: Scenario): readonly string[] {
-  const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
-  const all = [...initContainers, ...containers, ...ephemeralContainers];
-  const known = new Set([...all.map(({ name }) => name), ...containersAddedBy(scenario)]);
-  const unknown = Object.keys(scenario.containers ?? {}).filter((name) => !known.has(name));
-  return [
-    ...unknown.map((name) => `the scenario describes a container ${name}, which the pod does not have`),
-    ...all.flatMap((container) => containerAssumptions(container, initContainers.includes(container), scenario)),
-  ];
-}
-
-function containersAddedBy(scenario: Scenario): readonly string[] {
-  return (scenario.events ?? []).flatMap((event) =>
-    event.do === 'add-ephemeral-container' ? [event.container.name] : [],
-  );
-}
-
-function containerAssumptions(container: Container, isInit: boolean, scenario: Scenario): readonly string[] {
-  const containerScenario = scenarioOf(scenario, container.name);
-  const runs = runsOf(containerScenario);
-  const isRegularInit = isInit && container.restartPolicy !== 'Always';
-  const run = runs.length === 0 ? runAssumption(container, isRegularInit) : [];
-  const probes = (['startup', 'liveness', 'readiness'] as const).flatMap((kind) => {
-    const command = container[`${kind}Probe`]?.exec?.command;
-    const inScenario =
-      containerScenario?.probes?.[kind] !== undefined ||
-      runs.some((entry) => fullRun(entry).probes?.[kind] !== undefined);
-    if (command === undefined || inScenario) return [];
-    return commandAssumption(execProbeCommand(container, command), `${container.name}: ${kind} probe`, 'it succeeds');
-  });
-  return [...run, ...probes, ...hookAssumptions(container, containerScenario)];
-}
-
-function hookAssumptions(container: Container, containerScenario: ScenarioContainer | undefined): readonly string[] {
-  return (['postStart', 'preStop'] as const).flatMap((hook) => {
-    const command = container.lifecycle?.[hook]?.exec?.command;
-    if (command === undefined || containerScenario?.hooks?.[hook] !== undefined) return [];
-    const unknown = execHookCommand(container, command).unknown.slice(0, 1);
-    const subject = `${container.name}: ${hook} hook`;
-    return unknown.flatMap((reason) =>
-      commandAssumption({ kind: 'unsupported', reason }, subject, 'this command takes no time'),
-    );
-  });
-}
-
-function runAssumption(container: Container, isRegularInit: boolean): readonly string[] {
-  const { name, command } = container;
-  const serves = staysShell(container)
-    ? 'its shell ignores the stop signal'
-    : 'it runs until its stop signal and then exits with 0';
-  const assumed = isRegularInit ? 'it exits with 0 at once' : serves;
-  return command === undefined
-    ? [`${name}: the manifest has no command; assuming that ${assumed}`]
-    : commandAssumption(containerCommand(container), name, assumed);
-}
-
-function commandAssumption(parsed: ParsedCommand, subject: string, assumed: string): readonly string[] {
-  return parsed.kind === 'unsupported'
-    ? [`${subject}: cannot simulate its command (${parsed.reason}); assuming that ${assumed}`]
-    : [];
-}
-
-function scenarioOf({ containers = {} }: Scenario, container: string): ScenarioContainer | undefined {
+export function scenarioOf({ containers = {} }: Scenario, container: string): ScenarioContainer | undefined {
   return Object.hasOwn(containers, container) ? containers[container] : undefined;
 }
 
-function runsOf(container: ScenarioContainer | undefined): readonly ScenarioRun[] {
+export function runsOf(container: ScenarioContainer | undefined): readonly ScenarioRun[] {
   return container?.runs ?? (container?.run === undefined ? [] : [container.run]);
 }
 
@@ -142,7 +79,7 @@ function runOf(container: ScenarioContainer | undefined, run: number): ScenarioR
 type FullRun = Exclude<ScenarioRun, string | readonly unknown[]>;
 
 /** A run in its long form: `serve` and a list of steps are short forms of `{ steps }`. */
-function fullRun(run: ScenarioRun | undefined): FullRun {
+export function fullRun(run: ScenarioRun | undefined): FullRun {
   if (run === undefined) return {};
   return typeof run === 'string' || Array.isArray(run) ? { steps: run } : run;
 }
@@ -158,7 +95,7 @@ function runProgram(container: Container, role: ContainerRole, steps: FullRun['s
   if (steps === 'serve') return serve;
   if (steps === 'deaf') return ignoreSignals;
   if (steps !== undefined) return statementsOf(steps, parseShell);
-  const assumed = staysShell(container) ? ignoreSignals : serve;
+  const assumed = staysShell(container) ? waitForever : serve;
   return supported(containerCommand(container)) ?? (role === 'init' ? [] : assumed);
 }
 

@@ -1,5 +1,5 @@
-// The injectors of a cluster: all mutating webhooks that API servers call for new pods and whose selectors contain one
-// of the mesh's labels.
+// The injectors of a cluster: the mutating webhooks of revisions that API servers call for new pods and whose selectors
+// contain one of the mesh's labels.
 import { compareCodePoints } from '../../std/order.ts';
 import {
   injectionKey,
@@ -58,16 +58,18 @@ const krisprName = 'krispr.fairway.dev';
 /** The injectors, in the order in which API servers call them. */
 export function injectorsOf(configurations: readonly Configuration[]): readonly Injector[] {
   const ordered = [...configurations].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-  return ordered.flatMap(({ metadata, webhooks = [] }) =>
-    webhooks.filter(isInjector).map(({ name, namespaceSelector, objectSelector }) => ({
+  return ordered.flatMap(({ metadata, webhooks = [] }) => {
+    const revision = metadata.labels?.[revisionKey] ?? metadata.labels?.['fairway.dev/revision'];
+    const own = webhooks.filter((webhook) => revision !== undefined || isOfRevision(webhook));
+    return own.filter(isInjector).map(({ name, namespaceSelector, objectSelector }) => ({
       configuration: metadata.name,
       webhook: name,
-      revision: metadata.labels?.[revisionKey] ?? metadata.labels?.['fairway.dev/revision'] ?? metadata.name,
+      revision: revision ?? metadata.name,
       tag: metadata.labels?.[revisionTagKey],
       namespaceSelector,
       objectSelector,
-    })),
-  );
+    }));
+  });
 }
 
 /**
@@ -98,7 +100,7 @@ export function revisionBehind(injectors: readonly Injector[], label: string): s
 }
 
 /** All revisions and tags in the selectors, sorted. */
-export function namedRevisions(injectors: readonly Injector[]): readonly string[] {
+export function namedRevisions(injectors: readonly (Injector | Webhook)[]): readonly string[] {
   const selectors = injectors.flatMap(({ namespaceSelector, objectSelector }) => [namespaceSelector, objectSelector]);
   const named = selectors.flatMap((selector) => {
     const expressions = (selector?.matchExpressions ?? []).filter(
@@ -108,6 +110,11 @@ export function namedRevisions(injectors: readonly Injector[]): readonly string[
     return [...expressions.flatMap(({ values = [] }) => values), ...(label === undefined ? [] : [label])];
   });
   return [...new Set(named)].sort(compareCodePoints);
+}
+
+/** For configurations without a revision label. Webhooks of other programs may select by the mesh's labels, too. */
+function isOfRevision(webhook: Webhook): boolean {
+  return namedRevisions([webhook]).length > 0 || webhook.name.endsWith('sidecar-injector.istio.io');
 }
 
 function isInjector(webhook: Webhook): boolean {
