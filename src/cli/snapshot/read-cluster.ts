@@ -89,7 +89,7 @@ async function readKnown(
 async function readNodes(cluster: ApiServer): Promise<Pick<ClusterInventory, 'oldestNode' | 'nodesCreatedMs'>> {
   const created = (node: unknown): string => (node as Named).metadata.creationTimestamp ?? '';
   const times = (await list<string>(cluster, '/api/v1/nodes', metadataOnly, created)).toSorted();
-  return { oldestNode: times[0], nodesCreatedMs: times.flatMap((time) => parseTimestamp(time) ?? []) };
+  return { oldestNode: times.find(Boolean), nodesCreatedMs: times.flatMap((time) => parseTimestamp(time) ?? []) };
 }
 
 interface Found {
