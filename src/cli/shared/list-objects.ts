@@ -4,7 +4,7 @@ import { asList, asObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { sendRequest } from './send-request.ts';
 
-/** Lists of this type have no managedFields either. */
+/** The media type for a list of only metadata. `list` also empties its managedFields. */
 export const metadataOnly = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
 
 export interface Named {
@@ -98,7 +98,7 @@ function isNamed(item: unknown): boolean {
 const needsRight = 'the account needs the right to list it';
 
 /** Whether a list has failed because the account may not read it. */
-export function isForbidden(error: unknown): boolean {
+export function isForbidden(error: unknown): error is TransientError {
   return error instanceof TransientError && error.hint === needsRight;
 }
 

@@ -1,10 +1,10 @@
 // Finds the objects that lose the pods of a workload with another revision. A snapshot has only the result, without labels of pods.
 import { selectingOf } from '../../core/admission/injectors/index.ts';
 import type { InventoryWorkload } from '../../core/rollout/inventory/index.ts';
-import { TransientError } from '../../core/std/errors.ts';
 import { type Labels, lostSelections, type ProxyVersions, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Io } from '../shared/io.ts';
+import { isForbidden } from '../shared/list-objects.ts';
 import { writeLine } from '../shared/print.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
 
@@ -18,7 +18,7 @@ export type FindLost = (
 /** An account that may not list these objects gets a warning. */
 export async function readLostFinder(cluster: ApiServer, versions: ProxyVersions, io: Io): Promise<FindLost> {
   const objects = await readSelecting(cluster).catch((error: unknown) => {
-    if (!(error instanceof TransientError && error.message.includes('HTTP 403'))) throw error;
+    if (!isForbidden(error)) throw error;
     writeLine(io.stderr, `warning: the snapshot lacks the objects that select pods by revision: ${error.message}`);
     return [];
   });
