@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { KubeConfig } from '@kubernetes/client-node';
 import { UsageError } from '../../core/std/errors.ts';
-import { clusterOf, connect } from './connect.ts';
+import { connect, serverUrlOf } from './connect.ts';
 
 interface Shape {
   readonly server?: string;
@@ -39,7 +39,7 @@ const valid: readonly (readonly [what: string, shape: Shape, context: string | u
 ];
 for (const [what, shape, context, url] of valid) {
   test(`${what}: ${url}`, () => {
-    assert.equal(clusterOf(config(shape), context).url.href, url);
+    assert.equal(serverUrlOf(config(shape), context).href, url);
   });
 }
 
@@ -59,7 +59,7 @@ const invalid: readonly (readonly [
 for (const [what, shape, context, message, hint] of invalid) {
   test(`${what} is an error`, () => {
     assert.throws(
-      () => clusterOf(config(shape), context),
+      () => serverUrlOf(config(shape), context),
       (error) => error instanceof UsageError && message.test(error.message) && hint.test(error.hint ?? ''),
     );
   });
@@ -114,5 +114,5 @@ test('the default configuration of the library is treated as a missing kubeconfi
     { name: 'cluster', server: 'http://localhost:8080', skipTLSVerify: false },
     { name: 'user' },
   );
-  assert.throws(() => clusterOf(kubeConfig, undefined), /no kubeconfig found/);
+  assert.throws(() => serverUrlOf(kubeConfig, undefined), /no kubeconfig found/);
 });

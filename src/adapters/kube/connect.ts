@@ -51,7 +51,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
 }
 
 function serverOf(config: KubeConfig, { context, env = {} }: ConnectOptions): Server {
-  const { url } = clusterOf(config, context);
+  const url = serverUrlOf(config, context);
   const behindProxy = chooseProxy(config, proxyFor(url, env));
   const read = async (): Promise<RequestOptions> => {
     const applied: RequestOptions = {};
@@ -66,7 +66,10 @@ function serverOf(config: KubeConfig, { context, env = {} }: ConnectOptions): Se
   return { url, options: () => (reading ??= read().finally(() => (reading = undefined))) };
 }
 
-/** Returns whether there is a proxy. A pod reaches its own cluster directly: its HTTPS_PROXY is for the address in `--config`. */
+/**
+ * Sets the proxy of the current cluster, unless the kubeconfig names one, and returns whether it has a proxy. A pod reaches its own
+ * cluster directly: its HTTPS_PROXY is for the address in `--config`.
+ */
 function chooseProxy(config: KubeConfig, ofEnvironment: string | undefined): boolean {
   const cluster = config.getCurrentCluster();
   if (cluster === null || config.getCurrentContext() === 'inClusterContext') return false;
@@ -79,7 +82,7 @@ function chooseProxy(config: KubeConfig, ofEnvironment: string | undefined): boo
 const libraryDefault = { context: 'loaded-context', server: 'http://localhost:8080' };
 
 /** The API server of a context; undefined means the current context. @throws UsageError, TransientError without a kubeconfig */
-export function clusterOf(config: KubeConfig, context: string | undefined): { readonly url: URL } {
+export function serverUrlOf(config: KubeConfig, context: string | undefined): URL {
   if (
     config.getCurrentContext() === libraryDefault.context &&
     config.getCurrentCluster()?.server === libraryDefault.server
@@ -102,7 +105,7 @@ export function clusterOf(config: KubeConfig, context: string | undefined): { re
     throw new UsageError(`the server in the kubeconfig does not use TLS: ${shown}`, {
       hint: 'credentials would be sent unencrypted; to allow that, set insecure-skip-tls-verify: true for this cluster',
     });
-  return { url };
+  return url;
 }
 
 function noKubeconfig(): TransientError {
