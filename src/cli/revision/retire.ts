@@ -29,7 +29,7 @@ export async function runRetire(revision: string, flags: StatesFlags, io: Io): P
 function editFleet(path: string, revision: string, states: ClusterStates, io: Io): void {
   const unread = unreadClusters(states);
   if (unread !== undefined)
-    throw new UsageError(unread, { hint: `${unreadHint}, or check each cluster and edit ${path} by hand` });
+    throw new UsageError(unread, { hint: `${unreadHint}. Or check each cluster and edit ${path} by hand` });
   // If fairway.yml lists one revision, it must list all.
   const added =
     states.shared.fleet.revisions === undefined ? revisionsOf(states).filter((name) => name !== revision) : [];

@@ -32,7 +32,8 @@ export function unreadClusters({ unasked }: ClusterStates): string | undefined {
   return unasked.length === 0 ? undefined : `fairway.yml lists ${listNames(unasked)}, which the command did not read`;
 }
 
-export const unreadHint = 'use --all-contexts, with contexts that have the names of the clusters';
+export const unreadHint =
+  'use --all-contexts and name each context after its cluster (for a single cluster, use --cluster)';
 
 /**
  * Prints what uses the revision, and returns whether anything does.

@@ -47,7 +47,7 @@ export function relabelCommand(namespace: string, revision: string, labels: Labe
 
 /** `relabelCommand` with what to check first, for programs whose user may not read the objects that depend on the label. */
 export function relabelHint(namespace: string, revision: string, labels: Labels | undefined): string {
-  const unless = 'unless discoverySelectors, NetworkPolicies or Gateways select the namespace by it';
-  const gateways = `after each Gateway there has its own label ${revisionKey}`;
-  return `change the label, ${unless}, and only ${gateways}: ${relabelCommand(namespace, revision, labels)}`;
+  const selectors = 'no discoverySelectors, NetworkPolicies or Gateways select the namespace by it';
+  const gateways = `each Gateway there has its own label ${revisionKey}`;
+  return `change the label, but only if ${selectors}, and ${gateways}: ${relabelCommand(namespace, revision, labels)}`;
 }
