@@ -18,7 +18,7 @@ interface Place {
 }
 
 interface After extends Pick<Destination, 'revision' | 'image'> {
-  /** Those of a new pod, whose label can be a revision tag or missing. A pod that moves in place gets `revision` as its label. */
+  /** The labels of a new pod, whose revision label may be a tag or missing. Default, for a move in place: `revision` is the label. */
   readonly labels?: Labels;
 }
 

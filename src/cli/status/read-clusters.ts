@@ -58,7 +58,7 @@ function warn(context: string, message: string, io: Io): void {
 interface Choice {
   readonly shared: RolloutFiles;
   readonly flags: StatesFlags;
-  /** Loses the chosen cluster. */
+  /** `rulesOf` removes the chosen cluster from it. */
   readonly unasked: Set<string>;
 }
 

@@ -93,7 +93,7 @@ function ownerRules({ kinds }: InstallOptions, types: readonly WatchedType[]): r
     { group: '', resource: 'namespaces' },
     ...types.map(({ group, plural: resource }) => ({ group, resource })),
   ];
-  // The selector of a ReplicaSet without an owner is read by itself.
+  // The selector of a ReplicaSet without a Deployment is read by itself.
   const replicaSets = { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['get'] };
   return [...rulesByGroup(watched), replicaSets, ...rulesByGroup(kinds)];
 }
