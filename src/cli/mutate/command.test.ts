@@ -493,3 +493,36 @@ test('standard input can arrive in many chunks', async () => {
   const { stdout } = await capture(revision, { stdin: text });
   assert.equal(stdout, `${labelled}---\n`.repeat(20_000));
 });
+
+test('JSON values in a row may contain the escapes that kubectl writes', async () => {
+  const stdin = '{"a": "x \\u0026\\u0026 y \\u003e z"}\n{"b": 1}\n';
+  const { code, stdout } = await capture(revision, { stdin });
+  assert.deepEqual([code, stdout], [0, stdin]);
+});
+
+for (const command of [
+  ['mutate', '--strict'],
+  [...revision, '--strict'],
+  ['admission', 'manifests', '--image', 'x'],
+])
+  test(`${command.join(' ')} warns without --cluster if the clusters differ`, async () => {
+    const warns = async (eu: string, ...flags: string[]) => {
+      const cwd = folderWith({
+        'rollouts.yml': 'production: {1-25-2: 100}',
+        'fairway.yml': `clusters: {eu: ${eu}, us: {}}`,
+      });
+      const { stderr } = await capture([...command, ...flags], { cwd, stdin: deployment });
+      return stderr.includes('cluster-unknown');
+    };
+    const own = '{exclude: [shop]}';
+    assert.deepEqual([await warns(own), await warns(own, '--cluster', 'us'), await warns('{}')], [true, false, false]);
+  });
+
+test('a Namespace in the input keeps its labels from --namespaces', async () => {
+  const namespace = (labels: string) =>
+    `apiVersion: v1\nkind: Namespace\nmetadata: {name: shop, labels: {${labels}}}\n`;
+  const cwd = folderWith({ 'ns.yaml': namespace('istio.io/dataplane-mode: ambient') });
+  const stdin = `${namespace('team: a')}---\n${deployment}`;
+  const { code, stdout } = await capture([...revision, '--namespaces', 'ns.yaml'], { cwd, stdin });
+  assert.deepEqual([code, stdout], [0, stdin]);
+});

@@ -4,6 +4,7 @@ import { type Inventory, joinInventories, withOwners } from '../../core/rollout/
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
+import { clustersDiffer } from '../shared/unnamed-cluster.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
@@ -14,8 +15,7 @@ export function clustersToPlan(fleet: Fleet, { clusters }: ReadInventory): reado
   if (listed.some(([name]) => clusters.has(name)))
     return [...new Set([...clusters.keys(), ...listed.map(([name]) => name)])];
   if (clusters.size > 0) return [...clusters.keys()];
-  const differ = listed.some(([, { rollouts, exclude }]) => rollouts !== undefined || exclude.length > 0);
-  return differ ? listed.map(([name]) => name) : [];
+  return clustersDiffer(fleet) ? listed.map(([name]) => name) : [];
 }
 
 interface Target {

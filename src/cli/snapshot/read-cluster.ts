@@ -99,10 +99,14 @@ interface Found {
   readonly ownerLabel: string | undefined;
 }
 
+/** Kubernetes accepts any 64-bit number, which would make the snapshot invalid. Manifests yield a bigint for large ones. */
+const maxGraceSeconds = 2 ** 31 - 1;
+
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
   const { metadata, spec, status } = workload;
   const identity = identityOf(workload);
+  const grace = spec?.template?.spec?.terminationGracePeriodSeconds;
   return {
     namespace,
     ...identity,
@@ -116,7 +120,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       installedWith: installedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
-      graceSeconds: spec?.template?.spec?.terminationGracePeriodSeconds,
+      graceSeconds: grace === undefined ? undefined : Math.min(Math.max(Number(grace), 0), maxGraceSeconds),
     }),
   };
 }

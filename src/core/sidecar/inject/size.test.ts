@@ -53,6 +53,16 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
     { annotations: { 'example.com/a': 'x'.repeat(200_000) } },
     /^injected$/,
   ],
+  [
+    'lists of volumes and mounts for the proxy',
+    {
+      annotations: {
+        'sidecar.istio.io/userVolume': JSON.stringify(many(2, (i) => ({ name: `v${i}`, emptyDir: {} }))),
+        'sidecar.istio.io/userVolumeMount': JSON.stringify(many(2, (i) => ({ name: `v${i}`, mountPath: `/v${i}` }))),
+      },
+    },
+    /^injected$/,
+  ],
   ['some templates', { annotations: templates(5) }, /^injected$/],
   ['100,000 containers', { containers: many(100_000, () => ({ name: 'c', image: 'x' })) }, tooLarge],
   ['50,000 ports', { containers: [{ name: 'app', ports: many(50_000, (i) => ({ containerPort: i })) }] }, tooLarge],
@@ -65,6 +75,39 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
     tooLarge,
   ],
   ['a label of 1 MB', { labels: { app: 'x'.repeat(1_000_000) } }, tooLarge],
+  [
+    'a probe whose header grows in JSON',
+    {
+      containers: [
+        {
+          name: 'app',
+          livenessProbe: { httpGet: { port: 1, httpHeaders: [{ name: 'a', value: '<'.repeat(900_000) }] } },
+        },
+      ],
+    },
+    tooLarge,
+  ],
+  ['a label of control characters', { labels: { app: '\x01'.repeat(200_000) } }, tooLarge],
+  [
+    'a quantity of 100,000 digits',
+    { containers: [{ name: 'app', resources: { limits: { cpu: '1'.repeat(100_000) } } }] },
+    /quantity/,
+  ],
+  [
+    'a few aliases',
+    { annotations: { 'proxy.istio.io/config': 'proxyMetadata: \n  A: &s text\n  B: *s' } },
+    /^injected$/,
+  ],
+  [
+    'many aliases of a long text',
+    { annotations: { 'proxy.istio.io/config': `x: &s ${'x'.repeat(9000)}\ny: [${'*s,'.repeat(100)}]` } },
+    /aliases repeat more than 50000 characters/,
+  ],
+  [
+    'a text that a template makes into many fields',
+    { annotations: { 'sidecar.istio.io/userVolume': JSON.stringify(many(6000, () => ({}))) } },
+    tooLarge,
+  ],
   [
     'a deep annotation',
     { annotations: { 'sidecar.istio.io/userVolume': deep } },
