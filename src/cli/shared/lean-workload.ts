@@ -21,7 +21,7 @@ export interface Workload extends Named {
     readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };
     readonly template?: {
       readonly metadata?: Partial<Named['metadata']>;
-      readonly spec?: { readonly hostNetwork?: boolean; readonly terminationGracePeriodSeconds?: number };
+      readonly spec?: { readonly hostNetwork?: boolean; readonly terminationGracePeriodSeconds?: number | bigint };
     };
   };
   readonly status?: {

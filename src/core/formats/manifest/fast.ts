@@ -2,30 +2,33 @@
 // subset of YAML's block style, which nearly all manifests use, and returns -1 for everything else: anchors and aliases
 // in flow style or of keys, tags, explicit keys, tabs, explicit indentation, unusual continuation lines, forbidden
 // characters, and errors. The complete parser then parses the document. A test checks that both write the same tape.
-import { parseFlow } from './flow.ts';
-import { skipDouble, skipSingle } from './quoted-scalar.ts';
+
 import {
-  assignAnchor,
   carriage,
-  closeDeeperThan,
   colon,
   dash,
   dot,
-  endOfLine,
   endsWord,
-  enterMap,
-  enterSeq,
-  finishPending,
   hash,
   newline,
-  newScan,
-  nextLine,
-  restOfLine,
-  type Scan,
   skipOrdinary,
   space,
   special,
   startsPlain,
+} from './characters.ts';
+import { parseFlow } from './flow.ts';
+import { skipDouble, skipSingle } from './quoted-scalar.ts';
+import {
+  assignAnchor,
+  closeDeeperThan,
+  endOfLine,
+  enterMap,
+  enterSeq,
+  finishPending,
+  newScan,
+  nextLine,
+  restOfLine,
+  type Scan,
 } from './scan.ts';
 import { endOf, kinds, pushNode, setProperties, type Tape } from './tape.ts';
 import { scanBlockScalar, scanPlain } from './unquoted-scalar.ts';

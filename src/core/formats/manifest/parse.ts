@@ -2,10 +2,10 @@
 // creates the problems for syntax errors and for templates that were not rendered.
 import type { Problem } from '../../std/errors.ts';
 import { type ByteString, type ByteText, hasTextAt, positionOf } from './bytes.ts';
+import { isBlank } from './characters.ts';
 import { parseComplete } from './complete.ts';
 import { parseFast } from './fast.ts';
 import { parseFlow } from './flow.ts';
-import { isBlank } from './scan.ts';
 import { endOf, kindOf, kinds, resetTape, startOf, type Tape } from './tape.ts';
 
 /** The parser that was used, or what is wrong with the document. */

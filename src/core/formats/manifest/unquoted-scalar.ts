@@ -3,20 +3,16 @@ import {
   carriage,
   colon,
   dash,
-  endOfLine,
   endsWord,
-  firstText,
   hash,
   isBlank,
-  lineAfter,
   newline,
-  restOfLine,
-  type Scan,
   skipOrdinary,
   space,
   special,
   tab,
-} from './scan.ts';
+} from './characters.ts';
+import { endOfLine, firstText, lineAfter, restOfLine, type Scan } from './scan.ts';
 import { closeNode, kinds, pushNode } from './tape.ts';
 
 /** Parses a plain scalar with its continuation lines. */
