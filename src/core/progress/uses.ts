@@ -12,6 +12,7 @@ import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, dataplaneModeKey, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
+import { replaceHint } from './replace-hint.ts';
 
 export interface Use {
   /** Absent for rollouts.yml, and if only one cluster was read. */
@@ -46,8 +47,10 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
   const hintFor = labelHintFinder(inventory);
+  const holds = effectiveHolds(cluster);
   const workloads = inventory.workloads.flatMap((workload) => {
-    const use = workloadUse(revision, workload, hintFor);
+    const isHeld = holds.get(workload.namespace)?.revision === revision;
+    const use = workloadUse(revision, workload, hintFor, isHeld);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
@@ -129,15 +132,19 @@ function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory,
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function workloadUse(revision: string, workload: InventoryWorkload, hintFor: LabelHint) {
-  const ofPods = runningUse(revision, workload) ?? templateUse(revision, workload, hintFor);
+function workloadUse(revision: string, workload: InventoryWorkload, hintFor: LabelHint, isHeld: boolean) {
+  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload, hintFor);
   return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
 }
 
-function runningUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
+function runningUse(
+  revision: string,
+  workload: InventoryWorkload,
+  isHeld: boolean,
+): Pick<Use, 'how' | 'remedy'> | undefined {
   const { running = {}, renewing = {} } = workload;
   const pods = running[revision] ?? 0;
-  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload) };
+  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, isHeld) };
   const moved = renewing[revision] ?? 0;
   if (moved > 0)
     return {
@@ -145,7 +152,7 @@ function runningUse(revision: string, workload: InventoryWorkload): Pick<Use, 'h
       remedy:
         workload.revision === revision
           ? 'deploy it with `fairway mutate`, because new pods still request this revision'
-          : 'replace the pods, for example with `kubectl rollout restart`',
+          : replaceHint(workload),
     };
   return undefined;
 }
@@ -183,7 +190,9 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): P
 }
 
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
-function remedyFor({ namespace, kind, outsideMesh }: InventoryWorkload): string {
+function remedyFor({ namespace, kind, outsideMesh }: InventoryWorkload, isHeld = false): string {
   if (kind === 'Gateway') return unreachedHint('gateway');
-  return outsideMesh ? unreachedHint('own-proxy') : `fairway move -n ${namespace}, or replace the pods`;
+  if (outsideMesh) return unreachedHint('own-proxy');
+  if (isHeld) return `wait for the end of the hold, or ask its owner to run: ${releaseCommand(namespace)}`;
+  return `fairway move -n ${namespace}, or replace the pods`;
 }

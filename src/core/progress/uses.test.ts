@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { defaultFleet as fleet } from '../rollout/fleet/index.ts';
+import type { InventoryWorkload } from '../rollout/inventory/index.ts';
+import { parseRollouts } from '../rollout/spec/index.ts';
+import { type ClusterState, usesOf } from './index.ts';
+
+const [older, newer] = ['1-25-2', '1-26-0'];
+
+function remedy(given: Partial<InventoryWorkload>, holds: ClusterState['holds'] = new Map()): string {
+  const rollouts = parseRollouts(`production: {${newer}: 100}`, { fleet });
+  assert.ok(rollouts.kind === 'valid');
+  const inventory = {
+    revisions: new Map([older, newer].map((name) => [name, {}])),
+    namespaces: [],
+    workloads: [{ namespace: 'shop', kind: 'Deployment', name: 'a', pods: 1, outsideMesh: false, ...given }],
+  };
+  return usesOf(older, [{ name: '', inventory, rollouts: rollouts.value, fleet, holds }]).at(-1)?.remedy ?? '';
+}
+
+for (const [workload, expected] of [
+  [{ kind: 'Deployment' }, /kubectl rollout restart/],
+  [{ kind: 'Deployment', stuck: 'paused' }, /^kubectl rollout resume, then .*kubectl rollout restart/],
+  [{ kind: 'StatefulSet', stuck: 'on-delete' }, /^delete the pods one by one/],
+  [{ kind: 'StatefulSet', stuck: 'partition' }, /partition to 0, then /],
+  [{ kind: 'ReplicaSet' }, /^delete the pods one by one/],
+  [{ kind: 'ReplicationController' }, /^delete the pods one by one/],
+  [{ kind: 'Job' }, /after the Job has ended/],
+  [{ kind: 'CronJob' }, /after the Job has ended/],
+  [{ kind: 'Pod' }, /^recreate the pod/],
+] as const)
+  test(`the remedy for moved pods of ${JSON.stringify(workload)} replaces them`, () => {
+    assert.match(remedy({ ...workload, running: { [newer]: 1 }, renewing: { [older]: 1 } }), expected);
+  });
+
+test('the remedy for held pods is the end of the hold', () => {
+  const holds = new Map([['shop', { namespace: 'shop', revision: older, untilMs: 1, because: '' }]]);
+  assert.match(remedy({ running: { [older]: 1 } }, holds), /fairway hold release -n shop$/);
+});
