@@ -129,7 +129,9 @@ function logged(cluster: ApiServer, log: Log): ApiServer {
     send: async (request) => {
       const response = await cluster.send(request).catch((error: unknown) => ({ status: 503, body: String(error) }));
       const isExpected = response.status < 300 || response.status === (request.method === 'GET' ? 404 : 409);
-      if (!isExpected) log.error({ answer: response.body }, 'cannot use the Lease');
+      const hint =
+        response.status === 404 ? 'create the namespace of the Lease, or name another one with --namespace' : undefined;
+      if (!isExpected) log.error({ answer: response.body, hint }, 'cannot use the Lease');
       return response;
     },
   };
