@@ -1,7 +1,14 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
 import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { injectedRevision, type Labels, relabelHint, revisionKey, revisionName } from '../../core/workload/index.ts';
+import {
+  injectedRevision,
+  type Labels,
+  namespaceLabelCause,
+  relabelHint,
+  revisionKey,
+  revisionName,
+} from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-pod.ts';
 import { sendTo } from './pod-client.ts';
@@ -89,7 +96,7 @@ export async function sourceOf(
     };
   const labels = await readNamespaceLabels(cluster, namespace);
   return {
-    because: 'the label of the namespace says so',
+    because: `${namespaceLabelCause} says so`,
     hint: relabelHint(namespace, revision, labels),
   };
 }

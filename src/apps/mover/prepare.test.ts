@@ -72,13 +72,17 @@ for (const [namespaceLabels, change] of [
   test(`a pod cannot move to a revision that its namespace overrides: ${JSON.stringify(namespaceLabels)}`, async () => {
     const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false, namespaceLabels });
     assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
-    const [text = '', command] = prepared.refusal.hint?.split(': ') ?? [];
-    assert.match(
-      text,
-      /^check that b-2 is installed, then change the label, .*discoverySelectors.*Gateway there has its own label/,
-    );
-    assert.equal(command, `kubectl label namespace shop ${change} --overwrite`);
+    assert.deepEqual(prepared.refusal.hint?.split(' # '), [
+      `check that b-2 is installed, then run: kubectl label namespace shop ${change} --overwrite`,
+      'unless discoverySelectors, NetworkPolicies or Gateways use the old label',
+    ]);
   });
+
+test('a refusal says if the pod has the revision, and only new pods get another one', async () => {
+  const prepared = await prepare(old, 'b-2', { to: 'a-1', isBack: false });
+  assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
+  assert.match(prepared.refusal.because, /^it has a-1 already, but new pods of namespace shop get b-2, /);
+});
 
 test('a pod moves to the revision of a tag', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'prod', isBack: false, tag: 'prod' });

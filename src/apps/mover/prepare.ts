@@ -97,7 +97,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
   if (injected === undefined || destination === undefined) return refused(notServed(revision));
   const isOther = revision !== undefined && destination.revision !== revision;
   if (isOther && !(await isTag(cluster, pod, injected, { namespace, revision })))
-    return refused(await overridden(cluster, injected, namespace, revision));
+    return refused(withOwnRevision(await overridden(cluster, injected, namespace, revision), pod, revision));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
   const because = incompatibility(pod, injected);
@@ -128,9 +128,15 @@ function refused(refusal: Refusal): Prepared {
 }
 
 /** Whether the pod has its new proxy and no unfinished move. */
-function isCurrent(pod: Pod, { revision, image }: Destination): boolean {
+function isCurrent(pod: Pod, { revision, image }: Pick<Destination, 'revision' | 'image'>): boolean {
   const isSame = proxyRevision(pod.metadata) === revision && proxyOf(pod)?.image === image;
   return isSame && !isDrained(pod) && !hasRunningBridge(pod);
+}
+
+/** A pod that went back to its first proxy can have a revision that new pods do not get. */
+function withOwnRevision(refusal: Refusal, pod: Pod, revision: string): Refusal {
+  if (!isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' })) return refusal;
+  return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
 }
 
 function held(hold: Hold): Refusal {

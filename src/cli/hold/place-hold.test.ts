@@ -68,7 +68,7 @@ for (const [what, scene, expected] of rows)
   test(`a hold ${what}`, async () => assert.match(await place(scene), expected));
 
 for (const [labels, hint] of [
-  [{ 'istio-injection': 'enabled' }, /discoverySelectors.*Gateway there has its own label.*: kubectl label namespace/],
+  [{ 'istio-injection': 'enabled' }, /: kubectl label namespace .* # unless discoverySelectors.*Gateways/],
   [{ 'istio-injection': 'disabled' }, /^new pods of this namespace get no sidecar/],
 ] as const)
   test(`the hint for a hold against ${JSON.stringify(labels)} keeps the namespace working`, async () => {

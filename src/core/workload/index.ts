@@ -38,6 +38,7 @@ export {
 } from './membership.ts';
 export {
   adoptHint,
+  namespaceLabelCause,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,

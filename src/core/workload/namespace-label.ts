@@ -45,9 +45,14 @@ export function relabelCommand(namespace: string, revision: string, labels: Labe
   return `kubectl label namespace ${namespace}${removal} ${revisionKey}=${revision} --overwrite`;
 }
 
-/** `relabelCommand` with what to check first, for programs whose user may not read the objects that depend on the label. */
+/**
+ * `relabelCommand` with what to check first, for programs whose user may not read the objects that depend on the label.
+ * That part is a comment, because users pass the rest of the line to a shell.
+ */
 export function relabelHint(namespace: string, revision: string, labels: Labels | undefined): string {
-  const selectors = 'no discoverySelectors, NetworkPolicies or Gateways select the namespace by it';
-  const gateways = `each Gateway there has its own label ${revisionKey}`;
-  return `change the label, but only if ${selectors}, and ${gateways}: ${relabelCommand(namespace, revision, labels)}`;
+  const condition = 'unless discoverySelectors, NetworkPolicies or Gateways use the old label';
+  return `run: ${relabelCommand(namespace, revision, labels)} # ${condition}`;
 }
+
+/** Part of each refusal that the label causes. `status` recognizes such refusals of the mover by it. */
+export const namespaceLabelCause = 'the label of the namespace';
