@@ -117,6 +117,15 @@ test('status takes the last commit of rollouts.yml as the time of the edit', asy
   assert.match(dated.stdout, /promised 30 March/);
 });
 
+test('status is not finished while the label of a namespace gives new pods another revision', async () => {
+  const moved = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/app-0', 'StatefulSet/app', '1-25-2')];
+  const { code, stdout } = await status([...moved, set('cart/app', 'RollingUpdate')], 1);
+  assert.equal(code, 1);
+  assert.match(stdout, /^1-25-2: 1 of 1 pod, 100 %; next: change the label of 1 namespace\n/);
+  assert.match(stdout, /new pods get 1-24-5: kubectl label namespace cart istio\.io\/rev=1-25-2 --overwrite\n/);
+  assert.doesNotMatch(stdout, /Do not move by themselves/);
+});
+
 test('status prints no command that changes a label which a selector needs', async () => {
   const old = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/app-0', 'StatefulSet/app', '1-24-5')];
   const data = { mesh: 'discoverySelectors: [{matchLabels: {istio.io/rev: 1-24-5}}]' };

@@ -25,8 +25,9 @@ function needOf(stragglers: readonly Straggler[]): string {
   const namespaces = new Set(stragglers.map(({ cluster, namespace }) => `${cluster} ${namespace}`));
   if (stragglers.every(({ because }) => because === 'namespace-label'))
     return `next: change the label of ${pluralize(namespaces.size, 'namespace')}`;
-  const need = stragglers.length === 1 ? 'does not move by itself' : 'do not move by themselves';
-  return `late: ${withCommas(pluralize(stragglers.length, 'workload'))} ${need}`;
+  const { length } = stragglers.filter(({ because, from }) => because !== 'namespace-label' || from.length > 0);
+  const need = length === 1 ? 'does not move by itself' : 'do not move by themselves';
+  return `late: ${withCommas(pluralize(length, 'workload'))} ${need}`;
 }
 
 /** The sum of the shares. */

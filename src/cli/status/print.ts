@@ -20,7 +20,7 @@ export function statusText(progress: Progress, layout: Layout): string {
     ...(isWide ? [shareTable('BUCKET', buckets, layout), shareTable('OWNER', owners, layout)] : []),
     section('Not reached', progress.unreachable, columns),
     section('The mover moves no pods', idleMovers(progress), columns),
-    workloadTable('Do not move by themselves', ['WHY', 'WHAT TO DO'], stragglers.map(stragglerCells), layout),
+    ...stragglerTables(stragglers, layout),
     remainingText(progress, layout),
   ];
   return parts.filter((part) => part !== '').join('\n');
@@ -44,6 +44,16 @@ function idleMovers({ movers }: Progress): readonly string[] {
   return Object.entries(movers).flatMap(([name, condition]) =>
     condition === 'running' ? [] : `${prefixOf(name)}${idleTexts[condition]}`,
   );
+}
+
+/** The label of a namespace does not stop the way back to a pod's first proxy, so such pods may be moving or have moved. */
+function stragglerTables(stragglers: readonly Straggler[], layout: Layout): readonly string[] {
+  const titles = Map.groupBy(stragglers, ({ because }) =>
+    because === 'namespace-label' ? 'Need another label on their namespace' : 'Do not move by themselves',
+  );
+  return Array.from(titles, ([title, some]) =>
+    workloadTable(title, ['WHY', 'WHAT TO DO'], some.map(stragglerCells), layout),
+  ).sort();
 }
 
 function stragglerCells(straggler: Straggler): readonly string[] {

@@ -58,6 +58,21 @@ const heldOn = (revision: string) => ({
 const shopWith = (key: string, value: string) => ({ namespaces: [{ name: 'shop', labels: new Map([[key, value]]) }] });
 const [disabled, ambient] = [shopWith('istio-injection', 'disabled'), shopWith('istio.io/dataplane-mode', 'ambient')];
 const byDefault = { kind: 'Deployment', injected: '1-25-2' };
+const arrived = { running: { [to]: 3 } };
+const oldLabel = shopWith('istio.io/rev', '1-25-2');
+const oldTag = {
+  ...shopWith('istio.io/rev', 'prod'),
+  revisions: new Map([
+    [to, {}],
+    ['1-25-2', { tags: ['prod'] }],
+  ]),
+};
+const refusedBy = (message: string) => ({
+  settings,
+  state: { stops: [{ ...failed('db'), because: 'move-refused', message } as const] },
+});
+const byLabel = refusedBy('db-0: new pods of namespace shop get 1-25-2, because the label of the namespace says so');
+const heldByLabel = { ...byLabel, assigned: '1-27-0', cluster: heldOn(to) };
 const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['OnDelete with a running mover', onDelete, undefined],
   ['OnDelete with the pace off', { ...onDelete, settings: {} }, 'on-delete'],
@@ -100,6 +115,20 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['old sidecars in a namespace without injection', { settings, inventory: disabled }, 'injection-off'],
   ['a template with a proxy there', { workload: { templateProxy: '1-25-2' }, inventory: disabled }, 'own-proxy'],
   ['a bare pod whose namespace has the new label', { workload: { kind: 'Pod' }, inventory: labelled }, 'bare-pod'],
+  ['moved pods whose namespace has the old label', { workload: arrived, inventory: oldLabel }, 'namespace-label'],
+  ['moved pods whose namespace has an old tag', { workload: arrived, inventory: oldTag }, 'namespace-label'],
+  ['moved pods whose namespace has the new label', { workload: arrived, inventory: labelled }, undefined],
+  ['moved pods with an old template', { workload: { ...arrived, revision: '1-25-2', injected: '1-25-2' } }, undefined],
+  [
+    'a moved Gateway beside an old label',
+    { workload: { ...arrived, kind: 'Gateway' }, inventory: oldLabel },
+    undefined,
+  ],
+  ['a refusal', refusedBy('m'), 'move-refused'],
+  ['a refusal before the move began', { ...refusedBy('m'), workload: { moving: { [to]: 1 } } }, undefined],
+  ['a refusal because of a label that has changed', { ...byLabel, inventory: labelled }, undefined],
+  ['a hold against the label', { ...heldByLabel, inventory: oldLabel }, 'move-refused'],
+  ['a hold after the label has changed', { ...heldByLabel, inventory: labelled }, 'held'],
 ];
 for (const [title, given, expected] of reasons)
   test(`the reason for ${title} is ${expected ?? 'none'}`, () => {

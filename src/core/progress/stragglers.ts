@@ -3,7 +3,7 @@
 //   its namespace is held on another revision       held, or the mover's stop on the way there
 //   a move has failed, whatever its pods record     move-failed
 //   it has its own proxy                            own-proxy
-//   the label of its namespace names another one    namespace-label
+//   the label of its namespace names another one    namespace-label, also after its pods have moved
 //   it is stuck, and the mover has no way for it    the reason of `plan`
 //   the mover has stopped it or its revision        move-refused, revision-stopped
 //   a running mover has a way for it                none
@@ -18,6 +18,7 @@ import {
   defaultRevision,
   labelGatewaysArguments,
   losingNamespace,
+  namespaceLabelCause,
   overridingLabelHint,
   relabelCommand,
   reselectHint,
@@ -35,7 +36,8 @@ type Reason = Pick<Straggler, 'because' | 'message' | 'remedy'>;
 export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: Counted) => Reason | undefined {
   const holds = effectiveHolds(cluster);
   const stops = (cluster.mover?.stops ?? []).filter((stop) => cluster.fleet.mover.pace !== 'off' || isFailure(stop));
-  const [stopOf, failureOf] = [stopFinder(stops), stopFinder(stops.filter(isFailure))];
+  const [stopOf, failureOf] = [stopFinder(cluster, stops), stopFinder(cluster, stops.filter(isFailure))];
+  const labelReasonOf = labelReasonFinder(cluster);
   const obstacleOf = obstacleFinder(cluster, stops, moverCondition(cluster, nowMs) === 'running');
   return (workload) => {
     const { namespace, to } = workload.remaining;
@@ -43,18 +45,23 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
     if (hold !== undefined && hold.revision !== to)
       return stopOf(workload, hold.revision) ?? held(hold, workload, cluster);
     if (workload.isMachines) return undefined;
-    return failureOf(workload, to) ?? (isBehind(workload) ? obstacleOf(workload, hold) : undefined);
+    return failureOf(workload, to) ?? (isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload));
   };
 }
 
 /** For pods that are behind. A stopped revision stops neither holds nor rollbacks. */
 function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning: boolean) {
   const { mover } = cluster.fleet;
-  const [stopOf, stopped, isKept] = [stopFinder(stops), stoppedRevisions(stops), keptTest(cluster)];
+  const [stopOf, stopped, labelReasonOf] = [
+    stopFinder(cluster, stops),
+    stoppedRevisions(stops),
+    labelReasonFinder(cluster),
+  ];
   return (workload: Counted, hold: Hold | undefined): Reason | undefined => {
     const { remaining, stuck } = workload;
     if (stuck === 'own-proxy') return ownReason(workload);
-    if (isKept(workload)) return { because: 'namespace-label', remedy: labelRemedy(workload, cluster) };
+    const labelReason = labelReasonOf(workload);
+    if (labelReason !== undefined) return labelReason;
     const stop = stopOf(workload, remaining.to);
     if (!isMovable(mover, workload)) return stuck === undefined && stop !== undefined ? stop : ownReason(workload);
     if (stop !== undefined) return stop;
@@ -69,19 +76,46 @@ const revisionStopped: Reason = {
   remedy: `see the workloads with move-failed: ${failureRemedy}`,
 };
 
-function stopFinder(stops: readonly Stop[]): (workload: Counted, to: string) => Reason | undefined {
-  const byWorkload = Map.groupBy(stops, workloadKey);
-  return ({ remaining }, to) => {
-    const stop = byWorkload.get(workloadKey(remaining))?.find((each) => each.to === to);
-    return stop && { because: stop.because, message: stop.message, remedy: stop.remedy };
+/** The mover keeps a refusal until its next try. It no longer applies when a move has begun, or the label that caused it has changed. */
+function stopFinder(
+  cluster: ClusterState,
+  stops: readonly Stop[],
+): (workload: Counted, to: string) => Reason | undefined {
+  const [byWorkload, labelledOf] = [Map.groupBy(stops, workloadKey), labelledFinder(cluster)];
+  return (workload, to) => {
+    const stop = byWorkload.get(workloadKey(workload.remaining))?.find((each) => each.to === to);
+    if (stop === undefined) return undefined;
+    const isRelabelled = stop.message.includes(namespaceLabelCause) && (labelledOf(workload) ?? to) === to;
+    if (!isFailure(stop) && (workload.isMoving || isRelabelled)) return undefined;
+    return { because: stop.because, message: stop.message, remedy: stop.remedy };
   };
 }
 
-/** Whether the label of the namespace gives new pods another revision than rollouts.yml. */
-function keptTest({ inventory: { namespaces, revisions } }: ClusterState): (workload: Counted) => boolean {
+/** The function returns a reason if the label of the namespace gives new pods another revision than rollouts.yml. */
+function labelReasonFinder(cluster: ClusterState): (workload: Counted) => Reason | undefined {
+  const labelledOf = labelledFinder(cluster);
+  return (workload) => {
+    const { stuck, remaining } = workload;
+    const labelled = labelledOf(workload);
+    if (labelled === undefined) return undefined;
+    const isKept = isBehind(workload)
+      ? labelled !== remaining.to || !cluster.inventory.revisions.has(remaining.to)
+      : labelled !== remaining.to && stuck !== 'own-proxy' && stuck !== 'gateway';
+    if (!isKept) return undefined;
+    const message = remaining.from.length === 0 ? { message: `new pods get ${labelled}` } : {};
+    return { because: 'namespace-label', ...message, remedy: labelRemedy(workload, cluster) };
+  };
+}
+
+/** The function returns the revision of new pods, or undefined if the label of the namespace names none. */
+function labelledFinder({
+  inventory: { namespaces, revisions },
+}: ClusterState): (workload: Counted) => string | undefined {
   const named = new Map(namespaces.map((each) => [each.name, labelledRevision(each, revisions)]));
-  return ({ injected, remaining: { namespace, to } }) =>
-    named.get(namespace) !== undefined && ((injected ?? named.get(namespace)) !== to || !revisions.has(to));
+  return ({ injected, remaining }) => {
+    const revision = named.get(remaining.namespace);
+    return revision === undefined ? undefined : (injected ?? revision);
+  };
 }
 
 function ownReason({ stuck, activity: { failure } }: Counted): Reason | undefined {

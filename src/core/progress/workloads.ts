@@ -18,6 +18,8 @@ export interface Counted {
   readonly kind: string;
   readonly bucket: string;
   readonly isMachines: boolean;
+  /** The mover has begun to move one of its pods. */
+  readonly isMoving: boolean;
   /** Its pods or machines, moved or not. */
   readonly size: number;
   readonly remaining: Remaining;
@@ -45,7 +47,8 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const remaining = remainingOf({ ...workload, ...(stuck && { stuck }) }, to, name);
       const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
       const size = sum(Object.entries(running));
-      return { kind, bucket, isMachines, size, remaining, injected, stuck, direction, activity };
+      const isMoving = workload.moving !== undefined;
+      return { kind, bucket, isMachines, isMoving, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
 }

@@ -170,6 +170,17 @@ test('a refused pod delays no other, is tried less and less often, and is forgot
   assert.deepEqual([cluster.schedule.stops, cluster.schedule.waves, cluster.schedule.tried.size], [[], [], 0]);
 });
 
+test('a refusal is forgotten when the move of the workload has begun', () => {
+  const cluster = new Cluster({}, ['shop/a/0']);
+  cluster.pass();
+  cluster.end(refused);
+  cluster.pass(dayMs);
+  assert.equal(cluster.schedule.stops.length, 1);
+  cluster.put('shop/a/0', newer, { [moverKey]: 'moving' });
+  cluster.pass();
+  assert.deepEqual(cluster.schedule.stops, []);
+});
+
 test('a paused mover finishes an interrupted move, and begins no other', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'held/b/0']);
   cluster.put('shop/a/1', newer, { [moverKey]: 'moving' });

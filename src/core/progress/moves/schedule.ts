@@ -69,6 +69,7 @@ export function nextMoves(
 
 const triedKey = (uid: string, { to }: Pending): string => `${uid} ${to}`;
 
+/** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
   if (schedule.stops.length + schedule.tried.size === 0) return schedule;
   const workloads = new Set(pending.map(stopKey));
@@ -76,7 +77,10 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
   const finished = new Set(tried.keys());
   for (const each of pending) for (const uid of each.pods.keys()) finished.delete(triedKey(uid, each));
   for (const key of finished) tried.delete(key);
-  return { ...schedule, tried, stops: schedule.stops.filter((stop) => workloads.has(stopKey(stop))) };
+  const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
+  const applies = (stop: Stop): boolean =>
+    workloads.has(stopKey(stop)) && (isFailure(stop) || !begun.has(stopKey(stop)));
+  return { ...schedule, tried, stops: schedule.stops.filter(applies) };
 }
 
 /** One pod of each group that may move now, in the order of risk. */
