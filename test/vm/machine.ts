@@ -146,6 +146,14 @@ export class Machine {
     return JSON.parse(this.inside.run(...this.mxagent, 'status').output) as Status;
   }
 
+  /** The interception rules, each with its table. */
+  rules(): readonly string[] {
+    return ['nat', 'mangle'].flatMap((table) => {
+      const lines = this.inside.run('iptables-save', '-t', table).output.split('\n');
+      return lines.filter((line) => line.startsWith('-A')).map((line) => `${table} ${line}`);
+    });
+  }
+
   /** What another host reads. */
   report(): HostReport {
     const url = `http://${this.address}:${reportPort}/status`;

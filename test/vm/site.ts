@@ -27,6 +27,12 @@ const bootstrap = JSON.stringify(
   xdsBootstrap({ socket: '{{ .config.ConfigPath }}/XDS', adminPort: 0, variant: 'DELTA_GRPC' }),
 ).replace('"port_value":0', '"port_value":{{ .config.ProxyAdminPort }}');
 const startSh = readFileSync('deploy/vm/start.sh', 'utf8');
+const interceptSh = readFileSync('deploy/vm/intercept.sh', 'utf8');
+
+/** Files of an artifact whose rules have one more excluded port, and one more table. */
+export const hasOtherRules = {
+  'intercept.sh': `#!/bin/sh\nexport ISTIO_LOCAL_EXCLUDE_PORTS=8081 INVALID_DROP=true\n${interceptSh}`,
+};
 
 /** Files of artifacts that do not work. */
 export const failsInTrial = { 'bootstrap.json': '{{ a mistake' };
@@ -94,7 +100,7 @@ export class Site {
       envoy: `#!/bin/sh\nunset LD_PRELOAD\nexec ${program} "$@"\n`,
       agent: `#!/bin/sh\nexec ${this.agent} "$@"\n`,
       'start.sh': startSh,
-      'intercept.sh': readFileSync('deploy/vm/intercept.sh'),
+      'intercept.sh': interceptSh,
       'bootstrap.json': bootstrap,
       'root-cert.pem': readFileSync(join(this.folder, 'root.pem')),
       'discovery-address': `istiod.test:${ports.controlPlane}`,

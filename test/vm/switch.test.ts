@@ -1,30 +1,38 @@
-// Machines change their proxies under load, without a lost request.
+// Machines change their proxies and their interception rules under load, without a lost request.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { envoyVersions } from '../envoy/parts.ts';
 import type { Machine } from './machine.ts';
 import { assertNothingLost } from './scripts.ts';
-import { failsInTrial, Site } from './site.ts';
+import { failsInTrial, hasOtherRules, Site } from './site.ts';
 
 test('five machines with different versions of Envoy upgrade, go back and reject a bad revision without a lost request', async (t) => {
   const site = new Site(t);
   await site.start();
   const olds = envoyVersions.map((_, i) => `1-25-${i}`);
   for (const [i, envoy] of envoyVersions.entries()) await site.publish(`1-25-${i}`, envoy);
-  await site.publish('1-26-0', '1.40.0');
-  await site.publish('1-27-0', '1.40.0', failsInTrial);
+  await site.publish('1-26-0', '1.40.0', hasOtherRules);
+  await site.publish('1-27-0', '1.40.0', { ...hasOtherRules, ...failsInTrial });
   const sources = ['file', 'file', 'file', 'ec2', 'gce'];
   const machines = await Promise.all(sources.map((source) => site.addMachine({ env: { MXAGENT_TAG_SOURCE: source } })));
   await changeAll(machines, olds);
+  const readRules = () => machines.map((machine) => machine.rules());
+  const oldRules = readRules();
   const client = await site.startClient(200);
   await changeAll(machines, ['1-26-0']);
+  for (const [i, rules] of readRules().entries()) {
+    const added = rules.filter((rule) => !oldRules[i]?.includes(rule));
+    assert.match(added.join('\n'), /^nat .*--dport 8081 -j RETURN$[^]*^mangle .*INVALID/m);
+  }
   await changeAll(machines, olds);
+  assert.deepEqual(readRules(), oldRules);
   for (const machine of machines) machine.setTag('1-27-0');
   for (const [i, machine] of machines.entries()) {
     await machine.logs(/1-27-0 failed/);
     const { serving, isIdle, failed } = machine.report();
     assert.deepEqual([serving, isIdle, failed?.revision], [olds[i % olds.length], true, '1-27-0']);
   }
+  assert.deepEqual(readRules(), oldRules);
   await assertNothingLost(t, client);
 });
 
