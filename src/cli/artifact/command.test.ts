@@ -4,6 +4,7 @@ import {
   chmodSync,
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -85,6 +86,34 @@ test('another artifact of a published revision needs --replace', async () => {
   assert.match(stderr, /store already has another 1-25-2\/linux-x64.tar.zst/);
   await artifact(`publish ${path} --replace ${signing}`, folder);
   assert.equal(await artifact('verify --store store --root keys/root.json', folder), '1-25-2/linux-x64.tar.zst ok\n');
+});
+
+const damages = {
+  missing: (file: string) => rmSync(file),
+  damaged: (file: string) => writeFileSync(file, readFileSync(file).toReversed()),
+};
+for (const [what, damage] of Object.entries(damages))
+  test(`publish repairs an archive that is ${what} in the store`, async () => {
+    const folder = copy();
+    const line = `publish artifacts/${readdirSync(join(folder, 'artifacts'))[0]} ${signing}`;
+    assert.equal((await run(line, folder)).stderr, '');
+    for (const file of globSync(`${folder}/store/**/*.tar.zst`)) damage(file);
+    assert.match((await run(line, folder)).stderr, /^uploaded 1-25-2\/linux-x64.tar.zst again, because /);
+    assert.equal(await artifact('verify --store store --root keys/root.json', folder), '1-25-2/linux-x64.tar.zst ok\n');
+  });
+
+test('commands without data print what they have done', async () => {
+  const folder = mkdtempSync(join(top, 'empty-'));
+  await artifact(`init ${signing}`, folder);
+  for (const [line, message] of [
+    [`publish ${signing}`, /^renewed the signatures of the online key until 2\S+Z\n$/],
+    [`rotate ${signing}`, /^renewed root.json until 2\S+Z; no key was replaced\n$/],
+    ['verify --store store --root keys/root.json', /^the signatures of .*store are valid, but it has no artifacts\n$/],
+  ] as const) {
+    const { code, stdout, stderr } = await run(line, folder);
+    assert.deepEqual([code, stdout], [0, '']);
+    assert.match(stderr, message);
+  }
 });
 
 test('two different artifacts of one revision and platform are an error, also with --replace', async () => {
@@ -180,7 +209,7 @@ test('publish warns before root.json expires, and rotate renews it', async () =>
   const publish = () => capture(['artifact', 'publish', ...signing.split(' ')], { cwd: folder, nowMs: soonMs });
   assert.match((await publish()).stderr, /warning: root.json expires at .*; renew it with `fairway artifact rotate`/);
   await artifact(`rotate ${signing}`, folder, soonMs);
-  assert.equal((await publish()).stderr, '');
+  assert.match((await publish()).stderr, /^renewed .*\n$/);
 });
 
 /** A web server, or an S3 bucket, with its files in a folder. */

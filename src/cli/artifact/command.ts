@@ -83,7 +83,7 @@ function publishCommand(io: Io): Command {
   return withStore(new Command('publish'))
     .summary('Publish artifacts, or renew what expires')
     .description(
-      'Publish artifacts. Published ones stay installable. Without a file, only renew the signatures that expire after 30 days.',
+      'Publish artifacts. Published ones stay installable. Without a file, only renew the signatures of the online key, which are valid for 30 days.',
     )
     .argument('[files...]', 'artifacts')
     .option('--replace', 'replace the artifact of a revision and platform by another one')

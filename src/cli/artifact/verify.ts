@@ -21,6 +21,8 @@ export async function verifyStore(flags: VerifyFlags, io: Io): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'fairway-verify-'));
   try {
     const targets = await currentTargets(store, { rootFile, folder: join(folder, 'metadata') });
+    if (Object.keys(targets).length === 0)
+      writeLine(io.stderr, `the signatures of ${store.name} are valid, but it has no artifacts`);
     for (const path of Object.keys(targets).toSorted()) {
       const { revision, platform } = artifactAt(path) ?? {};
       if (revision === undefined || platform === undefined) continue;

@@ -11,7 +11,8 @@ import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { readLocal } from '../read-local.ts';
 import { isSignedFor, type Repository, readRepository, type StoreFlags } from './read.ts';
-import { writeSnapshot, writeTargets } from './write.ts';
+import type { Store } from './store.ts';
+import { commonFields, writeSnapshot, writeTargets } from './write.ts';
 
 export interface PublishFlags extends StoreFlags {
   readonly replace?: true;
@@ -28,15 +29,41 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
     throw new UsageError(`${repository.store.name} already has another ${replaced.target.path}`, {
       hint: 'machines that have it keep it; --replace gives the new one to all others',
     });
-  for (const { file, target } of added)
-    await repository.store.put(targetFile(target.path, sha256Of(target)), { file: resolve(io.cwd, file) });
+  for (const each of found) await (added.includes(each) ? upload : repair)(repository.store, each, io);
   await sign(repository, Object.fromEntries(added.map(({ target }) => [target.path, target])), io.nowMs());
   for (const { target } of found) writeLine(io.stdout, `${target.path} ${sha256Of(target)}`);
+  const { expires } = commonFields('timestamp', 1, io.nowMs());
+  if (files.length === 0) writeLine(io.stderr, `renewed the signatures of the online key until ${expires}`);
   warnAboutRoot(repository, io);
 }
 
+interface LocalArtifact {
+  readonly file: string;
+  readonly target: TargetFile;
+}
+
+function upload(store: Store, { file, target }: LocalArtifact, io: Io): Promise<void> {
+  return store.put(targetFile(target.path, sha256Of(target)), { file: resolve(io.cwd, file) });
+}
+
+/** Reads the archive first, because a store may forbid replacing files. */
+async function repair(store: Store, artifact: LocalArtifact, io: Io): Promise<void> {
+  const { target } = artifact;
+  const stored = await store.get(targetFile(target.path, sha256Of(target)));
+  if (stored !== undefined && (await hashBytes(stored.bytes)) === sha256Of(target)) return;
+  await upload(store, artifact, io);
+  const damage = stored === undefined ? 'missing' : 'damaged';
+  writeLine(io.stderr, `uploaded ${target.path} again, because it was ${damage} in ${store.name}`);
+}
+
+async function hashBytes(bytes: AsyncIterable<Uint8Array>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of bytes) hash.update(chunk);
+  return hash.digest('hex');
+}
+
 /** Old builds stay in the folder, so a pattern of the shell can match several. */
-function requireOneBuild(found: readonly { readonly file: string; readonly target: TargetFile }[]): void {
+function requireOneBuild(found: readonly LocalArtifact[]): void {
   for (const { file, target } of found) {
     const other = found.find((each) => each.target.path === target.path && sha256Of(each.target) !== sha256Of(target));
     if (other !== undefined)
@@ -54,13 +81,11 @@ async function describe(file: string, io: Io): Promise<TargetFile> {
   const path = resolve(io.cwd, file);
   return await readLocal(file, async () => {
     const { manifest, unpackedBytes } = await inspectArchive(path);
-    const hash = createHash('sha256');
-    for await (const chunk of createReadStream(path)) hash.update(chunk);
     const { size } = await stat(path);
     return new TargetFile({
       path: artifactPath(manifest),
       length: size,
-      hashes: { sha256: hash.digest('hex') },
+      hashes: { sha256: await hashBytes(createReadStream(path)) },
       unrecognizedFields: { custom: { unpackedBytes } },
     });
   });

@@ -30,6 +30,7 @@ export async function rotateKeys(names: readonly string[], flags: StoreFlags, io
   await signAgain({ ...repository, root, keys }, old, io.nowMs());
   for (const { kind, id, file } of created)
     writeLine(io.stdout, `${relative(io.cwd, file)} replaces ${keyName(kind, id)}.pem, which you can delete`);
+  if (created.length === 0) writeLine(io.stderr, `renewed root.json until ${root.signed.expires}; no key was replaced`);
 }
 
 /** Signs everything that only a replaced key has signed. */
