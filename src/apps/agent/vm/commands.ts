@@ -136,14 +136,25 @@ async function run({ settings, folders, env, self, openStore, context }: Call): 
 }
 
 function status({ folders, context: { host } }: Call): number {
-  const state = readState(host, folders) ?? {};
-  host.print(
-    JSON.stringify({ ...state, pin: readPin(host, folders), proxies: findRunning(host, folders) }, undefined, 2),
-  );
+  const state = readState(host, folders);
+  if (state === undefined) {
+    host.printError(`error: ${noState(folders)}`);
+    return unavailable;
+  }
+  const all = { ...state, pin: readPin(host, folders), proxies: findRunning(host, folders) };
+  host.print(JSON.stringify(all, (key, value: unknown) => (monotonicTimes.includes(key) ? undefined : value), 2));
   return 0;
 }
 
+/** The state also has them as dates. */
+const monotonicTimes = ['sinceMs', 'retryAtMs'];
+
+function noState({ state }: Folders): string {
+  return `cannot read a state in ${state}; start mxagent, or name its folder with --state-folder or MXAGENT_STATE_FOLDER`;
+}
+
 function pin({ folders, context: { host } }: Pick<Call, 'folders' | 'context'>, revision: string | undefined): number {
+  if (readState(host, folders) === undefined) host.printError(`warning: ${noState(folders)}`);
   const problem = writePin(host, folders, revision);
   if (problem !== undefined) host.printError(`error: ${problem}`);
   return problem === undefined ? 0 : unavailable;

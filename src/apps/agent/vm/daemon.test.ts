@@ -7,6 +7,7 @@ import { runMxagent } from './commands.ts';
 
 const onOld = JSON.stringify({ phase: { at: 'idle' }, requested: '1-25-2', serving: '1-25-2' });
 const stateFile = '/var/lib/mxagent/state.json';
+const downloadError = '/var/lib/mxagent/versions/1-27-0/start.sh does not exist';
 
 /** A machine whose tag asks for another revision. */
 function machine({ isFull = false, isOnly = true }: { readonly isFull?: boolean; readonly isOnly?: boolean }) {
@@ -67,10 +68,49 @@ test('the report shows the revisions and the pin, and can only be read', async (
   await start({}, 'pin', '1-27-0');
   void start({}, 'run');
   await fake.advance(1000);
-  const report = { requested: '1-27-0', serving: '1-25-2', isIdle: false, pinned: '1-27-0' };
+  const report = { requested: '1-27-0', serving: '1-25-2', isIdle: false, downloadError, pinned: '1-27-0' };
   assert.equal((await fake.ask({ path: '/status' }))?.body, `${JSON.stringify(report)}\n`);
   assert.equal((await fake.ask({ path: '/status', method: 'POST' }))?.status, 405);
   assert.equal((await fake.ask({ path: '/pin' }))?.status, 404);
+});
+
+test('status shows why a download has failed, and the time of the next attempt', async () => {
+  const { fake, start } = machine({});
+  await start({}, 'pin', '1-27-0');
+  void start({}, 'run');
+  await fake.advance(1000);
+  assert.equal(await start({}, 'status'), 0);
+  const phase = { at: 'downloading', revision: '1-27-0', attempts: 2, downloadError, retryAt: '2001-09-09T01:46:45Z' };
+  assert.deepEqual(JSON.parse(fake.lines.at(-1) ?? '').phase, phase);
+});
+
+test('a folder without a state is an error for status, and a warning for pin and unpin', async () => {
+  for (const [args, code, level] of [
+    [['status'], 69, 'error'],
+    [['pin', '1-25-2'], 0, 'warning'],
+    [['unpin'], 0, 'warning'],
+  ] as const) {
+    const { fake, start } = machine({});
+    assert.equal(await start({ MXAGENT_STATE_FOLDER: '/wrong' }, ...args), code);
+    assert.match(fake.errorLines.join(), new RegExp(`^${level}: .* /wrong.*--state-folder`));
+    assert.deepEqual(fake.lines, []);
+  }
+});
+
+test('the failure of a trial or of intercept.sh names the script and its exit code', async () => {
+  const { fake } = machine({});
+  const spawn: typeof fake.processes.spawn = (program) => ({
+    ...fake.processes.spawn(program),
+    ended: Promise.resolve({ kind: 'code', code: 1 }),
+  });
+  const host = { ...fake, processes: { ...fake.processes, spawn } };
+  const start = (...args: readonly string[]): Promise<number> =>
+    runMxagent({ args, env: {}, host, self: [], openStore: () => assert.fail('no store') });
+  assert.equal(await start('try', '1-26-0'), 1);
+  assert.deepEqual(fake.errorLines, ['its proxy did not get ready: start.sh ended with exit code 1']);
+  void start('run');
+  await fake.advance(20_000);
+  assert.match(JSON.stringify((await fake.ask({ path: '/status' }))?.body), /intercept.sh ended with exit code 1/);
 });
 
 test('a tag that changes during a download does not start a second one beside it', async () => {

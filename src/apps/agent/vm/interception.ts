@@ -1,6 +1,7 @@
 // Replaces the interception rules of the machine with the script of a version.
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import type { Host } from '../../../ports/host.ts';
+import { describeExit } from './describe-exit.ts';
 import { type Folders, versionPath } from './layout.ts';
 import { proxyEnvironment, type Running } from './running.ts';
 
@@ -24,7 +25,7 @@ export function replaceRules(
     });
     void ended.then((end) => {
       cancel();
-      resolve(end.kind === 'code' && end.code === 0 ? undefined : `${path} failed: ${JSON.stringify(end)}`);
+      resolve(end.kind === 'code' && end.code === 0 ? undefined : describeExit(path, end));
     });
   });
 }

@@ -1,6 +1,7 @@
 // The daemon's state on the disk, and the pin that replaces the machine's tag.
 
 import { parseObject } from '../../../core/std/json.ts';
+import { formatRfc3339 } from '../../../core/std/rfc3339.ts';
 import type { HostState } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { Folders } from './layout.ts';
@@ -13,9 +14,16 @@ export function readState({ files }: Host, folders: Folders): HostState | undefi
   return parseObject(files.read(statePath(folders)) ?? '') as HostState | undefined;
 }
 
-/** Returns why it cannot be written. The old state is then unchanged. */
-export function writeState({ files }: Host, folders: Folders, state: HostState): string | undefined {
-  return files.write(statePath(folders), JSON.stringify(state));
+/**
+ * Returns why it cannot be written. The old state is then unchanged. Adds the times of the phase as dates for `mxagent status`,
+ * because other processes cannot read the daemon's monotonic clock.
+ */
+export function writeState({ files, clock }: Host, folders: Folders, state: HostState): string | undefined {
+  const dateOf = (ms: number | undefined): string | undefined =>
+    ms === undefined ? undefined : formatRfc3339(clock.wallMs() + ms - clock.nowMs());
+  const { phase } = state;
+  const dates = 'sinceMs' in phase ? { since: dateOf(phase.sinceMs) } : { retryAt: dateOf(phase.retryAtMs) };
+  return files.write(statePath(folders), JSON.stringify({ ...state, phase: { ...phase, ...dates } }));
 }
 
 /** The revision that `mxagent pin` has set. */

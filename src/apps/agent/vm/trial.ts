@@ -1,10 +1,12 @@
 // Tries the proxy of a version in a network namespace of its own, which no client reaches. `mxagent try` runs in it: it
 // starts the proxy, waits until that is ready, and ends. With it, the kernel ends all its processes.
+import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane } from './control-plane.ts';
+import { describeExit } from './describe-exit.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
 import { isReady, proxyEnvironment, startProgram } from './running.ts';
 
@@ -85,7 +87,7 @@ export async function tryVersion(folders: Folders, revision: string, { host }: C
     env: { ...proxyEnvironment(folders, revision, trialSlot), PROXY_TRIAL: 'true' },
     user: undefined,
   });
-  const end = await Promise.race([ended.then((exit) => JSON.stringify(exit)), waitUntilReady(host)]);
+  const end = await Promise.race([ended.then((exit) => describeExit(artifactFiles.start, exit)), waitUntilReady(host)]);
   if (end === undefined) return 0;
   host.printError(`its proxy did not get ready: ${end}`);
   return 1;

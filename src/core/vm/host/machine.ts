@@ -88,7 +88,7 @@ function onFetch(policy: HostPolicy, state: HostState, input: FetchInput, nowMs:
   const pauseMs = Math.min(policy.longestRetryMs, policy.retryMs * 2 ** (attempts - 1));
   const message = `cannot download ${revision}: ${input.because}; next attempt in ${pauseMs / 1000} s`;
   const retry = { at: 'downloading', revision, attempts: attempts + 1, retryAtMs: nowMs + pauseMs } as const;
-  return [{ ...state, phase: retry }, [{ kind: 'log', level: 'warn', message }]];
+  return [{ ...state, phase: { ...retry, downloadError: input.because } }, [{ kind: 'log', level: 'warn', message }]];
 }
 
 function startStaged(state: HostState, revision: string, nowMs: number): Step {

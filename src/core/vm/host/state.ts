@@ -25,6 +25,8 @@ export type Phase =
       readonly revision: string;
       readonly attempts: number;
       readonly retryAtMs?: number | undefined;
+      /** Why the last attempt failed. */
+      readonly downloadError?: string;
     }
   | { readonly at: 'staged' | 'testing' | 'joining' | 'draining'; readonly revision: string; readonly sinceMs: number };
 

@@ -3,7 +3,15 @@ import { test } from 'node:test';
 import { defaultMover, type FleetMover } from '../../rollout/fleet/index.ts';
 import { slots } from '../../rollout/spec/index.ts';
 import { dayMs } from '../../std/duration.ts';
-import { decideUpdates, forecastUpdates, healthTest, type Machine, tagKeys, type UpdateRules } from './index.ts';
+import {
+  decideUpdates,
+  forecastUpdates,
+  healthTest,
+  type Machine,
+  parseReport,
+  tagKeys,
+  type UpdateRules,
+} from './index.ts';
 
 const nowMs = Date.UTC(2026, 0, 5);
 const tagged = (revision: string, minutes?: number) => ({
@@ -105,6 +113,13 @@ for (const [what, names, mover, begun, codes] of cases)
     const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
     assert.deepEqual([ids.join(), problems.map(({ code }) => code).join()], [begun, codes]);
   });
+
+test('an update that does not end is reported with the error of its download', () => {
+  const report = parseReport('{"isIdle": false, "downloadError": "no artifact"}');
+  const machines = machinesOf(['silent']).map((each) => ({ ...each, report }));
+  const [problem] = decideUpdates(machines, usual, nowMs).problems;
+  assert.match(problem?.message ?? '', /after 30 minutes, because the download fails: no artifact$/);
+});
 
 test('a new machine of a stopped group gets the previous revision', () => {
   const machines = machinesOf(['failed', 'failed', 'booted']).map((each) => ({

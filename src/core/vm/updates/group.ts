@@ -114,11 +114,12 @@ function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | und
   const state = updateOf(machine);
   if (state === 'none' || (state === 'arrived' && machine.isHealthy)) return undefined;
   if (state !== 'failed' && state !== 'pinned' && !isOverdue(machine, nowMs)) return undefined;
+  const downloadError = machine.report?.downloadError;
   const reasons: Readonly<Record<Exclude<UpdateState, 'none'>, string>> = {
     failed: `has failed: ${machine.report?.failed?.because}`,
     pinned: `waits for \`mxagent unpin\``,
     silent: 'is not confirmed after 30 minutes, because mxagent does not answer',
-    running: 'has not ended after 30 minutes',
+    running: `has not ended after 30 minutes${downloadError ? `, because the download fails: ${downloadError}` : ''}`,
     arrived: 'has ended, but the machine is not healthy',
   };
   const message = `the update of ${machine.id} to ${revisionOf(machine)} ${reasons[state]}`;

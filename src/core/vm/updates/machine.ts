@@ -99,7 +99,9 @@ export function parseReport(text: string): HostReport | undefined {
   if (typeof isIdle !== 'boolean') return undefined;
   const [revision, because = ''] = ['revision', 'because'].map((key) => textAt(objectAt(data, 'failed'), key));
   const failed = revision === undefined ? undefined : { revision, because: because.slice(0, 300) };
-  return { isIdle, ...withoutUndefined({ serving: textAt(data, 'serving'), pinned: textAt(data, 'pinned'), failed }) };
+  const [serving, pinned] = ['serving', 'pinned'].map((key) => textAt(data, key));
+  const downloadError = textAt(data, 'downloadError')?.slice(0, 300);
+  return { isIdle, ...withoutUndefined({ serving, pinned, failed, downloadError }) };
 }
 
 export interface WorkloadEntry {
