@@ -159,7 +159,7 @@ for (const command of [['validate'], mutateWeb, [...mutateWeb, '--revision=1-25-
   test(`${command.toSpliced(1, 1).join(' ')} --strict fails with a copy`, async () => {
     await serveBundle();
     const home = newHome();
-    const args = [...command, '--strict', '--config', address];
+    const args = [...command, '--strict', '--cluster=eu', '--config', address];
     assert.equal((await run(args, home)).code, 0);
     answer = refuse;
     assert.partialDeepStrictEqual(await run(args, home), { code: 1, stdout: '' });

@@ -33,7 +33,7 @@ export function build(io: Io): Command {
         'Add the sidecar of a revision to the manifests of a folder':
           'fairway inject --revision 1-25-2 --proxy-image registry.example/proxyv2:1.25.2 manifests',
         'Inject a pod, and print it as JSON':
-          'fairway inject --proxy-image registry.example/proxyv2:1.25.2 -o json pod.yaml',
+          'fairway inject --revision 1-25-2 --proxy-image registry.example/proxyv2:1.25.2 -o json pod.yaml',
       }),
     )
     .action(async (paths: readonly string[], flags: InjectFlags) => {
