@@ -30,7 +30,7 @@ import type { Workload } from '../shared/lean-workload.ts';
 import { list, listIfServed, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 import { readActivity } from './read-activity.ts';
-import { readRunning, withRunning } from './read-running.ts';
+import { countRunning, readProxies, withRunning } from './read-running.ts';
 import type { FindLost } from './selecting.ts';
 
 /** @param pods those that have not ended, if a `PodIndex` has them */
@@ -39,10 +39,11 @@ export async function readInventory(
   { kinds, ownerLabel, findLost }: Pick<Fleet, 'kinds' | 'ownerLabel'> & { readonly findLost?: FindLost },
   pods?: Iterable<Named>,
 ): Promise<ClusterInventory> {
-  const [configurations, namespaces, replicaSets] = await Promise.all([
+  const [configurations, namespaces, replicaSets, proxies] = await Promise.all([
     configurationsOf(cluster),
     namespacesOf(cluster),
     replicaSetsOf(cluster),
+    readProxies(cluster, pods),
   ]);
   const known = await readKnown(cluster, { configurations, namespaces, replicaSets, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
@@ -52,7 +53,7 @@ export async function readInventory(
     ...(await readNodes(cluster)),
     activity: known.activity,
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
-    workloads: withRunning(known.workloads, await readRunning(cluster, replicaSets, pods)),
+    workloads: withRunning(known.workloads, countRunning(proxies, replicaSets)),
     machines: machinesOf((await listIfServed<JsonObject>(cluster, workloadEntries)) ?? []),
   };
 }

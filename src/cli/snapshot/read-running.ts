@@ -3,12 +3,14 @@ import { type InventoryWorkload, workloadKey } from '../../core/rollout/inventor
 import { isGoingBack, startKey } from '../../core/sidecar/handover/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
 import {
+  type Controller,
+  controllersAbove,
+  directController,
   gatewayNameKey,
   injectedRevision,
   moverKey,
   proxyRevision,
   revisionKey,
-  topControllers,
   validRevisionName,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -22,40 +24,71 @@ interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' 
   unfinishedMoves?: number;
 }
 
-/** Running pods with a proxy, by their workload. */
-export async function readRunning(
+/** What is counted of a pod. Its controller is still the direct one, so that pods and ReplicaSets can be listed at the same time. */
+interface PodProxy {
+  readonly namespace: string;
+  readonly controller: Controller;
+  readonly label: string | undefined;
+  readonly proxy: string;
+  readonly injected: string;
+  readonly move: 'moving' | 'unfinished' | undefined;
+}
+
+/** One for each running pod; undefined if it has no proxy. @param pods those that have not ended, if they are known */
+export async function readProxies(
   cluster: ApiServer,
-  replicaSets: readonly Named[],
   pods: Iterable<Named> | undefined,
-): Promise<Map<string, Running>> {
-  const controllerOf = topControllers(replicaSets);
-  const found = new Map<string, Running>();
-  const count = (object: unknown): void => {
-    const { metadata } = object as Named;
-    const proxy = proxyRevision(metadata);
-    if (proxy === undefined) return;
-    const { namespace = '', labels = {} } = metadata;
-    const gateway = labels[gatewayNameKey] || undefined;
-    const { kind, name = '' } = gateway === undefined ? controllerOf({ metadata }) : { kind: 'Gateway', name: gateway };
-    const key = workloadKey({ namespace, kind, name });
-    const revision = labels[revisionKey] || undefined;
-    const workload = found.get(key) ?? { namespace, kind, name, counts: new Map(), ...withoutUndefined({ revision }) };
-    addProxy(workload, metadata, proxy);
-    found.set(key, workload);
+): Promise<Iterable<PodProxy | undefined>> {
+  if (pods !== undefined) return Iterator.from(pods).map(proxyOf);
+  return await list(cluster, runningPods, metadataOnly, (pod) => proxyOf(pod as Named));
+}
+
+function proxyOf({ metadata }: Named): PodProxy | undefined {
+  const recorded = proxyRevision(metadata);
+  if (recorded === undefined) return undefined;
+  const { namespace = '', labels = {} } = metadata;
+  const gateway = labels[gatewayNameKey] || undefined;
+  return {
+    namespace,
+    controller: gateway === undefined ? directController({ metadata }) : { kind: 'Gateway', name: gateway },
+    label: labels[revisionKey] || undefined,
+    proxy: validRevisionName(recorded),
+    injected: validRevisionName(injectedRevision(metadata) ?? recorded),
+    move: moveOf(metadata),
   };
-  if (pods === undefined) await list(cluster, runningPods, metadataOnly, count);
-  else for (const pod of pods) count(pod);
+}
+
+function moveOf(metadata: Named['metadata']): PodProxy['move'] {
+  const { annotations = {} } = metadata;
+  // Until its bridge has started, a pod of `fairway move` has only its old proxy.
+  if (annotations[startKey] !== undefined || annotations[moverKey] === 'moving') return 'moving';
+  return annotations[moverKey] !== undefined || isGoingBack({ metadata }) ? 'unfinished' : undefined;
+}
+
+/** The proxies by their workload. */
+export function countRunning(
+  proxies: Iterable<PodProxy | undefined>,
+  replicaSets: readonly Named[],
+): Map<string, Running> {
+  const topOf = controllersAbove(replicaSets);
+  const found = new Map<string, Running>();
+  for (const pod of proxies) {
+    if (pod === undefined) continue;
+    const { namespace, controller, label: revision } = pod;
+    const { kind, name = '' } = topOf(namespace, controller);
+    const key = workloadKey({ namespace, kind, name });
+    const workload = found.get(key) ?? { namespace, kind, name, counts: new Map(), ...withoutUndefined({ revision }) };
+    addProxy(workload, pod);
+    found.set(key, workload);
+  }
   return found;
 }
 
-function addProxy(workload: Running, metadata: Named['metadata'], recorded: string): void {
-  const [proxy, injected] = [validRevisionName(recorded), validRevisionName(injectedRevision(metadata) ?? recorded)];
-  // Until its bridge has started, a pod of `fairway move` has only its old proxy.
-  const mark = metadata.annotations?.[startKey] === undefined ? metadata.annotations?.[moverKey] : 'moving';
+function addProxy(workload: Running, { proxy, injected, move }: PodProxy): void {
   increment(proxy, workload.counts);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
-  if (mark === 'moving') workload.moving = increment(proxy, workload.moving);
-  if (mark !== undefined || isGoingBack({ metadata })) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
+  if (move === 'moving') workload.moving = increment(proxy, workload.moving);
+  if (move !== undefined) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
 }
 
 function increment(revision: string, counts = new Map<string, number>()): Map<string, number> {

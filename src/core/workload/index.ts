@@ -73,4 +73,12 @@ export {
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { holdSleepSeconds, shortDrain } from './short-drain.ts';
-export { type Controller, limitName, ownerOf, replacedKey, topControllers } from './top-controllers.ts';
+export {
+  type Controller,
+  controllersAbove,
+  directController,
+  limitName,
+  ownerOf,
+  replacedKey,
+  topControllers,
+} from './top-controllers.ts';

@@ -21,15 +21,27 @@ interface Owned {
   };
 }
 
-/** For a ReplicaSet its own controller, for a pod that is being replaced its Deployment, and without a controller the pod itself. */
+/** The workload of a pod: its direct controller, or the one above that. */
 export function topControllers(replicaSets: readonly Owned[]): (pod: Owned) => Controller {
+  const topOf = controllersAbove(replicaSets);
+  return (pod) => topOf(pod.metadata.namespace, directController(pod));
+}
+
+/** For a pod that is being replaced its Deployment, and without a controller the pod itself. */
+export function directController(pod: Owned): Controller {
+  return named(ownerOf(pod)) ?? named(formerDeployment(pod)) ?? { kind: 'Pod', name: pod.metadata.name };
+}
+
+/** For a ReplicaSet its own controller, if it has one. Other controllers are returned unchanged. */
+export function controllersAbove(
+  replicaSets: readonly Owned[],
+): (namespace: string | undefined, controller: Controller) => Controller {
   const ownerOfSet = new Map(
     replicaSets.map((set) => [`${set.metadata.namespace}/${set.metadata.name}`, ownerOf(set)]),
   );
-  return ({ metadata }) => {
-    const owner = ownerOf({ metadata });
-    const top = owner?.kind === 'ReplicaSet' ? ownerOfSet.get(`${metadata.namespace}/${owner.name}`) : undefined;
-    return named(top) ?? named(owner) ?? named(formerDeployment({ metadata })) ?? { kind: 'Pod', name: metadata.name };
+  return (namespace, controller) => {
+    const top = controller.kind === 'ReplicaSet' ? ownerOfSet.get(`${namespace}/${controller.name}`) : undefined;
+    return named(top) ?? controller;
   };
 }
 
