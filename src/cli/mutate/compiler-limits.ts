@@ -1,12 +1,14 @@
 // Limits the work of V8's optimizing compilers for an input of some megabytes. Without limits they use two fifths of the processor time, partly for code
 // that is ready only when the run ends. These are not flags of the executable, because servers run long enough for V8's defaults.
 
-/** Only flags that decide when and how much V8 optimizes. Other flags are not safe to change in a running process. */
+/** Only flags that decide when V8 optimizes or collects, and how much. Other flags are not safe to change in a running process. */
 const limits = [
   '--invocation-count-for-feedback-allocation=1',
   '--minimum-invocations-after-ic-update=100',
   '--no-turbofan',
   '--maglev-loop-peeling-max-size=60',
+  // Without it, V8 starts a major collection that frees almost nothing.
+  '--external-memory-accounted-in-global-limit',
 ];
 
 /** That of Node 24. Another version may lack a flag, and would print an error. */
