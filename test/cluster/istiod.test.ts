@@ -12,6 +12,7 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { applyPatch, type JsonObject, type PatchOperation } from '../../src/core/sidecar/inject/index.ts';
 import { normalize } from '../../src/core/sidecar/inject/schema/normalize.ts';
 import { wholePod } from '../../src/core/sidecar/inject/schema/schema.ts';
+import { clone } from '../../src/core/std/json.ts';
 import { podOf } from '../istio/golden.ts';
 import { workload } from '../istio/pods.ts';
 import { install } from './install.ts';
@@ -152,7 +153,10 @@ function difference(pod: JsonObject, theirs: Verdict, ours: Verdict): string | u
   }
 }
 
-/** The pod after the patch, in the form of the API's schema, so that differences between encoders do not count. */
+/**
+ * The pod after the patch, in the form of the API's schema, so that differences between encoders do not count.
+ * The random pods use one object in several places, which `structuredClone` would keep.
+ */
 function result(pod: JsonObject, { patch }: Verdict): JsonObject {
-  return normalize(wholePod(), applyPatch(structuredClone(pod), patch), '');
+  return normalize(wholePod(), applyPatch(clone(pod), patch), '');
 }
