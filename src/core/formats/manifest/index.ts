@@ -5,7 +5,7 @@ export { duplicateHint, duplicateKeys } from './duplicate-keys.ts';
 export type { Edit } from './edit.ts';
 export { equalExceptKeys } from './equal-except-keys.ts';
 export { type NamespaceObject, namespaceOf, readNamespaces } from './namespaces.ts';
-export { items, locate, locator, noNode, readValue } from './node.ts';
+export { items, locate, noNode, readValue } from './node.ts';
 export {
   childOf,
   isTrue,

@@ -75,30 +75,14 @@ export function member(tape: Tape, map: number, key: string, search?: MergeSearc
 /** The node at the segments of a JSON pointer below `root`, with merge keys and aliases resolved, or noNode. */
 export function locate(tape: Tape, root: number, segments: readonly string[]): number {
   let node = resolveAlias(tape, root);
-  for (let i = 0; i < segments.length; i++) node = nodeBelow(tape, node, segments[i]!);
+  for (let i = 0; i < segments.length; i++) {
+    if (node === noNode) return noNode;
+    const segment = segments[i]!;
+    if (isMap(tape, node)) node = member(tape, node, segment);
+    else if (isSeq(tape, node)) node = resolveAlias(tape, itemAt(tape, node, segment));
+    else return noNode;
+  }
   return node;
-}
-
-/** Like `locate`, for many paths below one root. It does not search again for the segments that a path shares with the previous one. */
-export function locator(tape: Tape, root: number): (segments: readonly string[]) => number {
-  const nodes = [resolveAlias(tape, root)];
-  const previous: string[] = [];
-  let known = 0;
-  return (segments) => {
-    let i = 0;
-    while (i < known && i < segments.length && segments[i] === previous[i]) i++;
-    for (; i < segments.length; known = ++i) {
-      previous[i] = segments[i]!;
-      nodes[i + 1] = nodeBelow(tape, nodes[i]!, segments[i]!);
-    }
-    return nodes[i]!;
-  };
-}
-
-function nodeBelow(tape: Tape, node: number, segment: string): number {
-  if (node === noNode) return noNode;
-  if (isMap(tape, node)) return member(tape, node, segment);
-  return isSeq(tape, node) ? resolveAlias(tape, itemAt(tape, node, segment)) : noNode;
 }
 
 /** Whether a mapping has a merge key. */

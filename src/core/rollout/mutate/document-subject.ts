@@ -3,7 +3,7 @@ import {
   isMap,
   isNull,
   isSeq,
-  locator,
+  locate,
   type ManifestObject,
   noNode,
   type ParsedDocument,
@@ -24,10 +24,11 @@ interface Found {
 export function documentSubject(document: ParsedDocument, object: ManifestObject, { rule, namespace }: Found): Subject {
   const { tape } = document;
   const identity = readIdentity(document, object, rule);
-  const inWorkload = locator(tape, object.root);
-  const inTemplate = locator(tape, inWorkload(pointerSegments(rule.template)));
-  const find = (target: Target, path: readonly string[]): number =>
-    target === 'template' ? inTemplate(path) : inWorkload(path);
+  const template = locate(tape, object.root, pointerSegments(rule.template));
+  const find = (target: Target, path: readonly string[]): number => {
+    const root = target === 'template' ? template : object.root;
+    return root === noNode ? noNode : locate(tape, root, path);
+  };
   return {
     ...identity,
     namespace: identity.namespace ?? namespace,
