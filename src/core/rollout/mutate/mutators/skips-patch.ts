@@ -1,4 +1,5 @@
 // Recognizes patches of workloads, which the shutdown guard must not change: it would replace the hooks and the grace period of the base.
+import { asList, asObject } from '../../../std/json.ts';
 import type { Verdict } from '../mutator.ts';
 import type { Subject } from '../subject.ts';
 
@@ -17,10 +18,7 @@ export function skipsPatch(subject: Subject): Verdict | undefined {
 function missingPart(subject: Subject): string | undefined {
   if (subject.kind === 'Pod' || subject.stateAt('template', ['spec', 'containers']) !== 'list') return undefined;
   if (selecting.has(subject.kind) && subject.stateAt('workload', ['spec', 'selector']) !== 'map') return 'the selector';
-  for (let i = 0; ; i++) {
-    const path = ['spec', 'containers', String(i)];
-    if (subject.stateAt('template', path) === 'absent') return undefined;
-    const hasImage = subject.stateAt('template', [...path, 'image']) !== 'absent';
-    if (!hasImage && subject.at('template', [...path, 'name']) !== 'istio-proxy') return 'the image of a container';
-  }
+  const containers = asList(subject.at('template', ['spec', 'containers'])).map(asObject);
+  const lacksImage = containers.some((each) => each['image'] === undefined && each['name'] !== 'istio-proxy');
+  return lacksImage ? 'the image of a container' : undefined;
 }
