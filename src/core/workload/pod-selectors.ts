@@ -1,7 +1,8 @@
 // Where objects of any kind select pods by their labels: Services, budgets, policies, affinity, Istio's resources,
 // monitors.
-import { isObject, type JsonObject } from '../std/json.ts';
+import { isObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
+import { calicoSelector } from './calico-selector.ts';
 import { revisionKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
@@ -26,11 +27,36 @@ export function selectorsByRevision(object: JsonObject): readonly PodSelector[] 
 }
 
 export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
-  return selectorsBelow(object, []).filter(({ selector }) => keysOf(selector).includes(key));
+  const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
+  const isGlobal = globalKinds.has(textAt(object, 'kind'));
+  return selectorsBelow(object, [], isCalico)
+    .map(({ path, selector, crossesNamespaces }) => ({
+      path,
+      selector: withPodKeys(selector),
+      crossesNamespaces: crossesNamespaces || isGlobal,
+    }))
+    .filter(({ selector }) => keysOf(selector).includes(key));
 }
 
-function selectorsBelow(value: unknown, path: readonly string[]): readonly PodSelector[] {
-  if (Array.isArray(value)) return value.flatMap((item, index) => selectorsBelow(item, [...path, String(index)]));
+const globalKinds: ReadonlySet<string | undefined> = new Set(['CiliumClusterwideNetworkPolicy', 'GlobalNetworkPolicy']);
+
+/** Cilium's keys can start with the source of the label. */
+const source = /^(?:k8s|any):/;
+/** Cilium and Calico derive these labels from a pod's namespace and account. The pod does not have them, so they are assumed to match. */
+const derived = /^(?:io\.kubernetes\.pod\.namespace$|io\.cilium\.k8s\.|projectcalico\.org\/)/;
+
+function withPodKeys({ matchLabels = {}, matchExpressions = [] }: Selector): Selector {
+  const labels = Object.entries(matchLabels).map(([key, value]) => [key.replace(source, ''), value] as const);
+  const expressions = matchExpressions.map((each) => ({ ...each, key: each.key.replace(source, '') }));
+  return {
+    matchLabels: Object.fromEntries(labels.filter(([key]) => !derived.test(key))),
+    matchExpressions: expressions.filter(({ key }) => !derived.test(key)),
+  };
+}
+
+function selectorsBelow(value: unknown, path: readonly string[], isCalico: boolean): readonly PodSelector[] {
+  if (Array.isArray(value))
+    return value.flatMap((item, index) => selectorsBelow(item, [...path, String(index)], isCalico));
   if (!isObject(value)) return [];
   const keys = Object.keys(value);
   const crossesNamespaces = keys.some((key) => ofNamespaces.has(key));
@@ -39,7 +65,9 @@ function selectorsBelow(value: unknown, path: readonly string[]): readonly PodSe
     const at = [...path, key];
     if (ofNamespaces.has(key)) return [];
     if (ofPeers.has(key)) return peerSelectors(inner, at);
-    if (!isObject(inner) || !isSelector(at)) return selectorsBelow(inner, at);
+    if (isCalico && key === 'selector' && typeof inner === 'string')
+      return [{ path: at, selector: calicoSelector(inner), crossesNamespaces }];
+    if (!isObject(inner) || !isSelector(at)) return selectorsBelow(inner, at, isCalico);
     return [{ path: at, selector: selectorOf(inner), crossesNamespaces }];
   });
 }

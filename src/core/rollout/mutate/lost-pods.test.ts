@@ -244,12 +244,20 @@ test('other configuration for the new revision does not hide the one without a c
   assert.deepEqual(lost(policy('login', '1-25-2'), policy('renamed', '1-26-0')), []);
 });
 
+const cilium = (labels: string) =>
+  object('cilium.io/v2 CiliumNetworkPolicy', `{endpointSelector: {matchLabels: {${labels}}}}`);
 const clients: readonly (readonly [what: string, text: string])[] = [
   [
     'a route',
     object('networking.istio.io/v1 VirtualService', `{http: [{match: [{sourceLabels: {${pinned}}}]}]}`, 'bank'),
   ],
   ['a policy of Cilium', object('cilium.io/v2 CiliumNetworkPolicy', `{ingress: [{fromEndpoints: [${matching}]}]}`)],
+  ['a policy of Cilium with the source of labels', cilium('"any:app": shop, "k8s:istio.io/rev": 1-25-2')],
+  ['a policy of Cilium with a namespace', cilium(`${pinned}, "k8s:io.kubernetes.pod.namespace": shop`)],
+  [
+    'a Rollout with workloadRef',
+    object('argoproj.io/v1alpha1 Rollout', `{selector: ${matching}, workloadRef: {kind: Deployment, name: shop}}`),
+  ],
   [
     'a Service without a namespace',
     `apiVersion: v1\nkind: Service\nmetadata: {name: x}\nspec: {selector: {${pinned}}}\n`,
@@ -258,3 +266,19 @@ const clients: readonly (readonly [what: string, text: string])[] = [
 for (const [what, text] of clients)
   test(`${what} that selects the old revision is reported`, () =>
     assert.equal(warnings(text)[0]?.code, 'selector-loses-pods'));
+
+const calico: readonly (readonly [selector: string, loses: boolean])[] = [
+  [`istio.io/rev == '1-25-2'`, true],
+  [`has(app) && !has(tier) && istio.io/rev in {"1-24-0", "1-25-2"}`, true],
+  [`istio.io/rev != '1-26-0'`, true],
+  [`istio.io/rev not in {'1-26-0'}`, true],
+  [`(app == 'shop' || app == 'db') && istio.io/rev == '1-25-2'`, true],
+  [`app == 'db' && istio.io/rev == '1-25-2'`, false],
+  [`istio.io/rev == '1-25-2' || istio.io/rev == '1-26-0'`, false],
+  ['has(istio.io/rev)', false],
+];
+for (const [selector, loses] of calico)
+  test(`Calico's selector ${selector} ${loses ? 'loses' : 'does not lose'} the pods`, () => {
+    const policy = object('projectcalico.org/v3 NetworkPolicy', JSON.stringify({ selector }));
+    assert.equal(warnings(policy).length, loses ? 1 : 0);
+  });

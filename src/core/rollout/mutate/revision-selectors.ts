@@ -38,8 +38,11 @@ export function revisionSelectors(
   if (!isConfig && !tape.hasProperties && found.every((offset) => isMetadata(pathAt(tape, object.root, offset))))
     return none;
   const { namespace, apiVersion, kind, name } = readIdentity(document, object);
-  return selectorsByRevision(asObject(readValue(tape, object.root)))
-    .filter(({ path }) => !(isWorkload && isOwn(path)))
+  const value = asObject(readValue(tape, object.root));
+  // A Rollout with `workloadRef` selects the pods of another object's template, and that template changes.
+  const hasOwnTemplate = isWorkload && asObject(value['spec'])['workloadRef'] === undefined;
+  return selectorsByRevision(value)
+    .filter(({ path }) => !(hasOwnTemplate && isOwn(path)))
     .map((selector) => {
       const offset = startOf(tape, locate(tape, object.root, selector.path));
       return { ...selector, namespace, apiVersion, kind, name, document: number, offset };

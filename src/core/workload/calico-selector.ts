@@ -1,0 +1,30 @@
+// Calico's selectors, which are texts such as `app == 'web' && has(tier)` (docs.tigera.io, "Network policy", "Selectors").
+import { revisionKey } from './labels.ts';
+import type { Selector } from './selector.ts';
+
+type Expression = NonNullable<Selector['matchExpressions']>[number];
+
+/**
+ * Exact for comparisons, `in` and `has` that are joined by `&&`. Any other text with the revision label counts as a selector of the revisions
+ * that it names.
+ */
+export function calicoSelector(text: string): Selector {
+  const terms = text.split('&&').map((term) => expressionOf(term.trim()));
+  if (terms.every((term) => term !== undefined)) return { matchExpressions: terms };
+  if (!text.includes(revisionKey)) return {};
+  return { matchExpressions: [{ key: revisionKey, operator: 'In', values: quotedIn(text) }] };
+}
+
+function expressionOf(term: string): Expression | undefined {
+  const [, not, tested] = /^(!?)\s*has\(\s*([\w./-]+)\s*\)$/.exec(term) ?? [];
+  if (tested !== undefined) return { key: tested, operator: not === '' ? 'Exists' : 'DoesNotExist' };
+  const [, key, operator = '', operand = ''] = comparison.exec(term) ?? [];
+  if (key === undefined) return undefined;
+  return { key, operator: /!|not/.test(operator) ? 'NotIn' : 'In', values: quotedIn(operand) };
+}
+
+const comparison = /^([\w./-]+)(\s*[=!]=|\s+in|\s+not\s+in)\s*('[^']*'|"[^"]*"|\{[^{}]*\})$/;
+
+function quotedIn(text: string): readonly string[] {
+  return Array.from(text.matchAll(/'[^']*'|"[^"]*"/g), ([quoted]) => quoted.slice(1, -1));
+}
