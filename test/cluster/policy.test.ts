@@ -151,6 +151,25 @@ test('the tables also follow a folder', async () => {
   }
 });
 
+test('pods keep a label that a Service selects, or that the unknown selector of their owner may contain', async () => {
+  const metadata = { name: 'front', namespace: 'shop' };
+  const selector = { app: 'front', 'istio.io/rev': 'a-1' };
+  const withLabels = (labels: object, ...ownerReferences: readonly object[]): PodSpec => ({
+    namespace: 'shop',
+    metadata: { generateName: 'x-', labels: { 'istio.io/rev': 'a-1', ...labels }, ownerReferences },
+  });
+  apply({ apiVersion: 'v1', kind: 'Service', metadata, spec: { clusterIP: 'None', selector } });
+  await becomes(withLabels(selector), 'a-1');
+  const owner = (apiVersion: string, kind: string) => ({ apiVersion, kind, name: 'x', uid: 'u', controller: true });
+  const pods = [
+    withLabels({ app: 'other' }),
+    withLabels({}, owner('apps.kruise.io/v1alpha1', 'CloneSet')),
+    withLabels({}, owner('batch/v1', 'Job')),
+    withLabels({ 'batch.kubernetes.io/controller-uid': 'u' }, owner('batch/v1', 'Job')),
+  ];
+  assert.deepEqual(await labelsOf(pods), ['b-2', 'a-1', 'a-1', 'b-2']);
+});
+
 const rows = {
   namespace: ['shop', 'excluded', 'opted', 'ahead', 'mist', 'twin'],
   revision: [undefined, '', 'a-1', 'b-2', 'gone', 'lost', 'stable'],
@@ -288,7 +307,7 @@ test('with 20,000 namespaces there are several tables below 1 MiB, and the polic
     `namespace-with-the-longest-name-that-there-can-be-anywhere-${String(i).padStart(5, '0')}`;
   const many = Object.fromEntries(Array.from({ length: 20_000 }, (_, i) => [name(i), 'b-2']));
   const revisions = { ...many, shop: 'b-2', opted: 'a-1', ahead: 'b-2', excluded: 'a-1' };
-  const parts = shards({ revisions, unlabelled: {}, held: {}, tags: {}, selecting: {} });
+  const parts = shards({ revisions, unlabelled: {}, held: {}, tags: {}, selecting: {}, services: {}, kinds: {} });
   const holding = new Set(
     ['shop', 'opted', 'ahead', 'excluded'].map((each) => parts.findIndex((part) => each in part.revisions)),
   );

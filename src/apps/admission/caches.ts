@@ -1,8 +1,15 @@
-// Copies of the cluster's owners, namespaces, holds and webhook configurations, kept current by watches. Reviews read them
+// Copies of the cluster's owners, namespaces, Services, holds and webhook configurations, kept current by watches. Reviews read them
 // from memory and never wait.
 import { matching } from '../../core/admission/injectors/index.ts';
-import { type ClusterFacts, selectingKeys } from '../../core/admission/policy-table/index.ts';
-import { type OwnerReference, ownerIndex, type ReviewContext, type Served } from '../../core/admission/review/index.ts';
+import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
+import {
+  type OwnerReference,
+  ownerIndex,
+  type ReviewContext,
+  type Selectors,
+  type Served,
+  selectingKeys,
+} from '../../core/admission/review/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import { type Holds } from '../../core/rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../core/rollout/reach/index.ts';
@@ -13,6 +20,7 @@ import { findServedType } from './find-served-type.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
 import { followHolds } from './follow-holds.ts';
 import { followConfigurations, followLabels } from './follow-mesh.ts';
+import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
@@ -28,6 +36,7 @@ export interface Caches {
    */
   readonly ownersOf: ReviewContext['ownersOf'];
   readonly holds: Holds;
+  readonly selectors?: Selectors;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   /** Whether an injector selects a pod with these labels; false until the copies are complete. */
   readonly injects: (namespace: string, pod: Labels) => boolean;
@@ -76,10 +85,15 @@ export function startCaches(options: Options): Caches {
   };
   const labels = followLabels(follow, meshChanged);
   const mesh = followConfigurations(follow, meshChanged);
+  const services = followServices(follow, meshChanged);
   const holds = followHolds(follow, changed, options.nowMs);
   // Without the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
+  const customTypes: WatchedType[] = [];
+  const syncedKinds = (): readonly string[] =>
+    customTypes.filter((type) => followings.get(keyOf(type))?.synced()).map(({ group, kind }) => `${group}/${kind}`);
+  const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   measure(metrics, followings, () => index.size);
   return {
     served: () => (synced() ? mesh.served() : undefined),
@@ -90,6 +104,7 @@ export function startCaches(options: Options): Caches {
         : unknownOwners(controller);
     },
     holds,
+    selectors: { owners: index.selecting, servicesIn: services.inNamespace },
     namespaceLabels: (namespace) => labels.get(namespace),
     injects: (namespace, pod) => {
       const of = labels.get(namespace);
@@ -102,11 +117,12 @@ export function startCaches(options: Options): Caches {
         if (type === undefined || followings.has(keyOf(type))) continue;
         index.watch(type);
         followOwners(type);
+        customTypes.push(type);
       }
     },
-    tableFacts: () =>
-      synced() ? { namespaces: labels, served: mesh.served(), holds, selecting: index.selecting() } : undefined,
-    version: () => [synced(), meshVersion, holds.version(), ...Array.from(index.selecting(), selectingKeys)].join(),
+    tableFacts: () => (synced() ? { namespaces: labels, served: mesh.served(), holds, ...selections() } : undefined),
+    version: () =>
+      [synced(), meshVersion, holds.version(), syncedKinds(), ...Array.from(index.selecting(), selectingKeys)].join(),
     onChange: (callback) => void (onChange = callback),
     synced,
     stop: async () => {

@@ -11,7 +11,7 @@ import type { Route } from './routes.ts';
 
 interface Options {
   readonly rules: Pick<FollowedRules, 'current'>;
-  readonly caches: Pick<Caches, 'served' | 'holds' | 'ownersOf' | 'namespaceLabels' | 'injects'>;
+  readonly caches: Pick<Caches, 'served' | 'holds' | 'selectors' | 'ownersOf' | 'namespaceLabels' | 'injects'>;
   readonly version: Pick<ClusterVersion, 'minor'>;
   readonly events: Pick<Events, 'warn'>;
   readonly metrics: Pick<Metrics, 'guarded' | 'labels'>;
@@ -47,6 +47,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     rules: current,
     served: caches.served(),
     holds: caches.holds,
+    selectors: caches.selectors,
     ownersOf: caches.ownersOf,
     namespaceLabels: caches.namespaceLabels,
     guard: settings === undefined ? undefined : { settings, injects: caches.injects, kubernetesMinor },

@@ -122,6 +122,9 @@ test('tables are written when the caches are complete, and after each change of 
     await until('the first table', () => hasRevisions({ shop: 'b-2' }));
     cluster.put('namespaces', namespace('zoo'));
     await until('a new namespace', () => hasRevisions({ shop: 'b-2', zoo: 'b-2' }));
+    const selector = { 'istio.io/rev': 'a-1' };
+    cluster.put('services', { metadata: { uid: 's', namespace: 'shop', name: 'front' }, spec: { selector } });
+    await until('a Service', () => JSON.stringify([...tables]).includes('"shop/a-1":"istio.io/rev=a-1"'));
     setFiles({ 'rollouts.yml': 'production: {a-1: 100}\n' });
     await until('an edit of the rules', () => hasRevisions({ shop: 'a-1', zoo: 'a-1' }));
     setFiles({ 'rollouts.yml': 'production: {a-1: 1}\n' });

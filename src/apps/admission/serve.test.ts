@@ -307,6 +307,16 @@ test('a ReplicaSet without an owner is known after its selector was read', async
   assert.deepEqual(await verdict('lost'), { verdict: 'leave owner-unknown' });
 });
 
+test('a pod keeps its label while a Service selects it by that label', async () => {
+  const { cluster, post } = await start();
+  cluster.sync();
+  const verdict = async () => (await post('/krispr', review(labelled('a-0')))).response?.['warnings'];
+  cluster.put('services', { ...owned('front', 1), spec: { selector: { 'istio.io/rev': 'a-0' } } });
+  assert.deepEqual(await verdict(), ['krispr: label not changed: Service/front selects its pods by it']);
+  cluster.put('services', { ...owned('front', 1), spec: { selector: { app: 'web' } } });
+  assert.deepEqual(await verdict(), ['krispr: no injector serves revision a-0: using b-2']);
+});
+
 test('kinds of fairway.yml are watched; a kind that the cluster does not serve is logged', async () => {
   const { cluster, setFiles, post, lines } = await start();
   cluster.sync();

@@ -4,6 +4,7 @@
 // objects. This file creates the policy, its binding, and the definition of the tables.
 import { dataplaneModeKey, injectKey, revisionKey } from '../../workload/index.ts';
 import { tableLabel } from '../policy-table/index.ts';
+import { jobUidKeys, templateHashKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
 import { createPods, krisprConfigurationName, krisprSelectors } from './webhooks.ts';
 
@@ -56,13 +57,15 @@ const tableSchema: KubeObject = {
   properties: {
     spec: {
       type: 'object',
-      required: ['revisions', 'unlabelled', 'held', 'tags', 'selecting'],
+      required: ['revisions', 'unlabelled', 'held', 'tags', 'selecting', 'services', 'kinds'],
       properties: {
         revisions: texts('Current revision, by namespace.'),
         unlabelled: texts('Namespaces in which pods without the label get it too.'),
         held: texts('Namespaces whose revision is that of a hold. It also replaces revision tags.'),
         tags: texts('Revision tags. Pods keep such a label.'),
         selecting: texts('Owners that select their pods by the revision label, as namespace/Kind/name.'),
+        services: texts('Selectors of Services that contain the revision label, by namespace/revision.'),
+        kinds: texts('Custom kinds whose selectors are known, as group/Kind.'),
       },
     },
   },
@@ -115,9 +118,17 @@ const isSelecting = (name: string): string =>
   `(request.namespace + "/" + o.kind + "/" + ${name}) in params.spec.selecting`;
 /** A ReplicaSet's name without the hash of its template, which Deployments and Argo Rollouts append. */
 const workloadName = 'o.name.substring(0, o.name.size() - h.size() - 1)';
-const hashes =
-  '["pod-template-hash", "rollouts-pod-template-hash"].map(k, object.metadata.?labels[?k].orValue("")).filter(h, h != "")';
+const valuesOf = (keys: readonly string[]): string =>
+  `[${keys.map((key) => `"${key}"`).join(', ')}].map(k, object.metadata.?labels[?k].orValue(""))`;
+const hashes = `${valuesOf(templateHashKeys)}.filter(h, h != "")`;
 const controllers = 'object.metadata.?ownerReferences.orValue([]).filter(o, o.?controller.orValue(false))';
+const isSelectorKnown = [
+  'o.apiVersion in ["v1", "apps/v1"]',
+  `(o.apiVersion == "batch/v1" && o.uid in ${valuesOf(jobUidKeys)})`,
+  '(o.apiVersion.split("/")[0] + "/" + o.kind) in params.spec.kinds',
+].join(' || ');
+const serviceSelectors = `params.spec.services[?(request.namespace + "/" + ${label})].orValue("").split(";")`;
+const hasPair = 'object.metadata.?labels[?p.split("=")[0]].orValue("") == p.split("=")[1]';
 
 /** The checks of Krispr (`../review/decide.ts`) in their order, without those of the age. */
 const conditions: readonly KubeObject[] = [
@@ -132,6 +143,11 @@ const conditions: readonly KubeObject[] = [
   {
     name: 'not-selected-by-label',
     expression: `!${controllers}.exists(o, ${isSelecting('o.name')} || ${hashes}.exists(h, o.name.endsWith("-" + h) && ${isSelecting(workloadName)}))`,
+  },
+  { name: 'selector-known', expression: `${label} == "" || ${controllers}.all(o, ${isSelectorKnown})` },
+  {
+    name: 'not-selected-by-service',
+    expression: `!${serviceSelectors}.exists(s, s != "" && s.split(",").all(p, ${hasPair}))`,
   },
 ];
 

@@ -91,6 +91,7 @@ function policyRoles(options: InstallOptions): readonly Role[] {
 function ownerRules({ kinds }: InstallOptions, types: readonly WatchedType[]): readonly Rule[] {
   const watched = [
     { group: '', resource: 'namespaces' },
+    { group: '', resource: 'services' },
     ...types.map(({ group, plural: resource }) => ({ group, resource })),
   ];
   // The selector of a ReplicaSet without a Deployment is read by itself.

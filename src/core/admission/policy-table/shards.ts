@@ -22,15 +22,17 @@ export function shards(table: PolicyTable, limitBytes: number = defaultLimitByte
 /** The API server reads all of them for each new pod; thousands would be slower than the webhook. */
 const maxShards = 1000;
 
-function split({ tags, ...maps }: PolicyTable, count: number, shardOf: (namespace: string) => number) {
+function split({ tags, kinds, ...maps }: PolicyTable, count: number, shardOf: (namespace: string) => number) {
   const parts = Array.from({ length: count }, () => ({
     revisions: {} as Record<string, string>,
     unlabelled: {} as Record<string, string>,
     held: {} as Record<string, string>,
     tags,
     selecting: {} as Record<string, string>,
+    services: {} as Record<string, string>,
+    kinds,
   }));
-  for (const field of ['revisions', 'unlabelled', 'held', 'selecting'] as const)
+  for (const field of ['revisions', 'unlabelled', 'held', 'selecting', 'services'] as const)
     for (const [key, value] of Object.entries(maps[field])) {
       const part = parts[shardOf(key.split('/')[0] ?? key)];
       if (part !== undefined) part[field][key] = value;

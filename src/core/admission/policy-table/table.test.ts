@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
-import type { OwnerRecord, Rules } from '../review/index.ts';
-import { policyTable, selectingKeys } from './table.ts';
+import { type OwnerRecord, type Rules, selectingKeys } from '../review/index.ts';
+import { policyTable } from './table.ts';
 
 const rules: Rules = {
   assignmentOf: (namespace) => {
@@ -26,6 +26,12 @@ const owner = (kind: string, namespace: string): OwnerRecord => ({
   selectsRevision: true,
 });
 
+const service = (namespace: string, app: string) => ({
+  namespace,
+  name: app,
+  selector: { 'istio.io/rev': 'a-1', app },
+});
+
 test('only namespaces and owners that Krispr would change have an entry', () => {
   const names = ['shop', 'tied', 'excluded', 'ahead', 'back', 'tagged', 'opted', 'istio-system'];
   const table = policyTable({
@@ -33,6 +39,8 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
     served,
     namespaces: [...names.map((name) => [name, {}] as const), ['mist', { 'istio.io/dataplane-mode': 'ambient' }]],
     selecting: [owner('Deployment', 'shop'), owner('StatefulSet', 'opted'), owner('Deployment', 'excluded')],
+    services: [service('shop', 'web'), service('shop', 'db'), service('excluded', 'web')],
+    kinds: ['apps.kruise.io/CloneSet'],
   });
   assert.deepEqual(table, {
     revisions: { 'istio-system': 'b-2', opted: 'b-2', shop: 'b-2', tagged: 'stable' },
@@ -41,6 +49,8 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
     held: {},
     tags: { stable: '' },
     selecting: { 'opted/StatefulSet/web': '', 'shop/Deployment/web': '', 'shop/ReplicaSet/web': '' },
+    services: { 'shop/a-1': 'app=db,istio.io/rev=a-1;app=web,istio.io/rev=a-1' },
+    kinds: { 'apps.kruise.io/CloneSet': '' },
   });
   assert.deepEqual(
     Object.keys(table.revisions),

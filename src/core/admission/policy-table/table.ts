@@ -2,8 +2,15 @@
 // of the API server can look up. Namespaces whose pods Krispr never changes have no entry.
 
 import { type Holds, wantedRevision } from '../../rollout/hold/index.ts';
-import { membershipOf } from '../../workload/index.ts';
-import { isServed, type OwnerRecord, type Rules, type Served } from '../review/index.ts';
+import { membershipOf, revisionKey } from '../../workload/index.ts';
+import {
+  isServed,
+  type OwnerRecord,
+  type Rules,
+  type SelectingService,
+  type Served,
+  selectingKeys,
+} from '../review/index.ts';
 
 /**
  * Maps, because an expression finds a key of a map in one step but searches a list. If only the keys matter, the values
@@ -23,6 +30,10 @@ export interface PolicyTable {
    * their pods from them.
    */
   readonly selecting: Readonly<Record<string, string>>;
+  /** The selectors of Services that contain the revision label, by "namespace/revision": "a=1,b=2;a=3". Labels contain none of these separators. */
+  readonly services: Readonly<Record<string, string>>;
+  /** The custom kinds whose selectors are known, as "group/Kind". Pods of other custom kinds keep their label. */
+  readonly kinds: Readonly<Record<string, string>>;
 }
 
 export interface ClusterFacts {
@@ -32,9 +43,13 @@ export interface ClusterFacts {
   /** Labels by namespace. */
   readonly namespaces: Iterable<readonly [name: string, labels: Readonly<Record<string, string>>]>;
   readonly selecting: Iterable<OwnerRecord>;
+  readonly services?: readonly SelectingService[];
+  /** "group/Kind" of the kinds of fairway.yml whose objects are all in the cache. */
+  readonly kinds?: readonly string[];
 }
 
-export function policyTable({ rules, served, holds, namespaces, selecting }: ClusterFacts): PolicyTable {
+export function policyTable(facts: ClusterFacts): PolicyTable {
+  const { rules, served, holds, namespaces, selecting, services = [], kinds = [] } = facts;
   const revisions = new Map<string, string>();
   const [unlabelled, held] = [new Map<string, string>(), new Map<string, string>()];
   const selectingOwners = new Map<string, string>();
@@ -49,31 +64,30 @@ export function policyTable({ rules, served, holds, namespaces, selecting }: Clu
   }
   for (const record of selecting)
     if (revisions.has(record.namespace)) for (const key of selectingKeys(record)) selectingOwners.set(key, '');
-  const tags = new Map(Array.from(served.tags, (tag) => [tag, ''] as const));
   return {
     revisions: sorted(revisions),
     unlabelled: sorted(unlabelled),
     held: sorted(held),
-    tags: sorted(tags),
+    tags: keysOnly(served.tags),
     selecting: sorted(selectingOwners),
+    services: sorted(serviceEntries(services.filter(({ namespace }) => revisions.has(namespace)))),
+    kinds: keysOnly(kinds),
   };
 }
 
-/**
- * "namespace/Kind/name" as in a pod's owner reference. The name of a Deployment's ReplicaSet is without its hash, so
- * that the entry exists before the first ReplicaSet. A custom kind may own its pods directly or through ReplicaSets, so
- * that it has both keys.
- */
-export function selectingKeys({
-  namespace,
-  kind,
-  name,
-}: Pick<OwnerRecord, 'namespace' | 'kind' | 'name'>): readonly string[] {
-  const kinds = ownsPods.has(kind) ? [kind] : [kind, 'ReplicaSet'];
-  return kinds.map((each) => `${namespace}/${each}/${name}`);
+function serviceEntries(services: readonly SelectingService[]): ReadonlyMap<string, string> {
+  const textOf = ({ selector }: SelectingService): string =>
+    Object.entries(selector)
+      .map(([key, value]) => `${key}=${value}`)
+      .sort()
+      .join(',');
+  const groups = Map.groupBy(services, ({ namespace, selector }) => `${namespace}/${selector[revisionKey]}`);
+  return new Map(Array.from(groups, ([key, some]) => [key, some.map(textOf).sort().join(';')]));
 }
 
-const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);
+function keysOnly(keys: Iterable<string>): Readonly<Record<string, string>> {
+  return sorted(new Map(Array.from(keys, (key) => [key, ''])));
+}
 
 function sorted(entries: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
   const ordered = [...entries].sort(([a], [b]) => (a < b ? -1 : 1));

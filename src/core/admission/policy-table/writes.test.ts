@@ -10,6 +10,8 @@ const table = (revisions: Readonly<Record<string, string>>): PolicyTable => ({
   held: {},
   tags: { stable: '' },
   selecting: {},
+  services: {},
+  kinds: {},
 });
 const many = (count: number, revision = 'b-2'): PolicyTable =>
   table(Object.fromEntries(Array.from({ length: count }, (_, i) => [`namespace-${i}`, revision])));

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
 import { decide, type NewPod, type Rules, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
+import type { Selectors } from './selection.ts';
 
 const day = 86_400_000;
 const now = 1000 * day;
@@ -48,7 +49,11 @@ const rows: readonly Row[] = [
   ['a tag', { label: 'stable', days: 90 }, 'leave tag'],
   ['retired, deployed just now', { label: '1-20-0', days: 0 }, 'label retired 1-24-5 !'],
   ['served by no injector, deployed just now', { label: '1-19-0', days: 0 }, 'label unserved 1-24-5 !'],
-  ['forced, with an unknown owner', { label: '1-23-9', owners: () => unknownOwner }, 'label forced 1-24-5'],
+  [
+    'forced, with an unknown owner',
+    { label: '1-23-9', labels: { 'pod-template-hash': '7d' }, owners: () => unknownOwner },
+    'label forced 1-24-5',
+  ],
   ['owner not known', { label: '1-23-4', owners: () => unknownOwner }, 'leave owner-unknown !'],
   ['young', { label: '1-23-4', days: 3 }, 'leave young'],
   ['exactly as old as allowed', { label: '1-23-4', days: 14 }, 'leave young'],
@@ -123,3 +128,64 @@ test('a hold is ignored while the injectors are unknown', () => {
     'leave current',
   );
 });
+
+const ownedBy = (end: 'missing' | 'unwatched', type: string, name = 'web'): Pick<NewPod, 'owners'> => {
+  const [group = '', kind = ''] = type.split('/');
+  const reference = { group, kind, name, uid: 'u' };
+  return { owners: () => ({ chain: [], end: { kind: end, reference, firstSeenMs: 0 } }) };
+};
+const cached = (group: string, kind: string) => ({
+  group,
+  kind,
+  namespace: 'team-a',
+  name: 'web',
+  uid: 'u',
+  createdMs: 0,
+});
+const cloneSet = ownedBy('unwatched', 'apps.kruise.io/CloneSet');
+const job = { owners: (): OwnerFacts => ({ chain: [cached('batch', 'Job')], end: { kind: 'top' } }) };
+const rollout = { group: 'argoproj.io', kind: 'Rollout', name: 'canary', uid: 'r' };
+const selectors: Selectors = {
+  owners: () => [
+    { ...cached('apps', 'Deployment'), name: 'picky' },
+    { ...cached('apps', 'ReplicaSet'), name: 'canary-1a', controller: rollout },
+  ],
+  servicesIn: (namespace) => [{ namespace, name: 'front', selector: { app: 'web', 'istio.io/rev': '1-23-9' } }],
+};
+const selections: readonly Row[] = [
+  ['a Service selects it', { labels: { app: 'web', 'istio.io/rev': '1-23-9' } }, 'leave selector !'],
+  ['a Service selects other pods', { labels: { app: 'db', 'istio.io/rev': '1-23-9' } }, 'label forced 1-24-5'],
+  ['an unwatched owner', cloneSet, 'leave owner-unknown !'],
+  ['an unwatched owner, old', { ...cloneSet, label: '1-23-4' }, 'leave owner-unknown !'],
+  ['an unwatched owner, retired', { ...cloneSet, label: '1-20-0' }, 'leave owner-unknown !'],
+  ['an unwatched owner, no label', { ...cloneSet, label: undefined, namespace: 'opted-in' }, 'label unlabelled 1-24-5'],
+  ['an owner without a selector', ownedBy('unwatched', '/Pod'), 'label forced 1-24-5'],
+  [
+    'an unwatched owner of a ReplicaSet',
+    { owners: () => ({ ...cloneSet.owners(), chain: [cached('apps', 'ReplicaSet')] }) },
+    'label forced 1-24-5',
+  ],
+  ['a Job with manualSelector', job, 'leave owner-unknown !'],
+  ['a Job that selects by its uid', { ...job, labels: { 'controller-uid': 'u' } }, 'label forced 1-24-5'],
+  ['a new ReplicaSet without a workload', ownedBy('missing', 'apps/ReplicaSet'), 'leave owner-unknown !'],
+  [
+    'a new StatefulSet, retired',
+    { ...ownedBy('missing', 'apps/StatefulSet'), label: '1-20-0' },
+    'label retired 1-24-5 !',
+  ],
+  [
+    'a new ReplicaSet of a selecting Deployment',
+    { ...ownedBy('missing', 'apps/ReplicaSet', 'picky-7d'), labels: { 'pod-template-hash': '7d' } },
+    'leave selector !',
+  ],
+  [
+    'a new ReplicaSet of a selecting Rollout',
+    { ...ownedBy('missing', 'apps/ReplicaSet', 'canary-7d'), labels: { 'rollouts-pod-template-hash': '7d' } },
+    'leave selector !',
+  ],
+];
+for (const [name, pod, expected] of selections)
+  test(`selectors: ${name}`, () => {
+    const verdict = decide({ ...current, label: '1-23-9', ...pod }, { rules, served, selectors, nowMs: now });
+    assert.equal(summary(verdict), expected);
+  });

@@ -3,12 +3,13 @@
 //
 //   the pod is not in the mesh                        keep
 //   it has no label                                   keep, or set if the namespace opted in
-//   a hold names a revision that is served            set, with a warning, unless an owner selects by the label
+//   a hold names a revision that is served            set, with a warning, unless the label is or may be in a selector
 //   two patterns tie                                  keep, with a warning
 //   the label is the current revision, and served     keep
 //   the label is a revision tag                       keep
 //   no injector serves the current revision           keep, with a warning
-//   an owner selects its pods by the label            keep, with a warning, although a rule below would change it
+//   an owner or a Service selects by the label        keep, with a warning, although a rule below would change it
+//   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
 //   remutateAfter is 0                                set
 //   the last deploy is unknown                        keep, with a warning
@@ -17,7 +18,8 @@
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned, Assignment } from '../../rollout/spec/index.ts';
-import { ageMs, lastDeploy, type OwnerFacts } from './deploy-age.ts';
+import { ageMs, lastDeploy } from './deploy-age.ts';
+import { type SelectedPod, type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
 
 /** The parts of rollouts.yml and fairway.yml that admission needs. */
@@ -32,13 +34,9 @@ export interface Rules {
 }
 
 /** What the decision depends on. */
-export interface NewPod {
-  readonly namespace: string;
-  /** The pod's label `istio.io/rev`; undefined if it is missing or empty. */
-  readonly label: string | undefined;
+export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
-  readonly owners: () => OwnerFacts;
 }
 
 export type Verdict =
@@ -69,6 +67,7 @@ interface Context {
   /** Undefined while the cluster's webhook configurations are unknown. Then only fairway.yml decides which revisions are retired. */
   readonly served: Served | undefined;
   readonly holds?: Holds | undefined;
+  readonly selectors?: Selectors | undefined;
   readonly nowMs: number;
 }
 
@@ -135,13 +134,19 @@ function leave(because: LeaveReason, note?: string): Verdict {
 
 function setLabel(
   pod: NewPod,
-  { rules }: Context,
+  { rules, selectors }: Context,
   revision: string,
   why: { because: LabelReason; note?: string },
 ): Verdict {
-  const selecting = pod.owners().chain.find(({ selectsRevision }) => selectsRevision === true);
-  if (selecting !== undefined)
-    return leave('selector', `label not changed: ${selecting.kind}/${selecting.name} selects its pods by it`);
+  const selection = selectionOf(pod, selectors);
+  if (selection !== undefined) {
+    const by = `${selection.by.kind}/${selection.by.name}`;
+    if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);
+    // An owner is soon in the cache, so it can lose only a few pods. With the old label, these would have no sidecar.
+    const needsSidecar = why.because === 'retired' || why.because === 'unserved';
+    if (selection.kind === 'unread' || !needsSidecar)
+      return leave('owner-unknown', `label not changed: the selector of ${by} is not known, and may contain it`);
+  }
   const from = pod.label;
   return { kind: 'label', ...why, revision, from, movesBack: from !== undefined && rules.isNewer(from, revision) };
 }

@@ -8,4 +8,12 @@ export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
 export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
 export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';
 export { noRules, type ReadRules, type RuleFiles, readRules } from './rules.ts';
+export {
+  jobUidKeys,
+  type SelectingService,
+  type Selectors,
+  selectingKeys,
+  selectingService,
+  templateHashKeys,
+} from './selection.ts';
 export { type Served, servedBy, servedByAll } from './served.ts';

@@ -10,13 +10,14 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, type JsonObject, textAt } from '../../std/json.ts';
-import { revisionKey } from '../../workload/index.ts';
+import { revisionKey, textMap } from '../../workload/index.ts';
 import { decide, type Rules, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
 import { type Guard, guardPod } from './guard.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
 import { podSubject } from './pod-subject.ts';
+import type { Selectors } from './selection.ts';
 import type { Served } from './served.ts';
 
 /** What the server has read before the review. All lookups are in memory. */
@@ -24,6 +25,7 @@ export interface ReviewContext {
   readonly rules: Rules;
   readonly served: Served | undefined;
   readonly holds?: Holds;
+  readonly selectors?: Selectors | undefined;
   /** A dry run must not record when an owner was first seen. */
   readonly ownersOf: (
     controller: OwnerReference | undefined,
@@ -66,15 +68,16 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const { uid, namespace, pod, dryRun } = request;
   const metadata = asObject(pod['metadata']);
   const controller = controllerOf(metadata);
-  const label = textAt(asObject(metadata['labels']), revisionKey);
+  const labels = textMap(metadata['labels']);
+  const label = labels[revisionKey];
   let found: OwnerFacts | undefined;
   const owners = (): OwnerFacts => (found ??= context.ownersOf(controller, request));
   const subject = podSubject(namespace, pod);
   const isOutside = outsideMesh(subject, context.namespaceLabels) !== undefined;
-  const { rules, served, holds } = context;
+  const { rules, served, holds, selectors } = context;
   const verdict = decide(
-    { namespace, label: label === '' ? undefined : label, isOutside, owners },
-    { rules, served, holds, nowMs },
+    { namespace, label: label === '' ? undefined : label, labels, isOutside, owners },
+    { rules, served, holds, selectors, nowMs },
   );
   const revision = verdict.kind === 'label' ? verdict.revision : undefined;
   const { patch, remarks } = revision === undefined ? unchanged : labelPod(subject, revision, context);

@@ -165,7 +165,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'remove the old revision after the Job has ended, or recreate the Job',
   ],
   'unwatched-owner': [
-    'Krispr does not watch this kind, so the age starts with the first pod that Krispr reviews instead of the last deploy',
+    'Krispr does not watch this kind, so the age starts with the first pod that Krispr reviews instead of the last deploy, and pods that it owns directly keep their label',
     'add the kind to fairway.yml',
   ],
   undisrupted: [

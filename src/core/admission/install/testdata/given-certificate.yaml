@@ -29,6 +29,7 @@ rules:
       - ""
     resources:
       - namespaces
+      - services
       - replicationcontrollers
     verbs:
       - list

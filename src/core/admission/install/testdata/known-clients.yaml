@@ -73,6 +73,7 @@ rules:
       - ""
     resources:
       - namespaces
+      - services
       - replicationcontrollers
     verbs:
       - list

@@ -43,6 +43,8 @@ spec:
                 - held
                 - tags
                 - selecting
+                - services
+                - kinds
               properties:
                 revisions:
                   type: object
@@ -74,6 +76,18 @@ spec:
                   additionalProperties:
                     type: string
                   x-kubernetes-map-type: atomic
+                services:
+                  type: object
+                  description: Selectors of Services that contain the revision label, by namespace/revision.
+                  additionalProperties:
+                    type: string
+                  x-kubernetes-map-type: atomic
+                kinds:
+                  type: object
+                  description: Custom kinds whose selectors are known, as group/Kind.
+                  additionalProperties:
+                    type: string
+                  x-kubernetes-map-type: atomic
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -96,6 +110,7 @@ rules:
       - ""
     resources:
       - namespaces
+      - services
       - replicationcontrollers
     verbs:
       - list
@@ -517,6 +532,10 @@ spec:
       expression: '!(object.metadata.?labels[?"istio.io/rev"].orValue("") in params.spec.tags) || request.namespace in params.spec.held'
     - name: not-selected-by-label
       expression: '!object.metadata.?ownerReferences.orValue([]).filter(o, o.?controller.orValue(false)).exists(o, (request.namespace + "/" + o.kind + "/" + o.name) in params.spec.selecting || ["pod-template-hash", "rollouts-pod-template-hash"].map(k, object.metadata.?labels[?k].orValue("")).filter(h, h != "").exists(h, o.name.endsWith("-" + h) && (request.namespace + "/" + o.kind + "/" + o.name.substring(0, o.name.size() - h.size() - 1)) in params.spec.selecting))'
+    - name: selector-known
+      expression: object.metadata.?labels[?"istio.io/rev"].orValue("") == "" || object.metadata.?ownerReferences.orValue([]).filter(o, o.?controller.orValue(false)).all(o, o.apiVersion in ["v1", "apps/v1"] || (o.apiVersion == "batch/v1" && o.uid in ["batch.kubernetes.io/controller-uid", "controller-uid"].map(k, object.metadata.?labels[?k].orValue(""))) || (o.apiVersion.split("/")[0] + "/" + o.kind) in params.spec.kinds)
+    - name: not-selected-by-service
+      expression: '!params.spec.services[?(request.namespace + "/" + object.metadata.?labels[?"istio.io/rev"].orValue(""))].orValue("").split(";").exists(s, s != "" && s.split(",").all(p, object.metadata.?labels[?p.split("=")[0]].orValue("") == p.split("=")[1]))'
   mutations:
     - patchType: JSONPatch
       jsonPatch:

@@ -1,0 +1,104 @@
+// What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
+// Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
+import { asObject, textAt } from '../../std/json.ts';
+import { type Labels, revisionKey, selects, textMap } from '../../workload/index.ts';
+import type { OwnerFacts } from './deploy-age.ts';
+import type { OwnerRecord, OwnerReference } from './owner.ts';
+
+/** A Service whose selector contains the revision label. */
+export interface SelectingService {
+  readonly namespace: string;
+  readonly name: string;
+  readonly selector: Labels;
+}
+
+/** The objects of a cluster whose selectors contain the revision label. */
+export interface Selectors {
+  readonly owners: () => Iterable<OwnerRecord>;
+  readonly servicesIn: (namespace: string) => Iterable<SelectingService>;
+}
+
+export interface SelectedPod {
+  readonly namespace: string;
+  /** The pod's label `istio.io/rev`; undefined if it is missing or empty. */
+  readonly label: string | undefined;
+  /** All its labels. */
+  readonly labels?: Labels;
+  readonly owners: () => OwnerFacts;
+}
+
+export interface Selection {
+  /** `unread`: Krispr does not read the selector of this owner. `uncached`: it has not read it yet. */
+  readonly kind: 'selects' | 'unread' | 'uncached';
+  readonly by: { readonly kind: string; readonly name: string };
+}
+
+/** Undefined if neither an owner nor a Service depends on the label. */
+export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined): Selection | undefined {
+  const { namespace, labels = {} } = pod;
+  const { chain, end } = pod.owners();
+  const selecting = chain.find(({ selectsRevision }) => selectsRevision === true);
+  if (selecting !== undefined) return { kind: 'selects', by: selecting };
+  // No selector requires a label that the pod does not have.
+  if (pod.label === undefined) return undefined;
+  for (const { name, selector } of selectors?.servicesIn(namespace) ?? [])
+    if (selects({ matchLabels: selector }, labels)) return { kind: 'selects', by: { kind: 'Service', name } };
+  const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
+  if (owner === undefined) return undefined;
+  if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
+  if (chain.length > 0) return undefined;
+  if (owner.group !== 'apps' && owner.group !== '') return { kind: 'unread', by: owner };
+  // The other kinds of these groups, such as Node and Pod, have no selector.
+  return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
+}
+
+/** Only the metadata of Jobs is watched. Unless a Job has `manualSelector`, it selects by its uid. No Job of a CronJob has that field. */
+function hasGeneratedSelector(job: OwnerReference & Pick<OwnerRecord, 'controller'>, labels: Labels): boolean {
+  return job.controller?.kind === 'CronJob' || jobUidKeys.some((key) => labels[key] === job.uid);
+}
+
+export const jobUidKeys: readonly string[] = ['batch.kubernetes.io/controller-uid', 'controller-uid'];
+
+/** Deployments and Argo Rollouts append the value of such a label to the name of a ReplicaSet. */
+export const templateHashKeys: readonly string[] = ['pod-template-hash', 'rollouts-pod-template-hash'];
+
+/** The first pods of a roll-out can arrive before their ReplicaSet. Its name shows the workload, which is older. */
+function uncachedSelection(
+  { namespace, labels = {} }: SelectedPod,
+  owner: OwnerReference,
+  selectors: Selectors | undefined,
+): Selection | undefined {
+  const suffix = templateHashKeys.map((key) => `-${labels[key]}`).find((each) => owner.name.endsWith(each));
+  if (owner.kind !== 'ReplicaSet' || suffix === undefined) return { kind: 'uncached', by: owner };
+  const key = `${namespace}/ReplicaSet/${owner.name.slice(0, -suffix.length)}`;
+  for (const record of selectors?.owners() ?? [])
+    if (record.namespace === namespace && selectingKeys(record).includes(key)) return { kind: 'selects', by: owner };
+  return undefined;
+}
+
+/**
+ * "namespace/Kind/name" as in a pod's owner reference. The name of a workload's ReplicaSet is without its hash, so
+ * that the key exists before the next ReplicaSet. A custom kind may own its pods directly or through ReplicaSets, so
+ * that it has both keys.
+ */
+export function selectingKeys({
+  namespace,
+  kind,
+  name,
+  controller,
+}: Pick<OwnerRecord, 'namespace' | 'kind' | 'name' | 'controller'>): readonly string[] {
+  const own = `${namespace}/${kind}/${name}`;
+  if (kind === 'ReplicaSet' && controller !== undefined) return [own, `${namespace}/ReplicaSet/${controller.name}`];
+  return ownsPods.has(kind) ? [own] : [own, `${namespace}/ReplicaSet/${name}`];
+}
+
+const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);
+
+/** Undefined if the selector of this Service does not contain the revision label. */
+export function selectingService(object: unknown): SelectingService | undefined {
+  const { metadata, spec } = asObject(object);
+  const selector = textMap(asObject(spec)['selector']);
+  if (selector[revisionKey] === undefined) return undefined;
+  const [namespace = '', name = ''] = ['namespace', 'name'].map((key) => textAt(asObject(metadata), key));
+  return { namespace, name, selector };
+}
