@@ -4,7 +4,7 @@ import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { type Destination, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import {
-  boundPath,
+  isConfiguration,
   type Labels,
   lostSelections,
   proxyRevision,
@@ -45,8 +45,4 @@ export function lostObjects(
     ...lostFrom(selectors ?? [], labels, newLabels[revisionKey]),
   ];
   return lost.map((each) => lostProblem(each, versions, `pods of ${revision}`));
-}
-
-function isConfiguration({ path, versions }: Selecting): boolean {
-  return path === boundPath || versions !== undefined;
 }

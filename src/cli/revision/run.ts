@@ -67,10 +67,11 @@ export async function reportUses(
 
 /** The clusters, with everything that can use a revision. */
 export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
-  return await readClusterStates(flags, io, async (cluster) => {
+  const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
     return await readWebhooks(cluster);
-  });
+  };
+  return await readClusterStates(flags, io, { readMore });
 }
 
 async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'webhooks'>> {

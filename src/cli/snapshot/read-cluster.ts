@@ -36,7 +36,7 @@ import type { FindLost } from './selecting.ts';
 /** @param pods those that have not ended, if a `PodIndex` has them */
 export async function readInventory(
   cluster: ApiServer,
-  { kinds, ownerLabel, findLost }: Pick<Fleet, 'kinds' | 'ownerLabel'> & { readonly findLost?: FindLost },
+  { kinds, ownerLabel, findLost }: Pick<Fleet, 'kinds' | 'ownerLabel'> & { readonly findLost?: FindLost | undefined },
   pods?: Iterable<Named>,
 ): Promise<ClusterInventory> {
   const [configurations, namespaces, replicaSets, proxies] = await Promise.all([
@@ -75,13 +75,13 @@ async function readKnown(
   const facts = await factsOf(cluster, workloads);
   const injectors = injectorsOf(configurations);
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  const revisions = [...revisionsOf(configurations).keys()];
+  const revisions = revisionsOf(configurations);
   const summaries = workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
     const summary = summaryOf(workload, { facts: of, injected, ownerLabel });
-    if (summary.injected === undefined) return summary;
-    const lostWith = findLost?.(of.namespace, { ...of.podLabels, [revisionKey]: summary.injected }, revisions);
+    if (summary.outsideMesh) return summary;
+    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, injected }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });
   return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };

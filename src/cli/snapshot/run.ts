@@ -16,7 +16,8 @@ export interface SnapshotFlags extends ClustersFlags {
 export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
   const fleet = await loadFleetFile(flags.fleet === undefined ? {} : { fleet: flags.fleet }, io);
   const clusters = await readClusters(flags, io, async (cluster, name) => {
-    const findLost = await readLostFinder(cluster, proxyVersions(fleet), io);
+    const warn = (message: string): void => writeLine(io.stderr, `warning: ${message}`);
+    const findLost = await readLostFinder(cluster, proxyVersions(fleet), warn);
     const inventory = await readInventory(cluster, { ...fleet, findLost });
     writeLine(io.stderr, sizeOf(inventory, name));
     return inventory;

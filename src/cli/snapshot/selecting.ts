@@ -1,36 +1,59 @@
 // Finds the objects that lose the pods of a workload with another revision. A snapshot has only the result, without labels of pods.
 import { selectingOf } from '../../core/admission/injectors/index.ts';
-import type { InventoryWorkload } from '../../core/rollout/inventory/index.ts';
-import { type Labels, lostSelections, type ProxyVersions, revisionKey } from '../../core/workload/index.ts';
+import { type ClusterInventory, type InventoryWorkload, resolveTag } from '../../core/rollout/inventory/index.ts';
+import {
+  isConfiguration,
+  type Labels,
+  lostSelections,
+  type ProxyVersions,
+  revisionKey,
+  type Selecting,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import type { Io } from '../shared/io.ts';
 import { isForbidden } from '../shared/list-objects.ts';
-import { writeLine } from '../shared/print.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
 
-/** `labels` contains the revision that the pods get now, and `revisions` are the installed ones. */
-export type FindLost = (
-  namespace: string,
-  labels: Labels,
-  revisions: readonly string[],
-) => InventoryWorkload['lostWith'];
+/** The pods of a workload. `injected` is the revision whose proxy they get now. */
+interface Pods {
+  readonly namespace: string;
+  readonly labels: Labels;
+  readonly injected: string | undefined;
+}
 
-/** An account that may not list these objects gets a warning. */
-export async function readLostFinder(cluster: ApiServer, versions: ProxyVersions, io: Io): Promise<FindLost> {
+export type FindLost = (pods: Pods, installed: ClusterInventory['revisions']) => InventoryWorkload['lostWith'];
+
+/** An account that may not list these objects gets a warning. The revisions in `planned` are checked even if they are not installed. */
+export async function readLostFinder(
+  cluster: ApiServer,
+  versions: ProxyVersions,
+  warn: (message: string) => void,
+  planned: readonly string[] = [],
+): Promise<FindLost> {
   const objects = await readSelecting(cluster).catch((error: unknown) => {
     if (!isForbidden(error)) throw error;
-    writeLine(io.stderr, `warning: the snapshot lacks the objects that select pods by revision: ${error.message}`);
+    warn(`the objects that select pods by revision are not checked: ${error.message}`);
     return [];
   });
-  const all = objects.flatMap(selectingOf);
-  return (namespace, before, revisions) => {
-    const entries = revisions.flatMap((revision) => {
-      if (revision === before[revisionKey]) return [];
-      const pods = { namespace, before, after: { ...before, [revisionKey]: revision } };
-      const names = lostSelections(all, [pods], versions)
-        .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(revision) !== undefined)
+  return lostFinder(objects.flatMap(selectingOf), versions, planned);
+}
+
+function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {
+  const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
+  return ({ namespace, labels, injected }, installed) => {
+    const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] => {
+      if (from === undefined || from === to) return [];
+      const pods = { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: to } };
+      return lostSelections(some, [pods], versions)
+        .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(to) !== undefined)
         .map(({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`);
-      return names.length === 0 ? [] : [[revision, [...new Set(names)].sort()] as const];
+    };
+    const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
+    const entries = [...new Set([...served, ...planned])].flatMap((label) => {
+      const names = [
+        ...lost(selectors, labels[revisionKey] ?? injected, label),
+        ...lost(configuration, injected, resolveTag(label, installed)),
+      ];
+      return names.length === 0 ? [] : [[label, [...new Set(names)].sort()] as const];
     });
     return entries.length === 0 ? undefined : Object.fromEntries(entries);
   };

@@ -91,6 +91,28 @@ test('status prints the command that changes the label of a namespace, if the ne
   assert.match(stdout, /kubectl label namespace cart istio\.io\/rev=1-25-2 --overwrite\n/);
 });
 
+test('status warns of objects that select the old revision, and lists the workload of such a Service', async () => {
+  const [metadata, selector] = [
+    { name: 'front', namespace: 'shop' },
+    { app: 'db', 'istio.io/rev': '1-25-2' },
+  ];
+  const policy = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata,
+    spec: { podSelector: { matchLabels: selector } },
+  };
+  const warned = await status([...pods('1-25-2'), policy], 1);
+  assert.match(warned.stderr, /shop\/NetworkPolicy\/front depends on the revision.*shop\/StatefulSet\/db/);
+  assert.equal(warned.code, 0);
+  const kept = await status(
+    [...pods('1-25-2'), { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector } }],
+    1,
+  );
+  assert.match(kept.stdout, /shop\/StatefulSet\/db .* service +remove istio.io\/rev from the selector of the Service/);
+  assert.equal(kept.code, 1);
+});
+
 test('the JSON of status has the published schema', async () => {
   const { stdout } = await status(pods('1-26-0', '1-25-2'), 1, '-o', 'json');
   const schema = JSON.parse(readFileSync('schemas/progress.json', 'utf8')) as object;

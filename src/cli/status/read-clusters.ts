@@ -1,6 +1,7 @@
 // Reads clusters, each with its own rules, for `fairway status` and `fairway revision`.
 
 import type { ClusterState } from '../../core/progress/index.ts';
+import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { chooseCluster } from '../shared/choose-cluster.ts';
@@ -9,6 +10,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles, type RolloutFiles } from '../shared/rollout-files.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
+import { type FindLost, readLostFinder } from '../snapshot/selecting.ts';
 import { readHoldsAndMover } from './read-mover.ts';
 
 export interface StatesFlags extends ClustersFlags {
@@ -25,11 +27,13 @@ export interface ClusterStates {
   readonly unasked: readonly string[];
 }
 
-export async function readClusterStates(
-  flags: StatesFlags,
-  io: Io,
-  readMore: (cluster: ApiServer) => Promise<Partial<ClusterState>> = async () => ({}),
-): Promise<ClusterStates> {
+interface Extras {
+  readonly readMore?: (cluster: ApiServer) => Promise<Partial<ClusterState>>;
+  /** Whether workloads get `lostWith`, for which all Services and policies are read. */
+  readonly findsLost?: boolean;
+}
+
+export async function readClusterStates(flags: StatesFlags, io: Io, extras: Extras = {}): Promise<ClusterStates> {
   checkClusterFlag(flags);
   // The ConfigMap of a cluster with its own file has no rollouts.yml.
   const shared = await loadRolloutFiles(flags, io);
@@ -38,9 +42,10 @@ export async function readClusterStates(
   const readState = async (cluster: ApiServer, name: string): Promise<ClusterState> => {
     if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
     const rules = await rulesOf(name, { shared, flags, unasked }, io);
-    const inventory = await readInventory(cluster, rules.fleet);
+    const findLost = extras.findsLost === true ? await readFinder(cluster, rules, name, io) : undefined;
+    const inventory = await readInventory(cluster, { ...rules.fleet, findLost });
     const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
-    return { ...rules, name, inventory, ...moving, ...(await readMore(cluster)) };
+    return { ...rules, name, inventory, ...moving, ...(await extras.readMore?.(cluster)) };
   };
   const states = await readClusters(flags, io, readState, (name, { message }) => {
     unreachable.push(name);
@@ -49,6 +54,11 @@ export async function readClusterStates(
   });
   writeProblems(shared.warnings, io);
   return { shared, clusters: [...states.values()], unreachable, unasked: [...unasked] };
+}
+
+function readFinder(cluster: ApiServer, { rollouts, fleet }: RolloutFiles, name: string, io: Io): Promise<FindLost> {
+  const planned = [...rollouts.buckets, rollouts.defaultBucket].flatMap(({ shares }) => [...shares.keys()]);
+  return readLostFinder(cluster, proxyVersions(fleet), (message) => warn(name, message, io), planned);
 }
 
 function warn(context: string, message: string, io: Io): void {

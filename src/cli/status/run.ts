@@ -1,7 +1,7 @@
 // Reads clusters and rollouts.yml, and prints how far the upgrade is.
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Progress, progressOf } from '../../core/progress/index.ts';
+import { lostPodProblems, type Progress, progressOf } from '../../core/progress/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { selectableLabels } from '../../core/workload/index.ts';
@@ -10,7 +10,7 @@ import { namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
-import { printData, writeLine } from '../shared/print.ts';
+import { printData, writeLine, writeProblems } from '../shared/print.ts';
 import type { RolloutFiles } from '../shared/rollout-files.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags } from './read-clusters.ts';
@@ -42,7 +42,11 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
 }
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
-  const { shared, clusters, unreachable } = await readClusterStates(flags, io, readSelections);
+  const { shared, clusters, unreachable } = await readClusterStates(flags, io, {
+    readMore: readSelections,
+    findsLost: true,
+  });
+  writeProblems(clusters.flatMap(lostPodProblems), io);
   const editedMs = flags.edited === undefined ? lastEditMs(shared, flags.config, io) : parseTime(flags.edited);
   const progress = progressOf({ clusters, unreachable, editedMs, nowMs: io.nowMs() });
   if (progress.doneBy === undefined && progress.remaining.length > 0)

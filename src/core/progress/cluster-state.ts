@@ -2,8 +2,10 @@
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import type { ClusterInventory } from '../rollout/inventory/index.ts';
+import { lostPodWarnings } from '../rollout/plan/index.ts';
 import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
+import type { Problem } from '../std/errors.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import type { Labels, NamespaceSelection } from '../workload/index.ts';
 import type { MoverState } from './mover-state.ts';
@@ -45,4 +47,11 @@ export function effectiveHolds({ holds, inventory, rollouts, lock, fleet }: Clus
   };
   const facts = { rules, holds, served: inventory.revisions };
   return new Map([...(holds ?? [])].filter(([namespace]) => wantedRevision(namespace, facts)?.hold !== undefined));
+}
+
+/** The warnings of `plan` about objects that lose pods with the revision of rollouts.yml. */
+export function lostPodProblems({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Problem[] {
+  const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
+  const problems = lostPodWarnings(inventory.workloads, resolve);
+  return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }

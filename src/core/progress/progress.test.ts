@@ -60,6 +60,7 @@ const [disabled, ambient] = [shopWith('istio-injection', 'disabled'), shopWith('
 const byDefault = { kind: 'Deployment', injected: '1-25-2' };
 const arrived = { running: { [to]: 3 } };
 const oldLabel = shopWith('istio.io/rev', '1-25-2');
+const tagOf = (revision: string) => ({ revisions: new Map([[revision, { tags: ['eu-1'] }]]) });
 const oldTag = {
   ...shopWith('istio.io/rev', 'prod'),
   revisions: new Map([
@@ -97,6 +98,8 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
     { workload: { running: { [to]: 3 } }, state: { stops: [failed('db')] } },
     'move-failed',
   ],
+  ['a tag with a number', { workload: { revision: 'eu-1', injected: '1-25-2' }, inventory: tagOf('1-25-2') }, 'tag'],
+  ['a tag that has moved', { workload: { revision: 'eu-1', injected: to }, inventory: tagOf(to) }, undefined],
   ['a tag with a running mover', { settings, workload: { stuck: 'tag' } }, undefined],
   ['a tag with only replace', { settings: replacing, workload: { kind: 'Deployment', stuck: 'tag' } }, 'tag'],
   ['a pause with only replace', { settings: replacing, workload: { kind: 'Deployment', stuck: 'paused' } }, 'paused'],

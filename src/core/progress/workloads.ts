@@ -34,7 +34,7 @@ export interface Counted {
 /** Workloads whose namespace has no revision are left out. */
 export function countWorkloads({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Counted[] {
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
-  const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }]));
+  const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }], inventory));
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
       const { namespace, kind, running, injected } = workload;

@@ -23,6 +23,7 @@ export {
 } from './labels.ts';
 export {
   type ChangedPods,
+  isConfiguration,
   type LostSelection,
   lostSelections,
   type ProxyVersions,

@@ -47,6 +47,11 @@ export function lostSelections<S extends Selecting, P extends ChangedPods>(
   });
 }
 
+/** Whether the object depends on the revision of the proxy. Other selectors compare the label, which can be a revision tag. */
+export function isConfiguration({ path, versions }: Selecting): boolean {
+  return path === boundPath || versions !== undefined;
+}
+
 interface Others {
   readonly all: readonly Selecting[];
   readonly versions: ProxyVersions;

@@ -10,6 +10,7 @@ export {
   type InventoryWorkload,
   joinInventories,
   labelledRevision,
+  lostObjects,
   resolveTag,
   withOwners,
 } from './inventory.ts';

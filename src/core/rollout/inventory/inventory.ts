@@ -37,7 +37,7 @@ export interface InventoryWorkload {
   readonly stuck?: Unreached;
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
-  /** By installed revision: the objects (namespace/kind/name) that no longer apply to its pods if these get that revision. */
+  /** By installed revision or tag: the objects (namespace/kind/name) that no longer apply to its pods if these get that label. */
   readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */
   readonly outsideMesh: boolean;
@@ -82,6 +82,11 @@ export interface Activity {
   readonly redeploys?: number;
   /** Set if its roll-out does not finish without help. */
   readonly failure?: { readonly message: string; readonly remedy: string } | undefined;
+}
+
+/** The objects that lose the pods of a workload if these get this revision or tag as their label. */
+export function lostObjects({ lostWith }: InventoryWorkload, label: string | undefined): readonly string[] {
+  return lostWith !== undefined && label !== undefined && Object.hasOwn(lostWith, label) ? (lostWith[label] ?? []) : [];
 }
 
 /** Shared, because most namespaces of a long list have no labels. */

@@ -64,7 +64,9 @@ const clusterShape = {
         lostWith: z
           .record(name, z.array(name))
           .optional()
-          .describe('By revision: the objects, such as Services, that no longer apply to its pods if these get it.'),
+          .describe(
+            'By revision or tag: the objects, such as Services, that no longer apply to its pods if these get it.',
+          ),
         outsideMesh: z
           .boolean()
           .optional()

@@ -10,7 +10,14 @@ import {
   revisionKey,
 } from '../../workload/index.ts';
 import { type Fleet, type FleetKind, type FleetMover, proxyVersions, unlabelledAction } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, type Namespace, resolveTag, workloadKey } from '../inventory/index.ts';
+import {
+  type Inventory,
+  type InventoryWorkload,
+  lostObjects,
+  type Namespace,
+  resolveTag,
+  workloadKey,
+} from '../inventory/index.ts';
 import {
   isMovable,
   isWatchedKind,
@@ -35,6 +42,8 @@ export interface Shadowed extends OverridingLabel {
 interface Movement {
   readonly kinds: readonly FleetKind[];
   readonly isTag: (label: string) => boolean;
+  /** The revision or tag that rollouts.yml gives a namespace. */
+  readonly labelIn: (namespace: string) => string | undefined;
   /** The revision that a namespace should get, also behind a revision tag. */
   readonly revisionIn: (namespace: string) => string | undefined;
   /** Its version of Istio. */
@@ -54,25 +63,30 @@ export function movementOf(
   const { versionOf } = proxyVersions(fleet);
   const labelled = namespaces.filter(({ labels }) => labels.size > 0);
   const byName = new Map(labelled.map(({ name, labels }) => [name, Object.fromEntries(labels)]));
-  const revisionIn: Movement['revisionIn'] = (namespace) => {
+  const labelIn: Movement['labelIn'] = (namespace) => {
     const assignment = resolve(namespace);
-    return assignment.kind === 'assigned' ? resolveTag(assignment.revision, revisions) : undefined;
+    return assignment.kind === 'assigned' ? assignment.revision : undefined;
+  };
+  const revisionIn: Movement['revisionIn'] = (namespace) => {
+    const label = labelIn(namespace);
+    return label === undefined ? undefined : resolveTag(label, revisions);
   };
   const versionIn: Movement['versionIn'] = (namespace) => {
     const revision = revisionIn(namespace);
     return revision === undefined ? undefined : versionOf(revision);
   };
   const labelsOf = (namespace: string): Labels => byName.get(namespace) ?? {};
-  return { kinds: fleet.kinds, isTag, revisionIn, versionIn, labelsOf, unlabelled: unlabelledAction(fleet) };
+  return { kinds: fleet.kinds, isTag, labelIn, revisionIn, versionIn, labelsOf, unlabelled: unlabelledAction(fleet) };
 }
 
 /** `workloads` are those that should move. */
 export function stuckAmong(workloads: readonly InventoryWorkload[], movement: Movement): readonly StuckWorkload[] {
-  const { kinds, isTag, versionIn, mover } = movement;
+  const { kinds, isTag, revisionIn, versionIn, mover } = movement;
   return workloads.flatMap((workload) => {
-    const { namespace, kind, name, pods, revision } = workload;
+    const { namespace, kind, name, pods, revision, injected } = workload;
     const stuck = keepsImage(workload, versionIn) ? 'pinned-image' : workload.stuck;
-    const hasTag = revision !== undefined && isTag(revision);
+    const hasTag =
+      revision !== undefined && isTag(revision) && (injected === undefined || injected !== revisionIn(namespace));
     const own = stuck ?? unreachedBecause({ kind, isWatched: isWatchedKind(kind, kinds), hasTag });
     const skipped = kind === 'Job' ? undefined : skippedBecause(workload, movement);
     const because = unreached.find((reason) => reason === own || reason === skipped);
@@ -83,16 +97,21 @@ export function stuckAmong(workloads: readonly InventoryWorkload[], movement: Mo
 
 /** Why Krispr does not give new pods their revision. In manifests, no proxy is known, and CI adds the missing label. */
 function skippedBecause(
-  { namespace, revision, injected, templateProxy }: InventoryWorkload,
-  { revisionIn, labelsOf, unlabelled }: Movement,
+  workload: InventoryWorkload,
+  { labelIn, revisionIn, labelsOf, unlabelled }: Movement,
 ): Unreached | undefined {
+  const { namespace, revision, injected, templateProxy } = workload;
   const [labels, proxy] = [labelsOf(namespace), injected ?? templateProxy];
   const { because } = membershipOf({ namespace: { labels } });
   if (because === 'injection-off') return proxy === undefined ? because : 'own-proxy';
   if (overridingLabel(labels) !== undefined || (proxy !== undefined && proxy === revisionIn(namespace)))
     return undefined;
   if (because === 'ambient') return (revision ?? proxy) === undefined ? 'injection-off' : because;
-  return revision === undefined && proxy !== undefined && unlabelled(namespace) === 'leave' ? 'unlabelled' : undefined;
+  if (revision !== undefined)
+    return lostObjects(workload, labelIn(namespace)).some((key) => key.startsWith(`${namespace}/Service/`))
+      ? 'service'
+      : undefined;
+  return proxy !== undefined && unlabelled(namespace) === 'leave' ? 'unlabelled' : undefined;
 }
 
 /** Gateways and ztunnel whose template contains the proxy of another revision. The label of their namespace does not matter. */
@@ -116,15 +135,22 @@ function keepsImage(
   return !isImageOf(pinnedImage, versionIn(namespace));
 }
 
-/** Whether a label is a revision tag: none of the files lists it as a revision, and it has no version number. */
-export function tagTest(sides: readonly Side[]): (label: string) => boolean {
+/**
+ * Whether a label is a revision tag. The cluster's injectors decide. Another label is a tag if none of the files lists it as a revision, and it has no
+ * version number.
+ */
+export function tagTest(
+  sides: readonly Side[],
+  { revisions: installed = new Map() }: Inventory,
+): (label: string) => boolean {
   const revisions = new Set(
     sides.flatMap(({ fleet, rollouts: { buckets, defaultBucket } }) => [
       ...(fleet.revisions?.keys() ?? []),
       ...[...buckets, defaultBucket].flatMap(({ shares }) => [...shares.keys()]),
     ]),
   );
-  return (label) => !revisions.has(label) && !hasVersion(label);
+  return (label) =>
+    resolveTag(label, installed) !== label || !(installed.has(label) || revisions.has(label) || hasVersion(label));
 }
 
 /** Whether pods of the namespace may have a sidecar. */

@@ -77,7 +77,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   const moving = new Set(moves.map(({ namespace }) => namespace));
   const shares = shareRows(to.rollouts, following, movable);
   const buckets = bucketChanges(from, before, to, after);
-  const isTag = tagTest(from === undefined ? [to] : [from, to]);
+  const isTag = tagTest(from === undefined ? [to] : [from, to], inventory);
   const relabels = relabelsAmong(shadowed, resolved, inventory, isTag);
   const late = lateWorkloads(movable, { resolved: following, moving, isTag });
   // A namespace that fairway.yml now excludes keeps its revision.

@@ -6,7 +6,7 @@ import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, resolveTag, workloadKey } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, lostObjects, workloadKey } from '../inventory/index.ts';
 import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import type { Move } from './moves.ts';
@@ -47,7 +47,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...newlyExcluded(findings.moves),
     ...unserved(findings),
     ...retiredInUse(findings),
-    ...losingPods(findings),
+    ...lostPodWarnings(findings.workloads, (namespace) => findings.following.get(namespace)),
     ...unreachedProblems(findings.stuck),
     ...unassignedProblems(findings.unassigned),
   ];
@@ -112,12 +112,14 @@ function retiredInUse({ workloads, to: { fleet } }: Findings): Problem[] {
 }
 
 /** One warning per object, also for workloads that an earlier edit moves. */
-function losingPods({ workloads, following, revisions = new Map() }: Findings): Problem[] {
+export function lostPodWarnings(
+  workloads: readonly InventoryWorkload[],
+  resolve: (namespace: string) => Assignment | undefined,
+): readonly Problem[] {
   const lost = workloads.flatMap((workload) => {
-    const assignment = following.get(workload.namespace);
-    if (workload.lostWith === undefined || assignment?.kind !== 'assigned') return [];
-    const objects = new Map(Object.entries(workload.lostWith)).get(resolveTag(assignment.revision, revisions)) ?? [];
-    return objects.map((object) => ({ object, workload }));
+    const assignment = workload.lostWith && resolve(workload.namespace);
+    if (assignment?.kind !== 'assigned') return [];
+    return lostObjects(workload, assignment.revision).map((object) => ({ object, workload }));
   });
   return Array.from(
     Map.groupBy(lost, ({ object }) => object),

@@ -11,6 +11,7 @@ interface Candidate {
 /** The labels of these pods must stay as they are, or their proxy would stay the same, or no injector selects them. */
 const unmovable: ReadonlySet<Unreached | undefined> = new Set([
   'selector',
+  'service',
   'gateway',
   'own-proxy',
   'pinned-image',

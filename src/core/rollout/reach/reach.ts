@@ -6,6 +6,7 @@ import { isImageOf, versionOfRevision } from '../../workload/index.ts';
 
 export const unreached = [
   'selector',
+  'service',
   'tag',
   'gateway',
   'own-proxy',
@@ -115,6 +116,10 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   selector: [
     'the selector contains istio.io/rev, so pods with another label would be orphaned',
     'recreate the workload without the label in its selector',
+  ],
+  service: [
+    'a Service selects the pods by istio.io/rev, so Krispr keeps their label, and a deploy with the new label would take them from the Service',
+    'remove istio.io/rev from the selector of the Service before the next deploy',
   ],
   tag: [
     'the label of the pods is a revision tag, which Krispr keeps, so only a deploy with the new label or the tag itself moves them',
