@@ -6,6 +6,9 @@ import { test } from 'node:test';
 import { assertNothingLost } from './scripts.ts';
 import { Site } from './site.ts';
 
+/** libfaketime leaves a semaphore for each killed process, and a later process with the same id then does not start. */
+const withOwnSharedMemory = ['unshare', '--mount', 'sh', '-c', 'mount -t tmpfs shm /dev/shm && exec "$@"', 'sh'];
+
 test('a machine with a wrong clock keeps its proxy, refuses older metadata, and upgrades when the clock is right', async (t) => {
   const site = new Site(t);
   const [clock, timestamp] = [join(site.folder, 'clock'), join(site.folder, 'store/metadata/timestamp.json')];
@@ -15,7 +18,7 @@ test('a machine with a wrong clock keeps its proxy, refuses older metadata, and 
   await site.publish('1-26-0', '1.40.0');
   const current = readFileSync(timestamp);
   setClock(clock, '+0');
-  const machine = await site.addMachine({ env: withClock(clock) });
+  const machine = await site.addMachine({ env: withClock(clock), wrapper: withOwnSharedMemory });
   machine.setTag('1-25-2');
   await machine.serves('1-25-2');
   const client = await site.startClient(100);
