@@ -29,8 +29,8 @@ const interned: ByteString[] = Array.from({ length: 512 }, () => '');
  */
 export function sliceInterned({ bytes, slice }: ByteText, start: number, end: number): ByteString {
   if (end - start > maxInternedLength) return slice(start, end);
-  let hash = end - start;
-  for (let at = start; at < end; at++) hash = (hash * 31 + bytes[at]!) | 0;
+  if (end === start) return '';
+  const hash = (end - start) * 67 + bytes[start]! * 19 + bytes[(start + end) >> 1]! * 5 + bytes[end - 1]!;
   const slot = hash & (interned.length - 1);
   const known = interned[slot]!;
   if (known.length === end - start && hasTextAt(bytes, start, known)) return known;

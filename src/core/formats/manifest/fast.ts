@@ -25,15 +25,16 @@ import {
   enterMap,
   enterSeq,
   finishPending,
+  maxKeyLength,
   newScan,
   nextLine,
   restOfLine,
   type Scan,
 } from './scan.ts';
+import { scanSimpleLines } from './simple-lines.ts';
 import { endOf, kinds, pushNode, setProperties, type Tape } from './tape.ts';
 import { scanBlockScalar, scanPlain } from './unquoted-scalar.ts';
 
-const maxKeyLength = 1000;
 const [ampersand, asterisk] = [38, 42];
 
 /**
@@ -55,7 +56,11 @@ export function parseToMarker(tape: Tape, start: number, end: number): number {
 function parseFrom(scan: Scan, start: number): number {
   const { end } = scan;
   let at = start;
-  while (at !== -1 && at < end && !(scan.toMarker && isMarker(scan, at))) at = scanLine(scan, at);
+  while (at !== -1 && at < end) {
+    at = scanSimpleLines(scan, at);
+    if (at === -1 || (scan.toMarker && isMarker(scan, at))) break;
+    at = scanLine(scan, at);
+  }
   if (at === -1) return -1;
   finishPending(scan);
   closeDeeperThan(scan, -1);

@@ -1,7 +1,8 @@
 // The Namespace objects of a stream of manifests.
-import { type ByteText, byteText, hasTextAt } from './bytes.ts';
+import { type ByteText, byteText } from './bytes.ts';
 import { locate } from './node.ts';
 import { type ManifestObject, objectsOf, type StringMap, stringMap, textAt } from './objects.ts';
+import { newFinder } from './search.ts';
 import { splitStream } from './split.ts';
 import { type ParsedDocument, transformStream } from './stream.ts';
 
@@ -33,12 +34,7 @@ export function namespaceOf({ tape }: ParsedDocument, object: ManifestObject): N
 }
 
 /** The offsets of `kind: Namespace` in any style of YAML or JSON. */
-function kindsNamed({ bytes, indexOf, slice }: ByteText): readonly number[] {
-  const found: number[] = [];
-  // Engines search for up to six characters by the first one, which is several times as fast as their search for longer texts.
-  for (let at = indexOf('Names', 0); at !== -1; at = indexOf('Names', at + 1)) {
-    if (!hasTextAt(bytes, at + 5, 'pace')) continue;
-    if (/kind["']?\s*:\s*["']?$/.test(slice(Math.max(0, at - 16), at))) found.push(at);
-  }
-  return found;
+function kindsNamed(source: ByteText): readonly number[] {
+  const found = newFinder(source, 'Namespace')(0, source.bytes.length);
+  return found.filter((at) => /kind["']?\s*:\s*["']?$/.test(source.slice(Math.max(0, at - 16), at)));
 }

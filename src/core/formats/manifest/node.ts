@@ -65,8 +65,10 @@ export function member(tape: Tape, map: number, key: string, search?: MergeSearc
   let merges = false;
   for (let node = map + 1; node < last; ) {
     const value = nextOf(tape, node);
-    if (keyEquals(tape, node, key)) return resolveAlias(tape, value);
-    merges ||= isMergeKey(tape, node);
+    // No key is shorter than its text, which rules out most keys at once.
+    const length = endOf(tape, node) - startOf(tape, node);
+    if (length >= key.length && keyEquals(tape, node, key)) return resolveAlias(tape, value);
+    merges ||= length === 2 && isMergeKey(tape, node);
     node = nextOf(tape, value);
   }
   return merges ? inherited(tape, map, key, search ?? { depth: 0, searched: new Set() }) : noNode;

@@ -53,21 +53,36 @@ const pieces = [
   '\x7f',
 ] as const;
 
-test('the complete parser writes the same tape for all texts that the fast parser accepts', () => {
-  let accepted = 0;
-  fc.assert(
-    fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 14 }), (parts) => {
-      const source = byteText(parts.join(''));
-      const [one, two] = [newTape(), newTape()];
-      resetTape(one, source);
-      if (!parseFast(one, 0, source.text.length)) return;
-      accepted++;
-      assert.equal(findForbidden(source.bytes, 0, source.text.length), -1, JSON.stringify(source.text));
-      resetTape(two, source);
-      assert.equal(parseComplete(two, 0, source.text.length), undefined, JSON.stringify(source.text));
-      assert.ok(sameTape(one, two), JSON.stringify(source.text));
-    }),
-    { numRuns: 4000 },
-  );
-  assert.ok(accepted > 100, `${accepted}`);
-});
+/** Lines that the shortcut of the fast parser reads, and lines that nearly are such lines. */
+const line = fc
+  .tuple(
+    fc.constantFrom('', '', '  ', '  ', '    '),
+    fc.constantFrom('', '', '', '- ', '-  '),
+    fc.constantFrom('a:', 'a:', 'b: c', 'd: "e"', 'f: ', 'g: h i', 'j', '', '# k', 'l: &m', 'n: *m', 'o: "p', 'q:r'),
+    fc.constantFrom('\n', '\n', '\n', '\n', '\r\n', '\t\n'),
+  )
+  .map((parts) => parts.join(''));
+
+const rows = [
+  ['texts', fc.array(fc.constantFrom(...pieces), { maxLength: 14 })],
+  ['lines', fc.array(line, { minLength: 2, maxLength: 5 })],
+] as const;
+for (const [name, texts] of rows)
+  test(`the complete parser writes the same tape for all ${name} that the fast parser accepts`, () => {
+    let accepted = 0;
+    fc.assert(
+      fc.property(texts, (parts: readonly string[]) => {
+        const source = byteText(parts.join(''));
+        const [one, two] = [newTape(), newTape()];
+        resetTape(one, source);
+        if (!parseFast(one, 0, source.text.length)) return;
+        accepted++;
+        assert.equal(findForbidden(source.bytes, 0, source.text.length), -1, JSON.stringify(source.text));
+        resetTape(two, source);
+        assert.equal(parseComplete(two, 0, source.text.length), undefined, JSON.stringify(source.text));
+        assert.ok(sameTape(one, two), JSON.stringify(source.text));
+      }),
+      { numRuns: 4000 },
+    );
+    assert.ok(accepted > 100, `${accepted}`);
+  });

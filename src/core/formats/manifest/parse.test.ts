@@ -31,6 +31,8 @@ const fast: readonly string[] = [
   'a: 1\r\nb:\r\n  - c: |\r\n      text\r\n    d: e\r\n',
   'url: http://x:80/y?z=a:b\ntime: 12:30\nport: :8080\n',
   '- a\n- b: c\n',
+  'a:\n- b: c\n  d: "e"\n  f:\n- g:\n    h: i\n      j\n    k: l\n\n      m\nn: o\n  # p\nq: r\ns: t\n',
+  'a: b,[c]\nd: "e\'f"\ng: /h*\ni: j \nk: \nl: ""\nm: n\n',
   'a: ü\n"é": ö # ß\n',
   'a: &x 1\nb: *x\nc: *x # note\n',
   'a: &x\n  b: 1\nc:\n  <<: *x\n',
@@ -67,6 +69,7 @@ const left: readonly string[] = [
   '--- {a: b}\n',
   '\n... b: ',
   'plain\n',
+  `${'a'.repeat(1001)}: b\nc: d\n`,
   'a: {{ .Values.x }}\n',
 ];
 for (const text of left)

@@ -3,6 +3,7 @@
 import { carriage, hash, newline, space, tab } from './characters.ts';
 import { closeNode, kindOf, kinds, pushNode, setProperties, type Tape } from './tape.ts';
 
+export const maxKeyLength = 1000;
 const maxDepth = 100;
 const nodes = new Int32Array(maxDepth + 2);
 const columns = new Int32Array(maxDepth + 2);

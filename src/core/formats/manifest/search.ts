@@ -1,5 +1,5 @@
 // Finds texts in a stream, and where they are in a document, without visiting all nodes.
-import type { ByteString, ByteText } from './bytes.ts';
+import { type ByteString, type ByteText, hasTextAt } from './bytes.ts';
 import { keyText } from './node.ts';
 import { isMap, isSeq, nextOf, startOf, type Tape } from './tape.ts';
 
@@ -8,14 +8,30 @@ export type Finder = (from: number, to: number) => readonly number[];
 
 const none: readonly number[] = [];
 
-export function newFinder({ indexOf }: ByteText, text: ByteString): Finder {
-  let next = indexOf(text, 0);
+export function newFinder(source: ByteText, text: ByteString): Finder {
+  const indexOf = searchFor(source, text);
+  let next = indexOf(0);
   return (from, to) => {
-    if (next !== -1 && next < from) next = indexOf(text, from);
+    if (next !== -1 && next < from) next = indexOf(from);
     if (next === -1 || next >= to) return none;
     const found: number[] = [];
-    for (; next !== -1 && next < to; next = indexOf(text, next + text.length)) found.push(next);
+    for (; next !== -1 && next < to; next = indexOf(next + text.length)) found.push(next);
     return found;
+  };
+}
+
+/**
+ * Engines search for up to six characters by the first one. If that one is rare, as capitals and slashes are, this is
+ * several times as fast as their search for longer texts.
+ */
+function searchFor({ bytes, indexOf }: ByteText, text: ByteString): (from: number) => number {
+  const rare = text.search(/[A-Z/]/);
+  if (rare === -1) return (from) => indexOf(text, from);
+  const part = text.slice(rare, rare + 6);
+  return (from) => {
+    let at = indexOf(part, from + rare);
+    while (at !== -1 && !hasTextAt(bytes, at - rare, text)) at = indexOf(part, at + 1);
+    return at === -1 ? -1 : at - rare;
   };
 }
 

@@ -1,4 +1,4 @@
-// The nodes of a parsed document as a tape: one integer array with six integers per node, in the order of the text,
+// The nodes of a parsed document as a tape: one integer array with four integers per node, in the order of the text,
 // without objects. Both parsers write the same tape, so tapes can be compared number by number.
 import { type ByteString, type ByteText, byteText, sliceInterned } from './bytes.ts';
 
@@ -18,12 +18,12 @@ export const kinds = {
   empty: 11,
 } as const;
 
-const stride = 6;
+const stride = 4;
+const noProperties = new Int32Array(0);
 
 /**
  * Nodes are numbered from 0. A mapping is followed by its keys and values, a sequence by its items, each with its
- * descendants. Offsets are offsets in the source, `end` is exclusive. Anchor and tag are the offset of `&` or `!`, or
- * -1.
+ * descendants. Offsets are offsets in the source, `end` is exclusive.
  */
 export interface Tape {
   source: ByteText;
@@ -32,6 +32,8 @@ export interface Tape {
   count: number;
   /** Whether any node has properties (an anchor or a tag). */
   hasProperties: boolean;
+  /** For each node the offsets of `&` and `!`, or -1. Few documents have any, so it may end before the last node. */
+  properties: Int32Array;
   /** How many more nodes may be read through aliases in the whole stream (see `readValue`). */
   aliasedNodesLeft: number;
   /** Nodes by anchor name, in order; created when the first alias is resolved. */
@@ -46,6 +48,7 @@ export function newTape(): Tape {
     words: new Int32Array(stride * 1024),
     count: 0,
     hasProperties: false,
+    properties: noProperties,
     aliasedNodesLeft: 500_000,
     anchors: undefined,
   };
@@ -57,6 +60,7 @@ export function resetTape(tape: Tape, source: ByteText): void {
   tape.bytes = source.bytes;
   tape.count = 0;
   tape.hasProperties = false;
+  tape.properties = noProperties;
   tape.anchors = undefined;
 }
 
@@ -75,8 +79,6 @@ export function pushNode(tape: Tape, kind: number, start: number, end: number): 
   words[at + 1] = start;
   words[at + 2] = end;
   words[at + 3] = node + 1;
-  words[at + 4] = -1;
-  words[at + 5] = -1;
   return node;
 }
 
@@ -88,9 +90,15 @@ export function closeNode(tape: Tape, node: number, end: number, next = tape.cou
 
 /** Sets the offsets of a node's anchor and tag, or -1. */
 export function setProperties(tape: Tape, node: number, anchor: number, tag: number): void {
-  tape.words[node * stride + 4] = anchor;
-  tape.words[node * stride + 5] = tag;
-  if (anchor !== -1 || tag !== -1) tape.hasProperties = true;
+  if (anchor === -1 && tag === -1) return;
+  if (2 * node >= tape.properties.length) {
+    const larger = new Int32Array(4 * (node + 1)).fill(-1);
+    larger.set(tape.properties);
+    tape.properties = larger;
+  }
+  tape.properties[2 * node] = anchor;
+  tape.properties[2 * node + 1] = tag;
+  tape.hasProperties = true;
 }
 
 /** A part of the text. */
@@ -116,11 +124,11 @@ export function nextOf(tape: Tape, node: number): number {
 }
 
 export function anchorOf(tape: Tape, node: number): number {
-  return tape.words[node * stride + 4]!;
+  return tape.hasProperties ? (tape.properties[2 * node] ?? -1) : -1;
 }
 
 export function tagOf(tape: Tape, node: number): number {
-  return tape.words[node * stride + 5]!;
+  return tape.hasProperties ? (tape.properties[2 * node + 1] ?? -1) : -1;
 }
 
 export function isMap(tape: Tape, node: number): boolean {
@@ -134,10 +142,7 @@ export function isSeq(tape: Tape, node: number): boolean {
 
 /** Whether two tapes of the same text are equal. */
 export function sameTape(a: Tape, b: Tape): boolean {
-  if (a.count !== b.count) return false;
-  const length = a.count * stride;
-  for (let i = 0; i < length; i++) if (a.words[i] !== b.words[i]) return false;
-  return true;
+  return a.count === b.count && sameNodes(a, { from: 0, to: a.count, shift: 0 }, b, 0);
 }
 
 /** Appends the nodes [from, to) of another tape with their offsets shifted. The tape must have no anchors and tags. */
@@ -173,11 +178,14 @@ export function sameNodes(a: Tape, { from, to, shift }: NodeRange, b: Tape, at: 
       wordsOfA[i] !== wordsOfB[k] ||
       wordsOfA[i + 1]! + shift !== wordsOfB[k + 1] ||
       wordsOfA[i + 2]! + shift !== wordsOfB[k + 2] ||
-      wordsOfA[i + 3]! + lead !== wordsOfB[k + 3] ||
-      moved(wordsOfA[i + 4]!, shift) !== wordsOfB[k + 4] ||
-      moved(wordsOfA[i + 5]!, shift) !== wordsOfB[k + 5]
+      wordsOfA[i + 3]! + lead !== wordsOfB[k + 3]
     )
       return false;
+  }
+  if (!a.hasProperties && !b.hasProperties) return true;
+  for (let node = from; node < to; node++) {
+    if (moved(anchorOf(a, node), shift) !== anchorOf(b, node + lead)) return false;
+    if (moved(tagOf(a, node), shift) !== tagOf(b, node + lead)) return false;
   }
   return true;
 }
