@@ -132,8 +132,12 @@ function openNode(walk: Walk, event: NodeEvent): void {
   if (event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE) {
     const flow = event.style === COLLECTION_STYLE.FLOW;
     frames.push({ node, flow, map: event.type === EVENT_ID.MAPPING, children: 0 });
-    if (flow) walk.cursor = event.start + shift + 1;
+    walk.cursor = flow ? event.start + shift + 1 : afterProperties(walk, event);
   } else walk.cursor = endOf(tape, node);
+}
+
+function afterProperties({ cursor, shift }: Walk, event: Exclude<NodeEvent, { type: typeof EVENT_ID.ALIAS }>): number {
+  return Math.max(cursor, event.anchorEnd + shift, event.tagEnd + shift);
 }
 
 function writeNode(walk: Walk, event: NodeEvent): number {
@@ -157,7 +161,7 @@ function writeScalar(walk: Walk, event: Extract<Event, { type: typeof EVENT_ID.S
   const { tape, shift } = walk;
   const kind = scalarKinds[event.style] ?? kinds.plain;
   if (event.valueStart === -1 || (kind === kinds.plain && event.valueStart === event.valueEnd)) {
-    const at = Math.max(walk.cursor, event.anchorEnd + shift, event.tagEnd + shift);
+    const at = afterProperties(walk, event);
     return pushNode(tape, kinds.empty, at, at);
   }
   const start = event.valueStart + shift;
