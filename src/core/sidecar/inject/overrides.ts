@@ -3,6 +3,7 @@
 // container's arguments.
 
 import { encode } from '../../formats/gotypes/index.ts';
+import { maxAnnotationBytes } from '../../std/annotation-limit.ts';
 import { clone, isObject, type JsonObject, marshalJson, nameOf, objectAt, textAt } from '../../std/json.ts';
 import { injectionStatusKey } from '../../workload/index.ts';
 import { type ContainerList, containersOf, findContainer, findProxy, initName, validationName } from './container.ts';
@@ -10,6 +11,7 @@ import { strategicMerge } from './merge.ts';
 import { type Overrides, overridesKey, previousStatus } from './previous-injection.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
+import { limitCopy } from './size.ts';
 
 export interface Layers {
   /** The pod before injection. */
@@ -74,8 +76,12 @@ function saveOverrides(pod: JsonObject, userContainers: Readonly<Record<Containe
       written[list] = userContainers[list].map((container) => encode(podType('Container'), container));
   }
   if (Object.keys(written).length === 0) return;
+  const copy = { of: "the pod's own proxy containers", into: overridesKey, maxBytes: maxAnnotationBytes };
   const metadata = objectAt(pod, 'metadata');
-  metadata['annotations'] = { ...objectAt(metadata, 'annotations'), [overridesKey]: marshalJson(written) };
+  metadata['annotations'] = {
+    ...objectAt(metadata, 'annotations'),
+    [overridesKey]: limitCopy(marshalJson(written), copy),
+  };
 }
 
 /** Uses the proxy's custom user id in the init container too. @param tproxy with TPROXY the proxy must run as root */

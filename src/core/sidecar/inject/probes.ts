@@ -18,6 +18,7 @@ import { type AgentSetting, agentName, supports } from './agent-version.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName } from './container.ts';
 import type { Compat } from './params.ts';
 import { podType } from './schema/schema.ts';
+import { limitCopy } from './size.ts';
 
 const tableName = 'ISTIO_KUBE_APP_PROBERS';
 
@@ -167,10 +168,15 @@ function rewrite({ parent, key, path, hasTimeout }: Handler, statusPort: number)
 function addTable(proxy: JsonObject, table: JsonObject, isReinjected: boolean): void {
   const env = objectsAt(proxy, 'env');
   const old = isReinjected ? env.find((each) => each['name'] === tableName) : undefined;
-  if (old === undefined) return addEnv(proxy, tableName, marshalJson(sortedKeys(table)));
+  if (old === undefined) return addEnv(proxy, tableName, tableText(table));
   const earlier = parseObject(textAt(old, 'value') ?? '');
-  if (earlier !== undefined) old['value'] = marshalJson(sortedKeys({ ...table, ...earlier }));
+  if (earlier !== undefined) old['value'] = tableText({ ...table, ...earlier });
   return undefined;
+}
+
+/** Linux starts no program with a variable of 128 KiB, including its name. */
+function tableText(table: JsonObject): string {
+  return limitCopy(marshalJson(sortedKeys(table)), { of: 'the probes and hooks', into: tableName, maxBytes: 131_000 });
 }
 
 /** Restores the original probes and hooks of a container from the agent's table. */

@@ -34,6 +34,7 @@ const config = (value: JsonValue): JsonObject => ({ 'proxy.istio.io/config': JSO
 const templates = (count: number): JsonObject => ({
   'inject.istio.io/templates': many(count, () => 'sidecar').join(','),
 });
+const short = { name: 'a', value: '<'.repeat(63) };
 const deep = `${'{"a":'.repeat(5000)}1${'}'.repeat(5000)}`;
 
 const tooLarge = /^the pod is too large: it has \d+ fields, and at most \d+ can be injected with \d+ templates?$/;
@@ -86,6 +87,16 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
       ],
     },
     tooLarge,
+  ],
+  [
+    'many short headers of a probe',
+    { containers: [{ name: 'app', livenessProbe: { httpGet: { port: 1, httpHeaders: many(4000, () => short) } } }] },
+    /^the probes and hooks are too large: as JSON they have \d+ bytes, and ISTIO_KUBE_APP_PROBERS can have 131000$/,
+  ],
+  [
+    'many short variables of an own proxy',
+    { containers: [{ name: 'istio-proxy', env: many(1000, (i) => ({ ...short, name: `e${i}` })) }] },
+    /^the pod's own proxy containers are too large: .* proxy.istio.io\/overrides can have 262144$/,
   ],
   ['a label of control characters', { labels: { app: '\x01'.repeat(200_000) } }, tooLarge],
   [

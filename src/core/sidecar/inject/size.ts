@@ -3,6 +3,7 @@
 import type { JsonObject, JsonValue } from '../../std/json.ts';
 import { nestsBeyond } from '../../std/nesting.ts';
 import { pluralize } from '../../std/pluralize.ts';
+import { encodeUtf8 } from '../../std/utf8.ts';
 import { InjectError } from './error.ts';
 
 /** Large real pods have a size of 4000. Injecting the largest allowed pod takes less than half a second. */
@@ -44,6 +45,24 @@ export function checkRenderedSize(
   { length, templates }: { length: number; templates: number },
 ): void {
   if (length * templates > usualLength) checkSize(patch, templates);
+}
+
+interface Copy {
+  /** The copied parts of the pod, in the plural. */
+  readonly of: string;
+  /** The variable or annotation that gets the text. */
+  readonly into: string;
+  readonly maxBytes: number;
+}
+
+/**
+ * Limits a part of the pod that the injector copies as JSON. Escapes can make it, and so the answer, eight times as large.
+ * @throws InjectError if the text is too large
+ */
+export function limitCopy(text: string, { of, into, maxBytes }: Copy): string {
+  const bytes = text.length * 3 <= maxBytes ? text.length : encodeUtf8(text).length;
+  if (bytes <= maxBytes) return text;
+  throw new InjectError(`${of} are too large: as JSON they have ${bytes} bytes, and ${into} can have ${maxBytes}`);
 }
 
 /** The number of fields and list items; a long text counts as several. */
