@@ -271,6 +271,28 @@ test('a proxy that needs more than the pod may have is a warning with the values
   }
 });
 
+const userMount = { 'sidecar.istio.io/userVolumeMount': '[{"name":"data","mountPath":"/x"}]' };
+const ownProxy = (name: string) => [{ name: 'istio-proxy', image: 'auto', env: [{ name, value: '1' }] }];
+for (const [what, annotations, containers, claims, expected] of [
+  ['a variable that the template reads from a field', {}, ownProxy('GOMEMLIMIT'), [], /GOMEMLIMIT has both value and/],
+  ['another variable', {}, ownProxy('OTHER'), [], /^$/],
+  ['a mount of a missing volume', userMount, [], [], /istio-proxy: it mounts the volume data, which the pod lacks/],
+  ['a mount of a claim', userMount, [], [{ metadata: { name: 'data' } }], /^$/],
+  ['annotations that grow beyond the limit', { a: 'ä'.repeat(131_000) }, [], [], /annotations have 262\d+ bytes/],
+] as const)
+  test(`what the API server rejects: ${what}`, async () => {
+    const spec = { containers: [{ name: 'app', image: 'x' }, ...containers] };
+    const stdin = JSON.stringify({
+      apiVersion: 'apps/v1',
+      kind: 'StatefulSet',
+      metadata: { name: 'db' },
+      spec: { template: { metadata: { annotations }, spec }, volumeClaimTemplates: claims },
+    });
+    const { code, stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
+    assert.equal(code, 0, stderr);
+    assert.match(/rejects.*/.exec(stderr)?.[0] ?? '', expected);
+  });
+
 test('restrictions of the namespace in the same input are compared with the injected pod', async () => {
   const namespace = `apiVersion: v1
 kind: Namespace

@@ -1,9 +1,9 @@
 // Warns if the API server will reject an injected pod. LimitRanges, ResourceQuotas and Namespaces come from the input.
 
 import { defaultKubeletVersion, kubeletVersions } from '../../core/pod/lifecycle/index.ts';
-import { type NamespaceRules, refusals, rulesOf } from '../../core/pod/refusal/index.ts';
+import { annotationRefusals, type NamespaceRules, refusals, rulesOf } from '../../core/pod/refusal/index.ts';
 import type { JsonObject } from '../../core/sidecar/inject/index.ts';
-import { type JsonValue, objectAt, textAt, valueAt } from '../../core/std/json.ts';
+import { type JsonValue, nameOf, objectAt, objectsAt, textAt, valueAt } from '../../core/std/json.ts';
 import { type KindTable, templatePath } from '../../core/workload/index.ts';
 
 export interface RefusalOptions {
@@ -19,9 +19,22 @@ export interface RefusalOptions {
 export function refusalWarnings(before: JsonObject, after: JsonObject, options: RefusalOptions): readonly string[] {
   const path = templatePath(options.kinds, after);
   if (path === undefined) return [];
-  const specOf = (object: JsonObject): JsonObject => objectAt(valueAt<JsonValue>(object, path) as JsonObject, 'spec');
+  const partOf = (object: JsonObject, key: string) => objectAt(valueAt<JsonValue>(object, path) as JsonObject, key);
+  const specOf = (object: JsonObject): JsonObject => withClaims(partOf(object, 'spec'), object);
   const namespace = textAt(objectAt(after, 'metadata'), 'namespace') ?? options.namespace;
   const rules: NamespaceRules = rulesOf(options.rules, namespace, options.namespace);
   const version = kubeletVersions.find((known) => known === `1.${options.kubernetesMinor}`) ?? defaultKubeletVersion;
-  return refusals({ before: specOf(before), after: specOf(after) }, rules, version);
+  return [
+    ...refusals({ before: specOf(before), after: specOf(after) }, rules, version),
+    ...annotationRefusals({ before: partOf(before, 'metadata'), after: partOf(after, 'metadata') }),
+  ];
+}
+
+/** A StatefulSet gives its pods a volume for each of its claims. */
+function withClaims(spec: JsonObject, workload: JsonObject): JsonObject {
+  const claims = objectsAt(objectAt(workload, 'spec'), 'volumeClaimTemplates').map((claim) => {
+    const name = nameOf(objectAt(claim, 'metadata'));
+    return { name, persistentVolumeClaim: { claimName: name } };
+  });
+  return claims.length === 0 ? spec : { ...spec, volumes: [...objectsAt(spec, 'volumes'), ...claims] };
 }

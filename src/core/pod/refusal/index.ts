@@ -1,2 +1,3 @@
+export { annotationRefusals } from './annotations.ts';
 export { refusals } from './refusal.ts';
 export { type NamespaceRules, ruleKinds, rulesOf } from './rules.ts';

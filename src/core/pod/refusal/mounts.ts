@@ -2,6 +2,17 @@
 
 import { type JsonObject, nameOf, objectsAt, textAt } from '../../std/json.ts';
 
+/** Mounts of volumes that the pod does not have. */
+export function missingVolumes(spec: JsonObject, container: JsonObject): readonly string[] {
+  const volumes = new Set(objectsAt(spec, 'volumes').map(nameOf));
+  const missing = new Set(objectsAt(container, 'volumeMounts').map(nameOf)).difference(volumes);
+  return Array.from(
+    missing,
+    (name) =>
+      `the API server rejects ${nameOf(container)}: it mounts the volume ${name}, which the pod lacks; add it to the pod's volumes`,
+  );
+}
+
 /** Volumes with two types, and paths at which an added container mounts two volumes. */
 export function mountRefusals(spec: JsonObject, added: readonly JsonObject[]): readonly string[] {
   const merged = objectsAt(spec, 'volumes').filter((volume) => Object.keys(volume).length > 2);

@@ -1,6 +1,6 @@
 // Why the API server rejects a pod after containers were added to it, although it accepted the original.
 
-import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { formatQuantity, parseQuantity } from '../../std/quantity.ts';
 import {
   type PodResource,
@@ -10,7 +10,7 @@ import {
   specProblems,
 } from '../lifecycle/index.ts';
 import { limitRangeRefusals, quotaRefusals } from './limits.ts';
-import { mountRefusals } from './mounts.ts';
+import { missingVolumes, mountRefusals } from './mounts.ts';
 import type { Injection, NamespaceRules } from './rules.ts';
 import { securityRefusals } from './security.ts';
 
@@ -26,6 +26,7 @@ export function refusals(
   return [
     ...invalidFields(injection, version),
     ...containersOf(after).flatMap(requestRefusals),
+    ...new Set(containerRefusals(after)).difference(new Set(containerRefusals(before))),
     ...mountRefusals(after, added),
     ...limitRangeRefusals(rules.limitRanges, added, injection),
     ...quotaRefusals(rules, added, injection),
@@ -35,6 +36,20 @@ export function refusals(
 
 function containersOf(spec: JsonObject): readonly JsonObject[] {
   return [...objectsAt(spec, 'initContainers'), ...objectsAt(spec, 'containers')];
+}
+
+/** They also concern a proxy that the pod had before, because the injector merges it with the template. */
+function containerRefusals(spec: JsonObject): readonly string[] {
+  return containersOf(spec).flatMap((container) => [...missingVolumes(spec, container), ...envRefusals(container)]);
+}
+
+function envRefusals(container: JsonObject): readonly string[] {
+  return objectsAt(container, 'env')
+    .filter((variable) => (textAt(variable, 'value') ?? '') !== '' && isObject(variable['valueFrom']))
+    .map(
+      (variable) =>
+        `the API server rejects ${nameOf(container)}: its variable ${nameOf(variable)} has both value and valueFrom, because the template sets it too; remove it from the manifest`,
+    );
 }
 
 /** The injector adds its default limits also to a proxy whose pod has set only requests. */
