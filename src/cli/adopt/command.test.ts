@@ -67,7 +67,7 @@ const metadata = { namespace: 'shop', name: 'a' };
 const mesh = (...discoverySelectors: readonly object[]) => ({
   apiVersion: 'v1',
   kind: 'ConfigMap',
-  metadata,
+  metadata: { namespace: 'istio-system', name: 'istio' },
   data: { mesh: JSON.stringify({ discoverySelectors }) },
 });
 const policy = (spec: object) => ({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec });
@@ -80,7 +80,8 @@ const gateway = (own: object, selector: object) => ({
 const peers = [{ namespaceSelector: byLabel }];
 
 for (const [what, object, next] of [
-  ['discoverySelectors need the label', mesh(byLabel), /another label in shop\/ConfigMap\/a$/m],
+  ['discoverySelectors need the label', mesh(byLabel), /another label in istio-system\/ConfigMap\/istio$/m],
+  ['a ConfigMap of a tenant has discoverySelectors', { ...mesh(byLabel), metadata }, /Krispr/],
   ['discoverySelectors also have the name', mesh(byLabel, byName), /Krispr/],
   ['ingress needs the label', policy({ ingress: [{ from: peers }] }), /in shop\/NetworkPolicy\/a$/m],
   ['egress needs the label', policy({ egress: [{ to: peers }] }), /in shop\/NetworkPolicy\/a$/m],
@@ -91,4 +92,16 @@ for (const [what, object, next] of [
   test(`adopt prints the next step if ${what}`, async (t) => {
     const stdin = listText(...injectors, krispr, namespace('shop', labels), object);
     assert.match((await capture(['adopt', '--manifests', '-'], { ...(await serve(t, 201, {})), stdin })).stdout, next);
+  });
+
+for (const [name, clientConfig] of [
+  ['other', { service: { namespace: 'control', name: 'istiod' } }],
+  ['istio-sidecar-injector-control', { url: 'https://istiod.example.com/inject' }],
+] as const)
+  test(`adopt reads the discoverySelectors of an istiod in another namespace, with the webhook ${name}`, async (t) => {
+    const webhook = { ...krispr, metadata: { name }, webhooks: [{ name: 'a', clientConfig }] };
+    const configMap = { ...mesh(byLabel), metadata: { namespace: 'control', name: 'istio' } };
+    const stdin = listText(...injectors, krispr, namespace('shop', labels), webhook, configMap);
+    const { stdout } = await capture(['adopt', '--manifests', '-'], { ...(await serve(t, 201, {})), stdin });
+    assert.match(stdout, /another label in control\/ConfigMap\/istio$/m);
   });
