@@ -22,7 +22,9 @@ function row(adoption: Adoption, context: string | undefined): readonly string[]
 /** The revisions of new pods, with an arrow if the step after which the namespace has no label changes them. */
 function revisions({ now, after, step }: Adoption): string {
   const text = (some: readonly string[]): string => (some.length === 0 ? 'none' : some.join(', '));
-  return step === 'label' || text(now) === text(after) ? text(now) : `${text(now)} → ${text(after)}`;
+  return step === 'ambient' || step === 'label' || text(now) === text(after)
+    ? text(now)
+    : `${text(now)} → ${text(after)}`;
 }
 
 /** What the steps in the table need, once each. */

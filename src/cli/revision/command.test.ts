@@ -232,9 +232,8 @@ for (const [apiVersion, kind] of [
     assert.match((await check('1-25-2', ...unused, workload)).stdout, /^shop\/\w+\/web +new pods request it/m);
   });
 
-test('revision check does not suggest adopt for an ambient namespace with sidecars', async () => {
+test('revision check suggests adopt for an ambient namespace with sidecars', async () => {
   const mist = namespace('mist', { 'istio.io/dataplane-mode': 'ambient', 'istio-injection': 'enabled' });
   const { stdout } = await check('1-25-2', ...injectors, ...unused, mist, deployment('mist/web'));
-  assert.match(stdout, /^namespace mist .* change the label of the namespace yourself/m);
-  assert.doesNotMatch(stdout, /next safe step/);
+  assert.match(stdout, /^namespace mist .* next safe step/m);
 });

@@ -10,7 +10,7 @@ import {
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, dataplaneModeKey, defaultRevision, overridingLabel } from '../workload/index.ts';
+import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { replaceHint } from './replace-hint.ts';
 
@@ -46,18 +46,17 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     how: 'stands for it',
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
-  const hintFor = labelHintFinder(inventory);
   const holds = effectiveHolds(cluster);
   const workloads = inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
-    const use = workloadUse(revision, workload, hintFor, isHeld);
+    const use = workloadUse(revision, workload, isHeld);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
     ...holdUses(revision, cluster),
     ...tags,
     ...webhookUses(revision, cluster),
-    ...labelsOf(revision, inventory, hintFor),
+    ...labelsOf(revision, inventory),
     ...workloads,
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
@@ -111,29 +110,18 @@ function webhookUse(by: string): Use {
   };
 }
 
-/** What to do about the label of a namespace. */
-type LabelHint = (namespace: string) => string;
-
-function labelHintFinder({ namespaces }: ClusterInventory): LabelHint {
-  const ambient = new Set(
-    namespaces.filter(({ labels }) => labels.get(dataplaneModeKey) === 'ambient').map(({ name }) => name),
-  );
-  const byHand = 'change the label of the namespace yourself: `fairway adopt` skips ambient namespaces';
-  return (namespace) => (ambient.has(namespace) ? byHand : adoptHint);
-}
-
 /** Namespaces whose label gives the revision to new pods, also to those of workloads that do not exist yet. */
-function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory, hintFor: LabelHint): readonly Use[] {
+function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory): readonly Use[] {
   return namespaces.flatMap(({ name, labels }) => {
     const { label, value } = overridingLabel(Object.fromEntries(labels)) ?? {};
     if (labelledRevision({ name, labels }, revisions) !== revision) return [];
-    return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: hintFor(name) }];
+    return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: adoptHint }];
   });
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function workloadUse(revision: string, workload: InventoryWorkload, hintFor: LabelHint, isHeld: boolean) {
-  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload, hintFor);
+function workloadUse(revision: string, workload: InventoryWorkload, isHeld: boolean) {
+  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload);
   return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
 }
 
@@ -157,11 +145,7 @@ function runningUse(
   return undefined;
 }
 
-function templateUse(
-  revision: string,
-  workload: InventoryWorkload,
-  hintFor: LabelHint,
-): Pick<Use, 'how' | 'remedy'> | undefined {
+function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
   const { outsideMesh } = workload;
   if (workload.templateProxy === revision)
     return {
@@ -171,7 +155,7 @@ function templateUse(
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
   return workload.injected === revision
-    ? { how: 'new pods get it from the label of the namespace', remedy: hintFor(workload.namespace) }
+    ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
     : undefined;
 }
 

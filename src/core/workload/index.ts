@@ -32,6 +32,7 @@ export {
   type InjectionPolicy,
   type Membership,
   type MembershipFacts,
+  mayHaveSidecars,
   membershipOf,
   type NamespaceFacts,
   type OutReason,

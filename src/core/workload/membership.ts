@@ -10,6 +10,7 @@ import {
   revisionKey,
   uninjectedNamespaces,
 } from './labels.ts';
+import { requestedByNamespace } from './namespace-label.ts';
 import type { PodFacts } from './pod-facts.ts';
 import { keysOf, type Selector, selects } from './selector.ts';
 
@@ -65,6 +66,12 @@ export function membershipOf({ pod = {}, namespace = {}, injector }: MembershipF
   if (pod.isWindows === true) return out('windows');
   if (injector === undefined && namespace.labels === undefined) return { kind: 'unknown', because: 'namespace' };
   return chosen ?? { kind: 'in', because: 'default' };
+}
+
+/** Whether pods of the namespace may have a sidecar. Injectors follow the label of an ambient namespace too. */
+export function mayHaveSidecars(namespace: NamespaceFacts): boolean {
+  const { kind, because } = membershipOf({ namespace });
+  return kind !== 'out' || (because === 'ambient' && requestedByNamespace(namespace.labels ?? {}) !== undefined);
 }
 
 function out(because: OutReason): Membership {

@@ -39,6 +39,7 @@ const injectors = injectorsOf([
 ]);
 
 const enabled = { 'istio-injection': 'enabled' };
+const ambient = { 'istio.io/dataplane-mode': 'ambient' };
 const pods = (name: string, revision?: string): PodTemplate => ({
   workload: `shop/${name}`,
   namespace: 'shop',
@@ -73,6 +74,9 @@ const rows: readonly (readonly [
 ])[] = [
   ['nothing in the mesh', {}, { templates: [pods('Deployment/web')] }, undefined],
   ['injection is off', { 'istio-injection': 'disabled' }, { templates: [labelled] }, undefined],
+  ['ambient', ambient, { templates: [labelled] }, undefined],
+  ['ambient with sidecars', { ...ambient, ...enabled }, { templates: [labelled] }, 'ambient'],
+  ['ambient with injection off', { ...ambient, 'istio-injection': 'disabled' }, {}, undefined],
   ['no workload', enabled, {}, 'remove'],
   ['an unlabelled workload', enabled, { templates: [labelled, pods('CronJob/report')] }, 'label'],
   ['all are labelled', enabled, { templates: [labelled] }, 'remove'],

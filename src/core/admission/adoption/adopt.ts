@@ -6,6 +6,7 @@ import { compareCodePoints } from '../../std/order.ts';
 import {
   type Labels,
   losingNamespace,
+  mayHaveSidecars,
   membershipOf,
   type NamespaceSelection,
   overridingKeys,
@@ -36,8 +37,9 @@ export interface AdoptionFacts extends CoverageFacts {
 /**
  * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
+ * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
  */
-export type Step = 'label' | 'serve' | 'gateway' | 'select' | 'cover' | 'remove' | 'done';
+export type Step = 'ambient' | 'label' | 'serve' | 'gateway' | 'select' | 'cover' | 'remove' | 'done';
 
 export interface Adoption {
   readonly namespace: string;
@@ -74,7 +76,7 @@ function adoptionOf(
   candidates: readonly PodTemplate[],
   facts: AdoptionFacts,
 ): Adoption | undefined {
-  if (membershipOf({ namespace: { name, labels } }).kind === 'out') return undefined;
+  if (!mayHaveSidecars({ name, labels })) return undefined;
   const before = selectableLabels({ name, labels });
   const after = withoutOverriding(before);
   const revisionsNow = revisionsIn(before, facts.injectors);
@@ -89,7 +91,8 @@ function adoptionOf(
   const unserved = templates.filter((each) => revisionsThen(each).length === 0);
   const gateways = revisionKey in labels ? gatewaysIn(name, facts) : [];
   const selecting = losingNamespace(facts.selections ?? [], { before, after });
-  const step = nextStep({ templates, unserved, gateways, selecting, isLabelled, coverage });
+  const isAmbient = membershipOf({ namespace: { name, labels } }).because === 'ambient';
+  const step = nextStep({ templates, unserved, gateways, selecting, isLabelled, isAmbient, coverage });
   const revisions = { now: unique(templates.flatMap(revisionsNow)), after: unique(templates.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;
   return { namespace: name, namespaceLabels, workloads: templates.length, labelled, ...step, coverage, ...revisions };
@@ -113,11 +116,13 @@ interface Progress {
   /** Objects that select the namespace by the labels that go. */
   readonly selecting: readonly string[];
   readonly isLabelled: boolean;
+  readonly isAmbient: boolean;
   readonly coverage: Coverage;
 }
 
 function nextStep(progress: Progress): Pick<Adoption, 'step' | 'affected'> {
-  const { templates, unserved, gateways, selecting, isLabelled, coverage } = progress;
+  const { templates, unserved, gateways, selecting, isLabelled, isAmbient, coverage } = progress;
+  if (isAmbient) return { step: 'ambient', affected: [] };
   const unlabelled = templates.filter((each) => !hasRevision(each));
   if (unlabelled.length > 0) return { step: 'label', affected: workloadsOf(unlabelled) };
   if (unserved.length > 0) return { step: 'serve', affected: workloadsOf(unserved) };

@@ -6,7 +6,7 @@ import { adopt, type PodTemplate, type Step } from './adopt.ts';
 import { nextCommand } from './next-command.ts';
 
 /** The later steps depend on Gateways, selectors and Krispr, which a snapshot does not contain. */
-const knownSteps: readonly Step[] = ['label', 'serve'];
+const knownSteps: readonly Step[] = ['ambient', 'label', 'serve'];
 
 /** The next step as text, by namespace. Empty if the installed revisions are unknown. */
 export function inventorySteps({ namespaces, workloads, revisions }: Inventory): ReadonlyMap<string, string> {

@@ -1,6 +1,6 @@
 // The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
 import { listNames } from '../../std/list-names.ts';
-import { labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
+import { dataplaneModeKey, labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
 import type { Adoption, Step } from './adopt.ts';
 
 /** The next step as a command, or as a sentence if there is no command for it. */
@@ -11,6 +11,7 @@ export function nextCommand(adoption: Adoption, context: string | undefined): st
   const chosen = context === undefined ? '' : ` --context ${context}`;
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
   const texts: Readonly<Record<Step, string>> = {
+    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}, or ${namespaceLabels.join(' and ')}`,
     label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
     gateway: `kubectl${chosen} ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,

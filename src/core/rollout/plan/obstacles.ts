@@ -4,6 +4,7 @@ import { hasVersion } from '../../std/revision-name.ts';
 import {
   isImageOf,
   type Labels,
+  mayHaveSidecars,
   membershipOf,
   type OverridingLabel,
   overridingLabel,
@@ -129,7 +130,7 @@ export function tagTest(sides: readonly Side[]): (label: string) => boolean {
 
 /** Whether pods of the namespace may have a sidecar. */
 export function hasSidecars({ name, labels }: Namespace): boolean {
-  return membershipOf({ namespace: { name, labels: Object.fromEntries(labels) } }).kind !== 'out';
+  return mayHaveSidecars({ name, labels: Object.fromEntries(labels) });
 }
 
 export function shadowedBy(namespaces: readonly Namespace[]): readonly Shadowed[] {

@@ -182,7 +182,8 @@ const labelled: readonly (readonly [labels: Readonly<Record<string, string>>, mo
   [{ 'istio.io/rev': '1-24-5' }, 0, 1],
   [{ 'istio-injection': 'enabled' }, 0, 1],
   [{ 'istio-injection': 'disabled' }, 0, 0],
-  [{ 'istio.io/dataplane-mode': 'ambient', 'istio.io/rev': '1-24-5' }, 0, 0],
+  [{ 'istio.io/dataplane-mode': 'ambient', 'istio.io/rev': '1-24-5' }, 0, 1],
+  [{ 'istio.io/dataplane-mode': 'ambient' }, 0, 0],
 ];
 for (const [labels, moves, shadowed] of labelled)
   test(`plan: a namespace with ${JSON.stringify(labels)} ${moves === 0 ? 'does not move' : 'moves'}`, () => {
