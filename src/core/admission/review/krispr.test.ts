@@ -92,6 +92,12 @@ test('managedFields cause no warning, because every object of an API server has 
   assert.deepEqual(outcome.answer.warnings, ['krispr: revision gone is retired: using b-2']);
 });
 
+test('a pod that `admission.unlabelled` adds to the mesh causes no warning', () => {
+  const outcome = reviewKrispr(pod({ name: 'p' }), { ...context, namespaceLabels: () => ({}) }, 0);
+  assert.ok(outcome.kind === 'decided');
+  assert.deepEqual([outcome.verdict.kind, outcome.answer.warnings], ['label', []]);
+});
+
 test('what is logged names the namespace of the request, and a generated name', () => {
   const ownerReferences = [
     { apiVersion: 'batch/v1', kind: 'Job', name: 'other', uid: 'o' },

@@ -95,8 +95,12 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
 const unchanged = { patch: [], remarks: [] };
 
 /** The patch that sets the pod's label, by the same mutator as in CI, with its warnings. */
-function labelPod(subject: Subject, revision: string, { namespaceLabels }: ReviewContext) {
-  const mutator = revisionLabel({ revisionOf: () => ({ kind: 'assigned', revision }), labelsOf: namespaceLabels });
+function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }: ReviewContext) {
+  const mutator = revisionLabel({
+    revisionOf: () => ({ kind: 'assigned', revision }),
+    labelsOf: namespaceLabels,
+    unlabelled: rules.unlabelled,
+  });
   const verdict = mutator.applies(subject);
   const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
   return { patch: patchOf(mutator, subject), remarks: remarks.filter(isForOwners).map(({ message }) => message) };
