@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { selectingOf } from '../../core/admission/injectors/index.ts';
 import { type Hold } from '../../core/rollout/hold/index.ts';
 import { movedMetadata, type Pod } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import type { Selecting } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import { preparePod } from './prepare.ts';
 
@@ -22,6 +24,7 @@ interface Wanted {
   readonly to?: string;
   readonly hold?: Hold;
   readonly isBack: boolean;
+  readonly selecting?: readonly Selecting[];
   readonly isRetired?: (revision: string) => boolean;
   /** The only label that an injector serves. Without it, the namespace has a label, so that all new pods get `revision`. */
   readonly tag?: string;
@@ -83,6 +86,25 @@ test('a refusal says if the pod has the revision, and only new pods get another 
   assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
   assert.match(prepared.refusal.because, /^it has a-1 already, but new pods of namespace shop get b-2, /);
 });
+
+for (const [what, label, spec, hint] of [
+  ['a revision', 'a-1', old.spec, /^remove the label from the selector$/],
+  ['a revision, and the pod cannot move in place', 'a-1', { ...old.spec, volumes: [] }, /from the selector$/],
+  ['a revision tag', 'prod', old.spec, /, or move the revision tag prod and restart the workload$/],
+] as const)
+  test(`a restart is suggested only if it keeps the Service, which selects ${what}`, async () => {
+    const selector = { 'istio.io/rev': label };
+    const service = {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { namespace: 'shop', name: 'x' },
+      spec: { selector },
+    };
+    const pod = { ...old, spec, metadata: { ...old.metadata, labels: selector } };
+    const prepared = await prepare(pod, 'b-2', { to: 'b-2', isBack: false, selecting: selectingOf(service) });
+    assert.ok(prepared.kind === 'refused');
+    assert.match(prepared.refusal.hint ?? '', hint);
+  });
 
 test('a pod moves to the revision of a tag', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'prod', isBack: false, tag: 'prod' });

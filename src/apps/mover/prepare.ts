@@ -100,8 +100,6 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
     return refused(withOwnRevision(await overridden(cluster, injected, namespace, revision), pod, revision));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
-  const because = incompatibility(pod, injected);
-  if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   return await tryBridge(cluster, pod, { namespace, name: pod.metadata.name, destination, injected }, wanted);
 }
 
@@ -113,8 +111,10 @@ async function tryBridge(
 ): Promise<Prepared> {
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
-  const refusal = selectorRefusal(lost.find(({ code }) => code === 'selector-loses-pods')?.path);
-  if (refusal !== undefined) return { kind: 'refused', refusal };
+  const refusal = selectorRefusal(pod, lost.find(({ code }) => code === 'selector-loses-pods')?.path);
+  if (refusal !== undefined) return refused(refusal);
+  const because = incompatibility(pod, injected);
+  if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   const bridge = { spec: { ephemeralContainers: [bridgeFor(pod, injected)] } };
   await patchAt(cluster, `/api/v1/namespaces/${namespace}/pods/${name}/ephemeralcontainers?dryRun=All`, bridge);
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);

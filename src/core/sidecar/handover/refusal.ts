@@ -1,6 +1,6 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { moverKey, revisionKey } from '../../workload/index.ts';
+import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
 import { configOf } from './destination.ts';
 import { memoryRefusal, type PodMetrics, type Refusal } from './memory.ts';
 import {
@@ -55,12 +55,15 @@ function settingsRefusal(pod: Pod): Refusal | undefined {
   return mount && { because: `its proxy mounts ${mount.mountPath} with a subPath, which a second proxy cannot`, hint };
 }
 
-/** The pod's label changes, so an object that selects pods by their revision would lose the pod. */
-export function selectorRefusal(selecting: string | undefined): Refusal | undefined {
+/** The pod's label changes, so an object that selects pods by their revision would lose the pod. It loses a new pod too, unless the label is a tag. */
+export function selectorRefusal({ metadata }: Pod, selecting: string | undefined): Refusal | undefined {
   if (selecting === undefined) return undefined;
+  const label = metadata.labels?.[revisionKey];
+  const isTag = label !== undefined && label !== revisionName(proxyRevision(metadata) ?? '');
+  const restart = isTag ? `, or move the revision tag ${label} and restart the workload` : '';
   return {
     because: `${selecting} selects pods by the label ${revisionKey}, and would lose the pod`,
-    hint: 'remove the label from the selector, or restart the workload',
+    hint: `remove the label from the selector${restart}`,
   };
 }
 
