@@ -1,14 +1,7 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
 import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import {
-  injectedRevision,
-  type Labels,
-  namespaceLabelCause,
-  relabelHint,
-  revisionKey,
-  revisionName,
-} from '../../core/workload/index.ts';
+import { injectedRevision, type Labels, relabelHint, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-pod.ts';
 import { sendTo } from './pod-client.ts';
@@ -66,8 +59,9 @@ export async function overridden(
   revision: string,
 ): Promise<Refusal> {
   const actual = injectedRevision(injected.metadata) ?? 'another revision';
-  const { because, hint } = await sourceOf(cluster, injected, { namespace, label: revision, revision });
+  const { because, hint, cause } = await sourceOf(cluster, injected, { namespace, label: revision, revision });
   return {
+    cause,
     because: `new pods of namespace ${namespace} get ${actual}, because ${because}`,
     hint: `check that ${revision} is installed, then ${hint}`,
   };
@@ -86,7 +80,7 @@ export async function sourceOf(
   cluster: Cluster,
   { metadata }: Pod,
   { namespace, label: asked, revision }: Asked,
-): Promise<Required<Refusal>> {
+): Promise<Refusal & { readonly hint: string }> {
   const label = metadata.labels?.[revisionKey];
   if (label !== asked) return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
   if (label !== undefined && label === injectedRevision(metadata))
@@ -96,7 +90,8 @@ export async function sourceOf(
     };
   const labels = await readNamespaceLabels(cluster, namespace);
   return {
-    because: `${namespaceLabelCause} says so`,
+    cause: 'namespace-label',
+    because: 'the label of the namespace says so',
     hint: relabelHint(namespace, revision, labels),
   };
 }

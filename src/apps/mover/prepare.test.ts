@@ -75,6 +75,7 @@ for (const [namespaceLabels, change] of [
   test(`a pod cannot move to a revision that its namespace overrides: ${JSON.stringify(namespaceLabels)}`, async () => {
     const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false, namespaceLabels });
     assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
+    assert.equal(prepared.refusal.cause, 'namespace-label');
     assert.deepEqual(prepared.refusal.hint?.split(' # '), [
       `check that b-2 is installed, then run: kubectl label namespace shop ${change} --overwrite`,
       'unless discoverySelectors, NetworkPolicies or Gateways use the old label',

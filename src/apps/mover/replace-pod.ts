@@ -107,8 +107,8 @@ async function newPodRefusal(
       return { because: 'a new pod would get no proxy', hint: '`fairway doctor` lists the injectors' };
     if (revisionName(revision) === to) return await checkNewPod?.(pod);
     const label = set.spec.template.metadata.labels?.[revisionKey];
-    const { because, hint } = await sourceOf(cluster, pod, { namespace, label, revision: to });
-    return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint };
+    const { because, hint, cause } = await sourceOf(cluster, pod, { namespace, label, revision: to });
+    return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint, cause };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return withWayOut(error.message);

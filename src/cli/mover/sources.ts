@@ -8,6 +8,7 @@ import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
 import { progressOf, type Straggler } from '../../core/progress/index.ts';
 import { pendingPods } from '../../core/progress/moves/index.ts';
+import { labelledRevision } from '../../core/rollout/inventory/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
 import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
 import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm/updates/index.ts';
@@ -35,14 +36,19 @@ type PodSources = Pick<
 
 export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
   const withOwners = ownerFinder(cluster);
+  let labelled = new Map<string, string | undefined>();
   return {
     isServed: (revision) => caches.served().has(revision),
-    readPending: (rules) => withOwners(pendingPods(caches.pods.groups(), rules, caches.tags())),
+    readPending: async (rules) => {
+      const pending = await withOwners(pendingPods(caches.pods.groups(), rules, caches.tags()));
+      return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
+    },
     readSelecting: (namespace) => revisionSelectors(cluster, namespace),
     readMetrics: (namespace) => readMetrics(cluster, namespace),
     readProgress: async (mover) => {
       const { files } = readRules();
       const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
+      labelled = new Map(inventory.namespaces.map((each) => [each.name, labelledRevision(each, inventory.revisions)]));
       const state = { ...files, name: '', inventory, mover, holds: caches.holds(nowMs()) };
       const progress = progressOf({ clusters: [state], unreachable: [], editedMs: undefined, nowMs: nowMs() });
       return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };

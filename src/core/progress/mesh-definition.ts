@@ -75,6 +75,7 @@ const stop = z.object({
   because: z.enum(['move-failed', 'move-refused']),
   message: text,
   remedy: text,
+  cause: z.enum(['namespace-label']).optional(),
 } satisfies Shape<Stop>);
 
 const mover = z.object({

@@ -24,6 +24,8 @@ export interface Stop {
   readonly because: 'move-failed' | 'move-refused';
   readonly message: string;
   readonly remedy: string;
+  /** `namespace-label`: the refusal no longer applies when that label has changed. */
+  readonly cause?: 'namespace-label' | undefined;
 }
 
 export const isFailure = ({ because }: Stop): boolean => because === 'move-failed';

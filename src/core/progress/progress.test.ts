@@ -67,11 +67,11 @@ const oldTag = {
     ['1-25-2', { tags: ['prod'] }],
   ]),
 };
-const refusedBy = (message: string) => ({
+const refusedBy = (message: string, more: Pick<Stop, 'cause'> = {}) => ({
   settings,
-  state: { stops: [{ ...failed('db'), because: 'move-refused', message } as const] },
+  state: { stops: [{ ...failed('db'), because: 'move-refused', message, ...more } as const] },
 });
-const byLabel = refusedBy('db-0: new pods of namespace shop get 1-25-2, because the label of the namespace says so');
+const byLabel = refusedBy('db-0: new pods of namespace shop get 1-25-2', { cause: 'namespace-label' });
 const heldByLabel = { ...byLabel, assigned: '1-27-0', cluster: heldOn(to) };
 const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['OnDelete with a running mover', onDelete, undefined],

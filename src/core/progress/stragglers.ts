@@ -18,7 +18,6 @@ import {
   defaultRevision,
   labelGatewaysArguments,
   losingNamespace,
-  namespaceLabelCause,
   overridingLabelHint,
   relabelCommand,
   reselectHint,
@@ -85,7 +84,7 @@ function stopFinder(
   return (workload, to) => {
     const stop = byWorkload.get(workloadKey(workload.remaining))?.find((each) => each.to === to);
     if (stop === undefined) return undefined;
-    const isRelabelled = stop.message.includes(namespaceLabelCause) && (labelledOf(workload) ?? to) === to;
+    const isRelabelled = stop.cause === 'namespace-label' && (labelledOf(workload) ?? to) === to;
     if (!isFailure(stop) && (workload.isMoving || isRelabelled)) return undefined;
     return { because: stop.because, message: stop.message, remedy: stop.remedy };
   };

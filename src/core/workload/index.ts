@@ -39,7 +39,6 @@ export {
 } from './membership.ts';
 export {
   adoptHint,
-  namespaceLabelCause,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,

@@ -53,6 +53,3 @@ export function relabelHint(namespace: string, revision: string, labels: Labels 
   const condition = 'unless discoverySelectors, NetworkPolicies or Gateways use the old label';
   return `run: ${relabelCommand(namespace, revision, labels)} # ${condition}`;
 }
-
-/** Part of each refusal that the label causes. `status` recognizes such refusals of the mover by it. */
-export const namespaceLabelCause = 'the label of the namespace';

@@ -33,7 +33,8 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request);
   if (first.kind !== 'refused' || others.length === 0) return first;
   const next = await chooseWay(context, pod, { ...request, ways: others });
-  return next.kind === 'refused' ? { ...first, because: `${first.because}; ${next.way}: ${next.because}` } : next;
+  if (next.kind !== 'refused') return next;
+  return { ...first, because: `${first.because}; ${next.way}: ${next.because}`, cause: first.cause ?? next.cause };
 }
 
 async function tryInPlace(
@@ -84,7 +85,7 @@ async function lossRefusal(
 
 export function refused(
   way: Way,
-  { because, hint = 'restart the workload' }: Refusal,
+  { because, hint = 'restart the workload', cause }: Refusal,
 ): Extract<MoveResult, { readonly remedy: string }> {
-  return { kind: 'refused', way, because, remedy: hint };
+  return { kind: 'refused', way, because, remedy: hint, cause };
 }

@@ -33,6 +33,8 @@ export interface Pending {
   readonly to: string;
   readonly bucket: string;
   readonly reason: (typeof reasons)[number];
+  /** The revision that the label of the namespace gives new pods, as far as is known. */
+  readonly labelled?: string | undefined;
 }
 
 const controllerOf = topControllers([]);

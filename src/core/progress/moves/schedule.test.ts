@@ -30,7 +30,7 @@ const [older, newer] = ['1-25-2', '1-26-0'];
 const startMs = Date.UTC(2027, 0, 4);
 const moved: MoveResult = { kind: 'moved', way: 'in-place' };
 const failed: MoveResult = { kind: 'failed', way: 'in-place', because: 'no image', remedy: 'push it' };
-const refused: MoveResult = { ...failed, kind: 'refused' };
+const refused = { ...failed, kind: 'refused' } as const;
 const frozen = [{ fromMs: 0, toMs: startMs + 100 * dayMs }];
 
 /** A pod is named `namespace/workload/replica`. The namespace `held` has a hold, and `staging` is not in production. */
@@ -39,6 +39,7 @@ class Cluster {
   nowMs = startMs;
   schedule = firstSchedule(undefined, startMs - dayMs);
   wanted = newer;
+  labelled: string | undefined;
   rules: MoveRules;
 
   constructor(mover: Partial<FleetMover>, pods: readonly string[], revision = older) {
@@ -60,7 +61,7 @@ class Cluster {
   }
 
   get pending() {
-    return pendingPods(this.index.groups(), this.rules);
+    return pendingPods(this.index.groups(), this.rules).map((each) => ({ ...each, labelled: this.labelled }));
   }
 
   /** The pods that begin. */
@@ -168,6 +169,17 @@ test('a refused pod delays no other, is tried less and less often, and is forgot
   cluster.index.remove('shop/a/0');
   cluster.pass();
   assert.deepEqual([cluster.schedule.stops, cluster.schedule.waves, cluster.schedule.tried.size], [[], [], 0]);
+});
+
+test('the back-off of a refused pod ends when the label of its namespace changes', () => {
+  const cluster = new Cluster({}, ['shop/a/0']);
+  cluster.labelled = older;
+  cluster.pass();
+  cluster.end({ ...refused, cause: 'namespace-label' });
+  assert.equal(cluster.schedule.stops[0]?.cause, 'namespace-label');
+  assert.deepEqual(cluster.pass(), []);
+  cluster.labelled = newer;
+  assert.deepEqual(cluster.pass(), ['shop/a/0']);
 });
 
 test('a refusal is forgotten when the move of the workload has begun', () => {

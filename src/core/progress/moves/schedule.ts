@@ -7,6 +7,7 @@
 //      └───────────────────────(back-off)──────────────────────────┘
 import { mostRunning, moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
+import { withoutUndefined } from '../../std/json.ts';
 import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
@@ -18,7 +19,10 @@ export interface Move extends Pending {
 
 export type MoveResult =
   | { readonly kind: 'moved'; readonly way: Way }
-  | { readonly kind: 'failed' | 'refused'; readonly way: Way; readonly because: string; readonly remedy: string }
+  | ({ readonly kind: 'failed' | 'refused'; readonly way: Way; readonly because: string } & Pick<
+      Stop,
+      'remedy' | 'cause'
+    >)
   /** Nothing is wrong with the pod. For example, it is starting or has gone. */
   | { readonly kind: 'later'; readonly because: string };
 
@@ -67,7 +71,8 @@ export function nextMoves(
   return [{ ...schedule, running, spentUntilMs, lastNamespace }, begun];
 }
 
-const triedKey = (uid: string, { to }: Pending): string => `${uid} ${to}`;
+/** A back-off ends when the key changes. The label of the namespace may have caused the refusal. */
+const triedKey = (uid: string, { to, labelled = '' }: Pending): string => `${uid} ${to} ${labelled}`;
 
 /** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
@@ -157,7 +162,8 @@ function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult): rea
   if (result.kind === 'moved') return others;
   const { namespace, kind, name, to, pod } = move;
   const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(result.remedy)];
-  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy }];
+  const cause = withoutUndefined({ cause: result.cause });
+  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...cause }];
 }
 
 const shortened = (text: string): string => escapeControls(text).slice(0, 400);

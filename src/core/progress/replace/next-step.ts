@@ -5,7 +5,7 @@
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
-import { hasEnded, isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { ownerOf, selects } from '../../workload/index.ts';
 import { countOthers, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
@@ -18,9 +18,7 @@ import {
   type UndoReason,
 } from './record.ts';
 
-export type Outcome =
-  | { readonly kind: 'done' | 'gone' }
-  | { readonly kind: 'failed' | 'refused'; readonly because: string; readonly hint?: string };
+export type Outcome = { readonly kind: 'done' | 'gone' } | ({ readonly kind: 'failed' | 'refused' } & Refusal);
 
 export type Step =
   | { readonly kind: 'wait' | 'delete' }

@@ -6,6 +6,8 @@ import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
 export interface Refusal {
   readonly because: string;
   readonly hint?: string;
+  /** Set if programs can see when the cause has gone. */
+  readonly cause?: 'namespace-label' | undefined;
 }
 
 /** What a pod uses, as the API group metrics.k8s.io returns it. */
