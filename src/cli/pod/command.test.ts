@@ -131,6 +131,32 @@ for (const more of [
     assert.equal(code, 0, stderr);
   });
 
+const reads = { command: ['sh', '-c', 'cat /data/a'] };
+const writes = { command: ['touch', '/data/a'] };
+for (const [what, volume, containers, expected] of [
+  ['a file of a ConfigMap', { configMap: { name: 'c' } }, [reads], /^ +note: c0 reads \/data\/a, .*\[file-unknown\]/],
+  [
+    'a file that it has written',
+    { hostPath: { path: '/' } },
+    [{ command: ['sh', '-c', 'touch /data/a; cat /data/a'] }],
+    /^ +none/,
+  ],
+  ['a file of a simulated container', { emptyDir: {} }, [writes, reads], /^ +none/],
+  ['a file of an unknown program', { emptyDir: {} }, [{ command: ['fetch'] }, reads], /^ +note: c1 reads \/data\/a/],
+] as const)
+  test(`pod explain: an init container reads ${what}`, async () => {
+    const volumeMounts = [{ name: 'data', mountPath: '/data' }];
+    const spec = {
+      initContainers: containers.map((each, i) => ({ name: `c${i}`, image: 'x', volumeMounts, ...each })),
+      containers: [{ name: 'app', image: 'x' }],
+      volumes: [{ name: 'data', ...volume }],
+    };
+    const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+    const { code, stdout, stderr } = await capture(['pod', 'explain', '-'], { cwd, stdin });
+    assert.equal(code, 0, stderr);
+    assert.match(stdout.split('Findings\n')[1] ?? '', expected);
+  });
+
 test('pod explain: a folder is not a manifest', async () => {
   const { code, stderr } = await run('explain', '.');
   assert.deepEqual([code, stderr.includes('EISDIR')], [2, false]);

@@ -18,8 +18,8 @@ export function hookDurationOf(scenario: Scenario): (container: Container, hook:
     const handler = container.lifecycle?.[hook];
     if (handler === undefined) return [0, 0];
     const program = behaviour.hook(container, 0, hook, handler);
-    const alone = durationWith(program, podFiles().view(container, 'hook'));
-    const withFiles = durationWith(program, everyFile);
+    const alone = runAlone(program, podFiles().view(container, 'hook'));
+    const withFiles = runAlone(program, everyFile);
     const isExact = alone[0] === withFiles[0];
     return [Math.min(alone[0], withFiles[0]), isExact ? Math.max(alone[1], withFiles[1]) : Number.POSITIVE_INFINITY];
   };
@@ -34,7 +34,8 @@ const everyFile: FileView = {
   remove: () => undefined,
 };
 
-function durationWith(program: Program, files: FileView): Range {
+/** Runs a program until it ends or waits without an end, and returns how long it takes. */
+export function runAlone(program: Program, files: FileView): Range {
   const process = createProcess(program, files);
   let nowMs = 0;
   for (let progress = process.wake(0); progress.kind === 'waiting'; progress = process.wake(nowMs)) {

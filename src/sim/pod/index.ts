@@ -16,3 +16,4 @@ export { policyFor, type Simulation, simulate } from './simulate.ts';
 export { type SimulatedPod, startSimulatedPod } from './simulated-pod.ts';
 export { simulateTermination } from './termination.ts';
 export type { TraceEntry } from './trace.ts';
+export { unknownFileFindings } from './unknown-files.ts';

@@ -20,6 +20,7 @@ import {
   policyFor,
   simulateTermination,
   terminationFindings,
+  unknownFileFindings,
 } from '../../../sim/pod/index.ts';
 import type { Io } from '../../shared/io.ts';
 import { printData, section, writeLine } from '../../shared/print.ts';
@@ -41,7 +42,11 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   const start = startSteps(manifest.spec, hookTime);
   const termination = budgetOf(manifest.spec, hookTime);
   const simulated = simulateTermination({ manifest, scenario, policy });
-  const findings = [...risksOf(manifest.spec, termination), ...terminationFindings(simulated, termination)];
+  const findings = [
+    ...risksOf(manifest.spec, termination),
+    ...terminationFindings(simulated, termination),
+    ...unknownFileFindings(manifest, scenario),
+  ];
   const assumptions = assumptionsOf(manifest, scenario);
   if (findings.some(({ severity }) => severity === 'error')) io.exitCode = 1;
   if (flags.output !== 'text')

@@ -61,6 +61,8 @@ function changed(disk: Disk): void {
 }
 
 interface Mount {
+  /** Of the volume. */
+  readonly name: string;
   readonly at: string;
   readonly volume: string;
 }
@@ -72,13 +74,28 @@ function mountsOf(container: Container): readonly Mount[] {
   return (mounts as readonly Readonly<Record<string, unknown>>[])
     .flatMap(({ name, mountPath, subPathExpr, subPath = subPathExpr }) =>
       typeof name === 'string' && typeof mountPath === 'string'
-        ? [{ at: mountPath.replace(/\/+$/, ''), volume: typeof subPath === 'string' ? `${name}/${subPath}` : name }]
+        ? [
+            {
+              name,
+              at: mountPath.replace(/\/+$/, ''),
+              volume: typeof subPath === 'string' ? `${name}/${subPath}` : name,
+            },
+          ]
         : [],
     )
     .sort((a, b) => b.at.length - a.at.length);
 }
 
+/** The mount of the container that contains a file. */
+export function mountAt(container: Container, path: string): Mount | undefined {
+  return findMount(mountsOf(container), path);
+}
+
+function findMount(mounts: readonly Mount[], path: string): Mount | undefined {
+  return mounts.find(({ at }) => path === at || path.startsWith(`${at}/`));
+}
+
 function keyOf(path: string, mounts: readonly Mount[], instance: string): string {
-  const mount = mounts.find(({ at }) => path === at || path.startsWith(`${at}/`));
+  const mount = findMount(mounts, path);
   return mount === undefined ? `run ${instance} ${path}` : `volume ${mount.volume}${path.slice(mount.at.length)}`;
 }
