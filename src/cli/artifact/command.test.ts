@@ -212,6 +212,17 @@ test('publish warns before root.json expires, and rotate renews it', async () =>
   assert.match((await publish()).stderr, /^renewed .*\n$/);
 });
 
+test('publish without the targets key renews the other signatures, and then fails if the list expires soon', async () => {
+  const folder = copy();
+  for (const key of globSync(join(folder, 'keys/targets-*.pem'))) rmSync(key);
+  const nowMs = Date.now() + 330 * dayMs;
+  const { code, stderr } = await capture(['artifact', 'publish', ...signing.split(' ')], { cwd: folder, nowMs });
+  const { signed } = JSON.parse(readFileSync(join(folder, 'store/metadata/timestamp.json'), 'utf8'));
+  assert.ok(Date.parse(signed.expires) > nowMs + 29 * dayMs);
+  assert.equal(code, 2);
+  assert.match(stderr, /^renewed [^]*error: the list of artifacts expires at .*\n.*hint: .* targets key/);
+});
+
 /** A web server, or an S3 bucket, with its files in a folder. */
 async function serveFolder(folder: string, authorization: RegExp): Promise<Server> {
   const server = createServer((request, response) => {

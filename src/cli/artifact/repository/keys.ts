@@ -66,6 +66,12 @@ function publicKeyOf(key: KeyObject): Key {
 
 type AnyMetadata = Parameters<Metadata<Root>['verifyDelegate']>[1];
 
+/** Whether there are enough keys to sign for a role. */
+export function canSignFor(root: Metadata<Root>, role: string, keys: Keys): boolean {
+  const { keyIDs = [], threshold = 1 } = root.signed.roles[role] ?? {};
+  return keyIDs.filter((id) => keys.has(id)).length >= threshold;
+}
+
 /** Signs with all keys at hand that the root allows for a role. @throws UsageError if there are too few */
 export function signFor(root: Metadata<Root>, role: string, metadata: AnyMetadata, keys: Keys): void {
   const { keyIDs = [], threshold = 1 } = root.signed.roles[role] ?? {};

@@ -10,6 +10,7 @@ import { artifactPath } from '../../../core/vm/artifact/index.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { readLocal } from '../read-local.ts';
+import { canSignFor } from './keys.ts';
 import { isSignedFor, type Repository, readRepository, type StoreFlags } from './read.ts';
 import type { Store } from './store.ts';
 import { commonFields, writeSnapshot, writeTargets } from './write.ts';
@@ -35,6 +36,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   const { expires } = commonFields('timestamp', 1, io.nowMs());
   if (files.length === 0) writeLine(io.stderr, `renewed the signatures of the online key until ${expires}`);
   warnAboutRoot(repository, io);
+  requireRenewedList(repository, io.nowMs());
 }
 
 interface LocalArtifact {
@@ -93,12 +95,21 @@ async function describe(file: string, io: Io): Promise<TargetFile> {
 
 /** The list is signed again if it has changed, expires soon or has the signature of an old key. Else its key is not needed. */
 async function sign(repository: Repository, added: Readonly<Record<string, TargetFile>>, nowMs: number): Promise<void> {
-  const { root, targets } = repository;
+  const { root, targets, keys } = repository;
   const { signed } = targets;
-  const isValid = isSignedFor(root, targets) && !expiresSoon(signed.expires, nowMs);
-  const isCurrent = isValid && Object.keys(added).length === 0;
+  const renews = expiresSoon(signed.expires, nowMs) && canSignFor(root, 'targets', keys);
+  const isCurrent = isSignedFor(root, targets) && !renews && Object.keys(added).length === 0;
   if (isCurrent) await writeSnapshot(repository, nowMs);
   else await writeTargets(repository, { ...signed.targets, ...added }, nowMs);
+}
+
+/** A nightly job may have only the online key. It fails, so that someone notices before machines reject the list. */
+function requireRenewedList({ root, targets, keys }: Repository, nowMs: number): void {
+  const { expires } = targets.signed;
+  if (!expiresSoon(expires, nowMs) || canSignFor(root, 'targets', keys)) return;
+  throw new UsageError(`the list of artifacts expires at ${expires}, and was not renewed`, {
+    hint: 'run `fairway artifact publish` where the targets key is',
+  });
 }
 
 const soonMs = 60 * 86_400_000;
