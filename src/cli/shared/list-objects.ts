@@ -95,11 +95,9 @@ function isNamed(item: unknown): boolean {
   return textAt(asObject(asObject(item)['metadata']), 'name') !== undefined;
 }
 
-const needsRight = 'the account needs the right to list it';
-
 /** Whether a list has failed because the account may not read it. */
 export function isForbidden(error: unknown): error is TransientError {
-  return error instanceof TransientError && error.hint === needsRight;
+  return error instanceof TransientError && error.httpStatus === 403;
 }
 
 export function failedRead(path: string, status: number, body: unknown): TransientError {
@@ -108,9 +106,12 @@ export function failedRead(path: string, status: number, body: unknown): Transie
     status === 401
       ? 'log in again: the credentials in the kubeconfig are not valid'
       : status === 403
-        ? needsRight
+        ? 'the account needs the right to list it'
         : status === 429 || status >= 500
           ? 'the API server is overloaded or has an error: try again later'
           : notAnApiServer;
-  return new TransientError(`GET ${path}: HTTP ${status}${message === undefined ? '' : `: ${message}`}`, { hint });
+  return new TransientError(`GET ${path}: HTTP ${status}${message === undefined ? '' : `: ${message}`}`, {
+    hint,
+    httpStatus: status,
+  });
 }

@@ -45,11 +45,13 @@ export async function readInventory(
     replicaSetsOf(cluster),
     readProxies(cluster, pods),
   ]);
-  const known = await readKnown(cluster, { configurations, namespaces, replicaSets, kinds, ownerLabel, findLost });
+  const revisions = revisionsOf(configurations);
+  const objects = { configurations, namespaces, replicaSets, revisions: [...revisions.keys()] };
+  const known = await readKnown(cluster, { ...objects, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
   collectGarbage();
   return {
-    revisions: revisionsOf(configurations),
+    revisions,
     ...(await readNodes(cluster)),
     activity: known.activity,
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
@@ -64,18 +66,18 @@ interface KnownOptions extends Pick<Fleet, 'kinds'> {
   readonly configurations: readonly Configuration[];
   readonly namespaces: readonly LabelledNamespace[];
   readonly replicaSets: readonly Named[];
+  readonly revisions: readonly string[];
 }
 
 /** The workloads, without their running pods. */
 async function readKnown(
   cluster: ApiServer,
-  { configurations, namespaces, replicaSets, kinds, ownerLabel, findLost }: KnownOptions,
+  { configurations, namespaces, replicaSets, revisions, kinds, ownerLabel, findLost }: KnownOptions,
 ): Promise<Required<Pick<ClusterInventory, 'workloads' | 'activity'>>> {
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const facts = await factsOf(cluster, workloads);
   const injectors = injectorsOf(configurations);
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  const revisions = [...revisionsOf(configurations).keys()];
   const summaries = workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;

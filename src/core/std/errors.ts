@@ -73,6 +73,13 @@ export class ManifestError extends FairwayError {
 /** An external service did not respond, or is unavailable; a retry may succeed. */
 export class TransientError extends FairwayError {
   readonly code = 'unavailable';
+  /** Set if an API server has answered a read with an error. */
+  readonly httpStatus: number | undefined;
+
+  constructor(message: string, details: Details & { readonly httpStatus?: number } = {}) {
+    super(message, details);
+    this.httpStatus = details.httpStatus;
+  }
 }
 
 /** A bug in Fairway: a state that should be impossible. */
