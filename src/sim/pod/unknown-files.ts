@@ -5,7 +5,7 @@ import { asObject, nameOf, objectsAt } from '../../core/std/json.ts';
 import { runsOf, scenarioOf } from './behaviour.ts';
 import { containerCommand } from './container-command.ts';
 import { runAlone } from './hook-duration.ts';
-import { mountAt, podFiles } from './process/files.ts';
+import { type FileView, mountAt, podFiles } from './process/files.ts';
 import type { Scenario } from './scenario/format.ts';
 
 /** One note for each container whose command reads such a file. */
@@ -35,12 +35,17 @@ function knownVolumes(spec: Pod['spec'], undescribed: readonly Container[]): Rea
 function missingFiles(container: Container): readonly string[] {
   const command = containerCommand(container);
   if (command.kind === 'unsupported') return [];
-  const [files, missing] = [podFiles().view(container, 'run'), new Set<string>()];
+  const missing = new Set<string>();
+  runAlone(command.statements, recording(podFiles().view(container, 'run'), missing));
+  return [...missing];
+}
+
+function recording(files: FileView, missing: Set<string>): FileView {
   const exists = (path: string): boolean => {
     if (!files.exists(path)) missing.add(path);
     return files.exists(path);
   };
-  runAlone(command.statements, {
+  return {
     get version() {
       return files.version;
     },
@@ -55,8 +60,7 @@ function missingFiles(container: Container): readonly string[] {
       missing.delete(path);
       files.remove(path);
     },
-  });
-  return [...missing];
+  };
 }
 
 function finding({ name }: Container, path: string): Finding {

@@ -103,7 +103,7 @@ async function sign(repository: Repository, added: Readonly<Record<string, Targe
   else await writeTargets(repository, { ...signed.targets, ...added }, nowMs);
 }
 
-/** A nightly job may have only the online key. It fails, so that someone notices before machines reject the list. */
+/** A nightly job may have only the online key. It fails, so that the operator notices before machines reject the list. */
 function requireRenewedList({ root, targets, keys }: Repository, nowMs: number): void {
   const { expires } = targets.signed;
   if (!expiresSoon(expires, nowMs) || canSignFor(root, 'targets', keys)) return;

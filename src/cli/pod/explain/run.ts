@@ -42,11 +42,8 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   const start = startSteps(manifest.spec, hookTime);
   const termination = budgetOf(manifest.spec, hookTime);
   const simulated = simulateTermination({ manifest, scenario, policy });
-  const findings = [
-    ...risksOf(manifest.spec, termination),
-    ...terminationFindings(simulated, termination),
-    ...unknownFileFindings(manifest, scenario),
-  ];
+  const unknown = unknownFileFindings(manifest, scenario);
+  const findings = [...risksOf(manifest.spec, termination), ...terminationFindings(simulated, termination), ...unknown];
   const assumptions = assumptionsOf(manifest, scenario);
   if (findings.some(({ severity }) => severity === 'error')) io.exitCode = 1;
   if (flags.output !== 'text')

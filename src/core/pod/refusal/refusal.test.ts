@@ -61,6 +61,7 @@ const rows: readonly Row[] = [
           ],
         }),
       ],
+      volumes: [{ name: 'a' }, { name: 'b' }],
     },
     [/istio-proxy: it mounts two volumes at \/x/],
   ],

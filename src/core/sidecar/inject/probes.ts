@@ -176,7 +176,9 @@ function addTable(proxy: JsonObject, table: JsonObject, isReinjected: boolean): 
 
 /** Linux starts no program with a variable of 128 KiB, including its name. */
 function tableText(table: JsonObject): string {
-  return limitCopy(marshalJson(sortedKeys(table)), { of: 'the probes and hooks', into: tableName, maxBytes: 131_000 });
+  const keys = Object.keys(table).sort();
+  const sorted = Object.fromEntries(keys.map((key) => [key, table[key] ?? null]));
+  return limitCopy(marshalJson(sorted), { of: 'the probes and hooks', into: tableName, maxBytes: 131_000 });
 }
 
 /** Restores the original probes and hooks of a container from the agent's table. */
@@ -190,12 +192,4 @@ export function restoreProbes(container: JsonObject, table: JsonObject): void {
     const { httpGet: _rewritten, ...rest } = handler;
     parent[key] = { ...rest, [kind]: entry[kind] ?? null };
   }
-}
-
-function sortedKeys(table: JsonObject): JsonObject {
-  return Object.fromEntries(
-    Object.keys(table)
-      .sort()
-      .map((key) => [key, table[key] ?? null]),
-  );
 }
