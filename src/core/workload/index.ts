@@ -33,13 +33,13 @@ export {
   type InjectionPolicy,
   type Membership,
   type MembershipFacts,
+  mayHaveSidecars,
   membershipOf,
   type NamespaceFacts,
   type OutReason,
 } from './membership.ts';
 export {
   adoptHint,
-  namespaceLabelCause,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,

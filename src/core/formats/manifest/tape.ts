@@ -171,9 +171,8 @@ export interface NodeRange {
 export function sameNodes(a: Tape, { from, to, shift }: NodeRange, b: Tape, at: number): boolean {
   const wordsOfA = a.words;
   const wordsOfB = b.words;
-  const end = to * stride;
   const lead = at - from;
-  for (let i = from * stride, k = at * stride; i < end; i += stride, k += stride) {
+  for (let i = from * stride, k = at * stride; i < to * stride; i += stride, k += stride) {
     if (
       wordsOfA[i] !== wordsOfB[k] ||
       wordsOfA[i + 1]! + shift !== wordsOfB[k + 1] ||
