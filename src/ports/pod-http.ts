@@ -6,6 +6,8 @@ export interface PodRequest {
   readonly port: number;
   readonly method: 'GET' | 'POST';
   readonly path: string;
+  /** Gets the whole lines of a successful response as they arrive, so that it can have any length. The body is then only the rest. */
+  readonly onLines?: ((text: string) => void) | undefined;
 }
 
 /** Returns responses of any status; rejects with a TransientError if there is none within a few seconds. */

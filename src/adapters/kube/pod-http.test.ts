@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { test } from 'node:test';
-import { KubeConfig } from '@kubernetes/client-node';
+import type { Writable } from 'node:stream';
+import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { KubeConfig, PortForward } from '@kubernetes/client-node';
 import { TransientError } from '../../core/std/errors.ts';
 import { podHttp } from './pod-http.ts';
+
+const request = { namespace: 'shop', pod: 'web-1', port: 15000, method: 'GET', path: '/stats' } as const;
 
 test('a request to a pod ends in time if the API server does not open the connection', async () => {
   const sockets: Socket[] = [];
@@ -13,7 +17,6 @@ test('a request to a pod ends in time if the API server does not open the connec
   const config = new KubeConfig();
   const { port } = server.address() as AddressInfo;
   config.loadFromClusterAndUser({ name: 'c', server: `http://127.0.0.1:${port}`, skipTLSVerify: true }, { name: 'u' });
-  const request = { namespace: 'shop', pod: 'web-1', port: 15000, method: 'GET', path: '/stats' } as const;
   await assert.rejects(podHttp(config, 50)(request), (error) => {
     assert.ok(error instanceof TransientError);
     assert.match(error.message, /^shop\/web-1:15000\/stats: the API server did not open the connection in time$/);
@@ -21,4 +24,37 @@ test('a request to a pod ends in time if the API server does not open the connec
   });
   for (const socket of sockets) socket.destroy();
   server.close();
+});
+
+/** A pod that sends this answer in pieces. */
+function answering(t: TestContext, answer: string) {
+  const send = async (fromPod: Writable): Promise<void> => {
+    for (let at = 0; at < answer.length; at += 30_000) fromPod.write(await setImmediate(answer.slice(at, at + 30_000)));
+  };
+  t.mock.method(PortForward.prototype, 'portForward', (...[, , , fromPod]: [string, string, number[], Writable]) => {
+    void send(fromPod);
+    return Promise.resolve({ addEventListener: () => {}, close: () => {} });
+  });
+  return podHttp(new KubeConfig());
+}
+
+const ok = (body: string): string => `HTTP/1.1 200 OK\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
+
+for (const [what, answer, onLines, message] of [
+  ['a long answer', ok('x\n'.repeat(2 ** 20)), undefined, /response is longer than 1048576 bytes/],
+  ['a long line', ok('x'.repeat(2 ** 21)), () => {}, /line is longer than 1048576 characters/],
+] as const)
+  test(`a request fails if the pod sends ${what}`, { timeout: 20_000 }, async (t) => {
+    await assert.rejects(answering(t, answer)({ ...request, onLines }), message);
+  });
+
+test('an answer of any length can be read in whole lines', async (t) => {
+  const line = `${'x'.repeat(1023)}\n`;
+  let lines = 0;
+  const onLines = (text: string): void => {
+    lines += text.length / line.length;
+    assert.ok(Number.isInteger(lines));
+  };
+  const response = await answering(t, ok(`${line.repeat(20_000)}rest`))({ ...request, onLines });
+  assert.deepEqual([lines, response], [20_000, { status: 200, body: 'rest' }]);
 });

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
+import { countPassedBytes } from '../node/garbage.ts';
 import { readText } from './read-text.ts';
 
 /** @param timeoutMs for opening the connection and the answer together */
@@ -62,11 +63,11 @@ function join(readable: Readable, writable: Writable): Duplex {
   return Duplex.from({ readable, writable });
 }
 
-/** Envoy's longest answers are shorter. The pod is not trusted. */
-const maxBytes = 16 * 2 ** 20;
+/** The pod is not trusted: parsed JSON can need 40 times the memory of its text, and many pods move at the same time. */
+const maxBytes = 2 ** 20;
 
 async function exchange(
-  { port, method, path }: PodRequest,
+  { port, method, path, onLines }: PodRequest,
   connection: Duplex,
   signal: AbortSignal,
 ): Promise<{ readonly status: number; readonly body: string }> {
@@ -77,5 +78,20 @@ async function exchange(
     .on('error', reject)
     .end();
   const response = await promise;
-  return { status: response.statusCode ?? 0, body: await readText(response, maxBytes) };
+  const { statusCode: status = 0 } = response;
+  const body = onLines !== undefined && status < 300 ? passLines(response, onLines) : readText(response, maxBytes);
+  return { status, body: await body };
+}
+
+/** Returns the text after the last line break. */
+async function passLines(response: Readable, onLines: (text: string) => void): Promise<string> {
+  let rest = '';
+  for await (const chunk of response.setEncoding('utf8') as AsyncIterable<string>) {
+    const end = chunk.lastIndexOf('\n') + 1;
+    if (end > 0) onLines(rest + chunk.slice(0, end));
+    rest = end > 0 ? chunk.slice(end) : rest + chunk;
+    if (rest.length > maxBytes) throw new RangeError(`a line is longer than ${maxBytes} characters`);
+    countPassedBytes(chunk.length);
+  }
+  return rest;
 }

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stepKey } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
+import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
 import { type Faults, SimulatedPod } from './testing/simulated-pod.ts';
 
@@ -52,3 +54,24 @@ test('the pod’s own proxy stays open if the bridge is gone while the status st
     ['drain istio-proxy'],
   );
 });
+
+for (const [what, answer] of [
+  ['cannot be read', () => Promise.reject(new TransientError('timed out'))],
+  ['arrives in pieces', (onLines) => Promise.resolve(onLines?.('inbound|80||::10.0.0.1:80::rq_active::1\n'))],
+] as const satisfies readonly (readonly [string, (onLines?: (text: string) => void) => Promise<void>])[])
+  test(`a move waits for connections and then ends if a slow list of them ${what}`, async () => {
+    const pod = new SimulatedPod();
+    const context = pod.context();
+    let readingMs = 0;
+    const podHttp: PodHttp = async (request) => {
+      if (!request.path.startsWith('/clusters')) return await context.podHttp(request);
+      readingMs += 5000;
+      await context.sleep(5000);
+      await answer(request.onLines);
+      return { status: 200, body: '' };
+    };
+    const { kind } = await movePod({ ...context, podHttp }, pod.move, () => {});
+    assert.deepEqual([kind, pod.open], ['done', [ownAdminPort]]);
+    assert.ok(context.nowMs() > context.policy.connectionsMs);
+    assert.ok(readingMs < context.nowMs() / 2, 'Envoy has time for other work');
+  });

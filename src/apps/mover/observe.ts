@@ -21,11 +21,20 @@ import {
   trafficQuery,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import type { PodClient } from './pod-client.ts';
 
 /** Sends a request to a port of the pod and returns the body. @throws TransientError */
-export type PodPorts = (method: 'GET' | 'POST', port: number, path: string) => Promise<string>;
+export type PodPorts = PodClient['request'];
 
 const adminPort = 15000;
+
+/** In a large mesh, the list of a proxy's traffic keeps Envoy and the API server busy. After one that took longer, they get twice its time. */
+const slowMs = 1000;
+
+/** A proxy whose traffic is not known may have connections, so it gets all the time that these would get. */
+const unknownTraffic = { active: 1, quietMs: 0 };
+
+type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs'>;
 
 export function adminPortOf(container: string): number {
   return container === proxyName ? adminPort : bridgePorts({ name: container }).admin;
@@ -41,6 +50,8 @@ export class Observer {
   readonly #readySince = new Map<string, number>();
   /** The requests of closed proxies, and since when their number is the same. */
   readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
+  /** When the traffic of closed proxies may be read again. */
+  readonly #againMs = new Map<string, number>();
 
   constructor(ports: PodPorts, destination: Destination, nowMs: () => number) {
     this.#ports = ports;
@@ -71,7 +82,7 @@ export class Observer {
   async #proxy({ name, image }: Container, status: ContainerStatus | undefined): Promise<ProxyFacts> {
     const envoy = status?.state?.running === undefined ? undefined : await this.#envoy(name, status);
     const { isReady = false, isOpen = true } = envoy ?? {};
-    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic(name);
+    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic(name, envoy?.silentMs === undefined);
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
     return {
@@ -86,8 +97,27 @@ export class Observer {
     };
   }
 
-  async #traffic(name: string): Promise<Pick<ProxyFacts, 'active' | 'quietMs'>> {
-    const { active, total } = readTraffic(await this.#ports('GET', adminPortOf(name), trafficQuery));
+  /** @param isAnswering Envoy has just answered another request, so only this one fails */
+  async #traffic(name: string, isAnswering: boolean): Promise<TrafficFacts> {
+    const beganMs = this.#nowMs();
+    if (beganMs < (this.#againMs.get(name) ?? 0)) return unknownTraffic;
+    try {
+      return await this.#readTraffic(name);
+    } catch (error) {
+      if (error instanceof TransientError && isAnswering) return unknownTraffic;
+      throw error;
+    } finally {
+      const tookMs = this.#nowMs() - beganMs;
+      if (isAnswering && tookMs > slowMs) this.#againMs.set(name, beganMs + 3 * tookMs);
+    }
+  }
+
+  async #readTraffic(name: string): Promise<TrafficFacts> {
+    let sums = { active: 0, total: 0 };
+    const rest = await this.#ports('GET', adminPortOf(name), trafficQuery, (lines) => {
+      sums = readTraffic(lines, sums);
+    });
+    const { active, total } = readTraffic(rest, sums);
     const nowMs = this.#nowMs();
     const before = this.#requests.get(name);
     const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };

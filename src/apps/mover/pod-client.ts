@@ -2,7 +2,7 @@
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
-import type { PodHttp } from '../../ports/pod-http.ts';
+import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
 
 export interface Access {
   readonly cluster: Cluster;
@@ -41,9 +41,9 @@ export class PodClient {
     await patchAt(this.#access.cluster, this.#path + subresource, body);
   }
 
-  async request(method: 'GET' | 'POST', port: number, path: string): Promise<string> {
+  async request(method: 'GET' | 'POST', port: number, path: string, onLines?: PodRequest['onLines']): Promise<string> {
     const { namespace, name: pod } = this.#pod;
-    const { status, body } = await this.#access.podHttp({ namespace, pod, port, method, path });
+    const { status, body } = await this.#access.podHttp({ namespace, pod, port, method, path, onLines });
     if (status < 300) return body;
     throw new TransientError(`${namespace}/${pod}:${port}${path}: HTTP ${status} ${body.slice(0, 200)}`);
   }

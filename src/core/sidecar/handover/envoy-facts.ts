@@ -42,9 +42,9 @@ export interface Traffic {
   readonly total: number;
 }
 
-/** Reads the answer to `trafficQuery`. */
-export function readTraffic(text: string): Traffic {
-  const sums = { active: 0, total: 0 };
+/** Adds lines of the answer to `trafficQuery`, which has 1.7 KB for each endpoint that the proxy knows. */
+export function readTraffic(text: string, before: Traffic = { active: 0, total: 0 }): Traffic {
+  const sums = { ...before };
   const counts = text.matchAll(
     /^(?:(?:in|out)bound[|_.]|(?:Inbound)?PassthroughCluster::).*::rq_(active|total)::(\d+)$/gm,
   );
