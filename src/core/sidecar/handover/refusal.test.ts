@@ -63,3 +63,23 @@ test('a continued move that fails also undoes the metadata of the interrupted on
   const { labels, annotations } = presentMetadata(annotated(ready, recordKey, JSON.stringify(record)));
   assert.deepEqual([labels[revisionKey], annotations[recordKey]], ['old', null]);
 });
+
+const sockets = '/var/run/secrets/workload-spiffe-uds';
+for (const [what, mountPath, volume, isShared, isRefused] of [
+  ['its own socket', sockets, { emptyDir: {} }, false, false],
+  ['the socket of SPIRE', sockets, { csi: {} }, false, true],
+  ['the socket of SPIRE below /run', '/run/secrets/workload-spiffe-uds/', { hostPath: {} }, false, true],
+  ['the socket of another container', '/var/run/secrets/credential-uds', { emptyDir: {} }, true, true],
+  ['the socket for a gRPC application', '/etc/istio/proxy', { emptyDir: {} }, true, true],
+  ['another shared volume', '/var/log', { hostPath: {} }, true, false],
+] as const)
+  test(`a pod whose proxy mounts ${what} ${isRefused ? 'does not begin to move' : 'moves'}`, () => {
+    const volumeMounts = [{ name: 'v', mountPath }];
+    const spec = {
+      containers: [{ name: 'app', volumeMounts: isShared ? [{ name: 'v', mountPath: '/v' }] : [] }],
+      initContainers: [{ name: proxyName, volumeMounts }],
+      volumes: [{ name: 'v', ...volume }],
+    };
+    assert.equal(podRefusal({ ...ready, spec })?.because.includes(mountPath), isRefused || undefined);
+    assert.equal(podRefusal({ ...bridged, spec: { ...bridged.spec, ...spec } }), undefined);
+  });

@@ -1,6 +1,7 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
+import { writtenPaths } from './bridge.ts';
 import { configOf } from './destination.ts';
 import { memoryRefusal, type PodMetrics, type Refusal } from './memory.ts';
 import {
@@ -10,6 +11,7 @@ import {
   hasRunningBridge,
   isPodReady,
   type Pod,
+  proxyName,
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
@@ -33,7 +35,7 @@ export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false): Re
   const mayBegin = isPodReady(pod) || (isRescue && pod.status?.phase === 'Running');
   if (!mayBegin && !isDrained(pod) && !hasRunningBridge(pod))
     return { because: 'it is not ready', hint: 'wait until it is, or replace the pod' };
-  return portRefusal(pod) ?? settingsRefusal(pod) ?? memoryRefusal(pod, metrics);
+  return portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memoryRefusal(pod, metrics);
 }
 
 /** The ports of Istio's agent and Envoy that a move uses. */
@@ -53,6 +55,31 @@ function settingsRefusal(pod: Pod): Refusal | undefined {
   if (envFrom.length > 0) return { because: 'its proxy has envFrom, which the second proxy would lack', hint };
   const mount = volumeMounts.find(({ subPath, subPathExpr }) => (subPath ?? subPathExpr) !== undefined);
   return mount && { because: `its proxy mounts ${mount.mountPath} with a subPath, which a second proxy cannot`, hint };
+}
+
+/**
+ * The bridge has its own folders for sockets. Without the socket of an SDS server such as SPIRE's, it would get ready with a certificate of istiod.
+ * It cannot share such a folder: Istio's agent replaces sockets there. A move that has begun is finished, because that ends its bridge.
+ */
+function socketRefusal(pod: Pod): Refusal | undefined {
+  if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
+  const { containers, initContainers = [], volumes = [] } = pod.spec;
+  const others = [...initContainers, ...containers].filter(({ name }) => name !== proxyName);
+  const shared = [
+    ...volumes.filter(({ emptyDir }) => emptyDir === undefined),
+    ...others.flatMap(({ volumeMounts = [] }) => volumeMounts),
+  ].map(({ name }) => name);
+  // In the proxy's image, /var/run is a link to /run.
+  const isWritten = (path: string): boolean =>
+    writtenPaths.includes(path.replace(/^\/run\//, '/var/run/').replace(/\/$/, ''));
+  const mount = proxyOf(pod)?.volumeMounts?.find(
+    ({ name, mountPath }) => isWritten(mountPath) && shared.includes(name),
+  );
+  if (mount === undefined) return undefined;
+  return {
+    because: `its proxy shares the sockets in ${mount.mountPath} with another program, and a second proxy would lack them`,
+    hint: 'restart the pod instead',
+  };
 }
 
 /** The pod's label changes, so an object that selects pods by their revision would lose the pod. It loses a new pod too, unless the label is a tag. */
