@@ -154,3 +154,17 @@ test('a pod that keeps its own image moves with a warning', async () => {
   const prepared = await prepare(pod, 'b-2', { isBack: false });
   assert.deepEqual(prepared.kind === 'moves' && prepared.warnings.map(({ code }) => code), ['proxy-pinned']);
 });
+
+const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'true' }] };
+const classic = (image: string) => ({ containers: [{ name: 'istio-proxy', image }], restartPolicy: 'Never' });
+const [init = { name: '' }] = old.spec.initContainers ?? [];
+for (const [what, spec, expected] of [
+  ['captures DNS', { containers: [capturing] }, /^bridge-stays: .*DNS queries/],
+  ['keeps the image of a classic sidecar in a Job', classic(destination.image), /^bridge-stays: .*restartPolicy Never/],
+  ['changes the image of a classic sidecar in a Job', classic('proxyv2:a-1'), /^$/],
+] as const)
+  test(`it is known before the move whether the bridge stays in a pod that ${what}`, async () => {
+    const prepared = await prepare({ ...old, spec: { ...spec, initContainers: [init] } }, 'b-2', { isBack: false });
+    assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
+    assert.match(prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join(), expected);
+  });

@@ -19,6 +19,7 @@ import {
   type Refusal,
   recordOf,
   selectorRefusal,
+  stayingBridge,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { pinnedImageOf, proxyRevision, type Selecting } from '../../core/workload/index.ts';
@@ -33,7 +34,7 @@ export type Prepared =
       readonly kind: 'moves';
       readonly from: string;
       readonly move: PodMove;
-      /** Istio's configuration that will not apply to the pod, what will undo the move, and an image that stays. */
+      /** Istio's configuration that will not apply to the pod, what will undo the move, and an image or a bridge that stays. */
       readonly warnings: readonly Problem[];
     }
   /** The pod already has the proxy that it should get. */
@@ -120,7 +121,8 @@ async function tryBridge(
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned =
     pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
-  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings: [...lost, ...undone, ...pinned] };
+  const warnings = [...lost, ...undone, ...pinned, ...stayingBridge(pod, { namespace, image: destination.image })];
+  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
 }
 
 function refused(refusal: Refusal): Prepared {

@@ -3,7 +3,7 @@ import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
-import { forecastMoves, type Pending } from '../../core/progress/moves/index.ts';
+import { forecastMoves, isUrgent, type Pending } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
@@ -37,13 +37,20 @@ export async function printPods(
   io.exitCode = 1;
 }
 
-async function wayOf(context: WayContext, { namespace, pods, to }: Pending, ways: readonly Way[]): Promise<string> {
+async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]): Promise<string> {
+  const { namespace, pods, to, reason } = pending;
   const [name] = pods.values();
   const pod = await sendTo<Pod>(context.cluster, {
     method: 'GET',
     path: `/api/v1/namespaces/${namespace}/pods/${name}`,
   });
   if (pod === undefined) return 'none: it has ended';
-  const choice = await chooseWay(context, pod, { namespace, to, ways });
+  const choice = await chooseWay(context, pod, {
+    namespace,
+    to,
+    ways,
+    isUrgent: isUrgent(pending),
+    hasBegun: reason === 'bridged',
+  });
   return 'because' in choice ? `none: ${choice.because}` : choice.kind;
 }

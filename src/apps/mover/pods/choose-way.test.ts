@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
 import { example, labels, podOf } from '../../../core/progress/replace/testing/example.ts';
+import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import { chooseWay } from './choose-way.ts';
 
@@ -52,5 +53,22 @@ for (const [what, object, tag, expected] of rows)
       readMetrics: () => assert.fail('this way has no right to read metrics'),
     };
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'] });
+    assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
+
+for (const [what, request, expected] of [
+  ['an upgrade', {}, /^a second proxy would stay .* liveness probe of app/],
+  ['a rollback', { isUrgent: true }, /^in-place$/],
+  ['a move that has begun', { hasBegun: true }, /^in-place$/],
+] as const)
+  test(`the way in-place checks whether the bridge would stay after ${what}`, async () => {
+    const pod = injectedPod('a', { spec: { containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] } });
+    const context = {
+      cluster: { send: async () => ({ status: 200, body: injectedPod('b') }), follow: () => assert.fail() },
+      isServed: () => true,
+      readSelecting: async () => [],
+      readMetrics: async () => new Map(),
+    };
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });

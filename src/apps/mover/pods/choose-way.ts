@@ -21,6 +21,8 @@ interface Request {
   readonly to: string;
   readonly ways: readonly Way[];
   readonly isUrgent?: boolean;
+  /** An earlier move of the pod continues. */
+  readonly hasBegun?: boolean;
 }
 
 type Choice =
@@ -40,7 +42,7 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 async function tryInPlace(
   { cluster, isServed, readSelecting, readMetrics }: WayContext,
   pod: Pod,
-  { namespace, to, isUrgent = false }: Request,
+  { namespace, to, isUrgent = false, hasBegun = false }: Request,
 ): Promise<Choice> {
   const isBack = recordOf(pod)?.from.revision === to && isServed(to);
   const prepared = await preparePod(cluster, pod, {
@@ -54,6 +56,12 @@ async function tryInPlace(
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
+  const stays = isUrgent || hasBegun ? undefined : prepared.warnings.find(({ code }) => code === 'bridge-stays');
+  if (stays !== undefined)
+    return refused('in-place', {
+      because: stays.message,
+      hint: 'restart the workload, or for a Deployment add replace to mover.ways',
+    });
   // `fairway move` only warns of configuration that the pod loses, because a person reads its output.
   const lost = isBack ? undefined : prepared.warnings.find(({ code }) => code === 'config-loses-pods');
   if (lost === undefined) return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };

@@ -55,7 +55,7 @@ export class PodMover {
   /** Finishes the move that the pod records, or takes it back. A move to a third revision has to wait for its turn. */
   async #resume(client: PodClient, pod: Pod, { namespace, to: wanted }: Move): Promise<MoveResult> {
     const to = wanted === recordOf(pod)?.from.revision ? wanted : revisionName(proxyRevision(pod.metadata) ?? '');
-    const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'] });
+    const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'], hasBegun: true });
     if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;

@@ -1,6 +1,8 @@
 // What can go wrong in a pod whose bridge stays.
 import type { Problem } from '../../std/errors.ts';
-import { bridgePrefix } from './pod.ts';
+import { controllerKey } from '../../workload/index.ts';
+import { bridgePrefix, type Pod } from './pod.ts';
+import { lastingObstacle } from './restart.ts';
 
 interface Spec {
   readonly ephemeralContainers?: readonly { readonly name: string }[] | undefined;
@@ -18,6 +20,24 @@ export function bridgeRisks({ ephemeralContainers = [] }: Spec): readonly Proble
       message:
         'a second proxy of `fairway move` serves the pod. The kubelet stops it at the same time as the application, so its last requests may fail',
       hint: 'run `fairway move` again: it ends the second proxy, or says why that has to stay',
+    },
+  ];
+}
+
+/** A warning if the bridge will stay after a move to this image. */
+export function stayingBridge(
+  pod: Pod,
+  { namespace, image }: { readonly namespace: string; readonly image: string },
+): readonly Problem[] {
+  const because = lastingObstacle(pod, image);
+  if (because === undefined) return [];
+  return [
+    {
+      code: 'bridge-stays',
+      severity: 'warning',
+      path: `${namespace}/${controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`}`,
+      message: `a second proxy would stay until the pod is replaced, because ${because}`,
+      hint: 'restart the pod instead: the kubelet does not restart a second proxy that crashes',
     },
   ];
 }

@@ -123,15 +123,22 @@ const backOffMs = 10 * 60_000;
 
 /** Why the pod's own proxy must not restart, so that the bridge has to stay; undefined if it may. */
 export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
-  const { restartPolicy = 'Always' } = pod.spec;
-  if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === recordOf(pod)?.image)
-    return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
+  const lasting = lastingObstacle(pod, recordOf(pod)?.image);
+  if (lasting !== undefined) return lasting;
   const leftMs = Math.min(secondLastRestartMs(pod), nowMs) + backOffMs - nowMs;
   // A pod whose proxy is in a crash loop is not ready anyway, so a delay does no harm.
   if (leftMs > 0 && proxyStatusOf(pod)?.state?.waiting === undefined) {
     const minutes = Math.ceil(leftMs / 60_000);
     return `the kubelet would delay the third restart of the proxy within 10 minutes; run the command again in ${minutes} minutes`;
   }
+  return undefined;
+}
+
+/** An obstacle to a restart with this image that lasts as long as the pod, and is known before the move. */
+export function lastingObstacle(pod: Pod, image: string | undefined): string | undefined {
+  const { restartPolicy = 'Always' } = pod.spec;
+  if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === image)
+    return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const strict = pod.spec.containers.find(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
   if (strict !== undefined)
     return `the liveness probe of ${strict.name} passes through the proxy and has failureThreshold 1, so the application would restart too`;
