@@ -46,7 +46,7 @@ export async function readInventory(
     readProxies(cluster, pods),
   ]);
   const revisions = revisionsOf(configurations);
-  const objects = { configurations, namespaces, replicaSets, revisions: [...revisions.keys()] };
+  const objects = { configurations, namespaces, replicaSets, revisions };
   const known = await readKnown(cluster, { ...objects, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
   collectGarbage();
@@ -66,7 +66,7 @@ interface KnownOptions extends Pick<Fleet, 'kinds'> {
   readonly configurations: readonly Configuration[];
   readonly namespaces: readonly LabelledNamespace[];
   readonly replicaSets: readonly Named[];
-  readonly revisions: readonly string[];
+  readonly revisions: ReturnType<typeof revisionsOf>;
 }
 
 /** The workloads, without their running pods. */

@@ -52,7 +52,6 @@ export function policyTable(facts: ClusterFacts): PolicyTable {
   const { rules, served, holds, namespaces, selecting, services = [], kinds = [] } = facts;
   const revisions = new Map<string, string>();
   const [unlabelled, held] = [new Map<string, string>(), new Map<string, string>()];
-  const selectingOwners = new Map<string, string>();
   for (const [name, labels] of namespaces) {
     const wanted = wantedRevision(name, { rules, holds, served: served.revisions });
     if (wanted === undefined || membershipOf({ namespace: { name, labels } }).kind === 'out') continue;
@@ -62,15 +61,14 @@ export function policyTable(facts: ClusterFacts): PolicyTable {
     const isPlainPodOut = membershipOf({ pod: { labels: {} }, namespace: { name, labels } }).kind === 'out';
     if (rules.unlabelled(name) === 'label' && !isPlainPodOut) unlabelled.set(name, '');
   }
-  for (const record of selecting)
-    if (revisions.has(record.namespace)) for (const key of selectingKeys(record)) selectingOwners.set(key, '');
+  const isManaged = ({ namespace }: { readonly namespace: string }): boolean => revisions.has(namespace);
   return {
     revisions: sorted(revisions),
     unlabelled: sorted(unlabelled),
     held: sorted(held),
     tags: keysOnly(served.tags),
-    selecting: sorted(selectingOwners),
-    services: sorted(serviceEntries(services.filter(({ namespace }) => revisions.has(namespace)))),
+    selecting: keysOnly([...selecting].filter(isManaged).flatMap(selectingKeys)),
+    services: sorted(serviceEntries(services.filter(isManaged))),
     kinds: keysOnly(kinds),
   };
 }
