@@ -2,6 +2,7 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../../core/std/errors.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-pod.ts';
@@ -56,19 +57,23 @@ async function tryInPlace(
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
-  const stays = isUrgent || hasBegun ? undefined : prepared.warnings.find(({ code }) => code === 'bridge-stays');
-  if (stays !== undefined)
-    return refused('in-place', {
-      because: stays.message,
-      hint: 'restart the workload, or for a Deployment add replace to mover.ways',
-    });
-  // `fairway move` only warns of configuration that the pod loses, because a person reads its output.
-  const lost = isBack ? undefined : prepared.warnings.find(({ code }) => code === 'config-loses-pods');
-  if (lost === undefined) return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
-  return refused('in-place', {
-    because: `${lost.path}: ${lost.message}`,
-    hint: `${lost.hint}, or run \`fairway move\``,
-  });
+  const refusal = warningRefusal(prepared.warnings, { isBack, mayStay: isUrgent || hasBegun });
+  if (refusal !== undefined) return refused('in-place', refusal);
+  return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
+}
+
+/** `fairway move` only warns of a bridge that stays and of configuration that the pod loses, because a person reads its output. */
+function warningRefusal(
+  warnings: readonly Problem[],
+  { isBack, mayStay }: { readonly isBack: boolean; readonly mayStay: boolean },
+): Refusal | undefined {
+  const lost = isBack ? undefined : warnings.find(({ code }) => code === 'config-loses-pods');
+  if (lost !== undefined)
+    return { because: `${lost.path}: ${lost.message}`, hint: `${lost.hint}, or run \`fairway move\`` };
+  const stays = mayStay ? undefined : warnings.find(({ code }) => code === 'bridge-stays');
+  return (
+    stays && { because: stays.message, hint: 'restart the workload, or for a Deployment add replace to mover.ways' }
+  );
 }
 
 async function tryReplace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
