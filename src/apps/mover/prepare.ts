@@ -68,7 +68,7 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   const isRescue = wanted.isBack || wanted.isUrgent === true || wanted.hold !== undefined;
   const refusal =
     (wanted.isMover === true ? undefined : moverRefusal(pod)) ??
-    podRefusal(pod, wanted.metrics.get(pod.metadata.name), isRescue);
+    podRefusal(pod, wanted.metrics.get(pod.metadata.name), isRescue, revision);
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {

@@ -172,7 +172,7 @@ test('one pod of a small Service restarts its proxy at a time, and the only one 
   );
 });
 
-test('a pod is published if clients can choose it among the pods of its Service', () => {
+test('a pod is published if clients can choose it among the pods of its Service, or a load balancer would remove it', () => {
   const other = injectedPod('1-25-2', { metadata: { name: 'web-2', labels: { app: 'web' } } });
   const labelled = (key: string): Pod => ({ ...old, metadata: { name: 'web-1', labels: { app: 'web', [key]: '1' } } });
   const local = { ...service, spec: { ...service.spec, internalTrafficPolicy: 'Local' } };
@@ -187,6 +187,9 @@ test('a pod is published if clients can choose it among the pods of its Service'
     [{ ...old, spec: { ...old.spec, subdomain: 'web' } }, service, 'publish'],
     [{ ...old, spec: { ...old.spec, nodeName: 'other' } }, local, 'publish'],
     [old, local, 'now'],
+    [old, { ...service, spec: { ...service.spec, type: 'LoadBalancer' } }, 'publish'],
+    [old, { ...service, metadata: { name: 'web', annotations: { 'cloud.google.com/neg-status': '{}' } } }, 'publish'],
+    [{ ...old, spec: { ...old.spec, readinessGates: [{ conditionType: 'target-health' }] } }, service, 'publish'],
   ];
   for (const [pod, of, kind] of cases)
     assert.equal(

@@ -41,6 +41,7 @@ export interface PodSpec {
     readonly configMap?: { readonly name: string };
     readonly emptyDir?: object;
   }[];
+  readonly readinessGates?: readonly { readonly conditionType: string }[];
   readonly subdomain?: string;
   readonly nodeName?: string;
   readonly restartPolicy?: string;

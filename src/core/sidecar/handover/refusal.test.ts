@@ -64,6 +64,15 @@ test('a continued move that fails also undoes the metadata of the interrupted on
   assert.deepEqual([labels[revisionKey], annotations[recordKey]], ['old', null]);
 });
 
+test('a move that continues needs no memory for a third proxy', () => {
+  const record = { revision: 'new', image: 'proxyv2:new', from: { revision: 'old', image: 'proxyv2:old' } };
+  const spec = { ...bridged.spec, resources: { limits: { memory: '512Mi' } } };
+  const pod = annotated({ ...bridged, spec }, recordKey, JSON.stringify(record));
+  const metrics = { metadata: pod.metadata, containers: [{ name: 'app', usage: { memory: '400Mi' } }] };
+  const isRefused = (revision?: string): boolean => podRefusal(pod, metrics, false, revision) !== undefined;
+  assert.deepEqual([isRefused(), isRefused('new'), isRefused('other')], [false, false, true]);
+});
+
 const sockets = '/var/run/secrets/workload-spiffe-uds';
 for (const [what, mountPath, volume, isShared, isRefused] of [
   ['its own socket', sockets, { emptyDir: {} }, false, false],

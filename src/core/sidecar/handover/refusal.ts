@@ -15,7 +15,7 @@ import {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
-import { isDrained } from './record.ts';
+import { isDrained, recordOf } from './record.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
 
@@ -23,8 +23,9 @@ const mirrorKey = 'kubernetes.io/config.mirror';
  * Undefined if the pod itself can move.
  * @param metrics what it uses, if the cluster measures it
  * @param isRescue it leaves a revision that may be the reason why it is not ready
+ * @param revision where it moves; undefined: where it has begun to move, if it has
  */
-export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false): Refusal | undefined {
+export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false, revision?: string): Refusal | undefined {
   const { metadata } = pod;
   if (metadata.annotations?.[mirrorKey] !== undefined)
     return { because: 'it is a static pod, which the API server cannot change', hint: 'edit its manifest on the node' };
@@ -35,7 +36,13 @@ export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false): Re
   const mayBegin = isPodReady(pod) || (isRescue && pod.status?.phase === 'Running');
   if (!mayBegin && !isDrained(pod) && !hasRunningBridge(pod))
     return { because: 'it is not ready', hint: 'wait until it is, or replace the pod' };
-  return portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memoryRefusal(pod, metrics);
+  const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, metrics);
+  return portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
+}
+
+/** A move that continues starts no further proxy. */
+function hasBridgeTo(pod: Pod, revision: string | undefined): boolean {
+  return hasRunningBridge(pod) && (revision === undefined || revision === recordOf(pod)?.revision);
 }
 
 /** The ports of Istio's agent and Envoy that a move uses. */

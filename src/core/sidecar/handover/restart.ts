@@ -17,6 +17,7 @@ export interface Service {
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec?: {
+    readonly type?: string;
     readonly selector?: Readonly<Record<string, string>>;
     readonly internalTrafficPolicy?: string;
     readonly externalTrafficPolicy?: string;
@@ -69,7 +70,7 @@ function permissionOf(service: Service, pod: Pod, { pods, restarting, nowMs }: N
   );
   const busy = others.filter((each) => restarting.has(each.metadata.name) || isRestarting(each, nowMs));
   const serving = others.filter((each) => isServing(each) && !busy.includes(each));
-  const hasSubstitute = serving.some((each) => getsSameRequests(each, pod, service));
+  const hasSubstitute = !hasLoadBalancer(pod, service) && serving.some((each) => getsSameRequests(each, pod, service));
   const first = busy[0]?.metadata.name;
   if (first !== undefined && (!hasSubstitute || busy.length >= (serving.length + busy.length) * restartingShare))
     return { kind: 'later', until: `the proxy of ${first} has restarted`, busy: first };
@@ -83,6 +84,18 @@ function permissionOf(service: Service, pod: Pod, { pods, restarting, nowMs }: N
   // The move of another pod would restore the Service too early.
   if (publishedFor !== undefined && publishedFor !== name) return waitFor(publishedFor);
   return isPublishing ? { kind: 'now' } : { kind: 'publish', services: [service] };
+}
+
+/** Annotations of a Service whose pods are targets of a load balancer of AWS or Google. */
+const targetKeys = ['alb.ingress.kubernetes.io/target-type', 'cloud.google.com/neg-status'];
+
+/**
+ * A load balancer removes a pod that is not ready, and needs minutes to add it again. The pod is ready long before, so
+ * the next pod would follow, and soon none would be left. Load balancers are the usual reason for readiness gates.
+ */
+function hasLoadBalancer({ spec: { readinessGates = [] } }: Pod, { metadata, spec }: Service): boolean {
+  const isTarget = targetKeys.some((key) => metadata.annotations?.[key] !== undefined);
+  return spec?.type === 'LoadBalancer' || isTarget || readinessGates.length > 0;
 }
 
 /** Labels that differ between the replicas of a workload. */
