@@ -145,7 +145,7 @@ for (const [way, from, to] of [
     const cluster = injecting(from, to, sent);
     const [pod] = await selectPods(cluster, { namespace, workloads: ['pod/web'], selector: undefined });
     assert.ok(pod);
-    const selecting = await revisionSelectors(cluster, namespace);
+    const selecting = await revisionSelectors(cluster, Date.now)(namespace);
     const metrics = await readMetrics(cluster, namespace);
     const wanted = { namespace, revision: to, isBack: way === 'back', selecting, metrics };
     const prepared = await preparePod(cluster, pod, wanted);

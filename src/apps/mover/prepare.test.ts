@@ -107,6 +107,20 @@ for (const [what, label, spec, hint] of [
     assert.match(prepared.refusal.hint ?? '', hint);
   });
 
+test('a selector of another namespace stops a move, but is only a warning on the way back', async () => {
+  const admitting = (revision: string) => {
+    const from = [{ namespaceSelector: {}, podSelector: { matchLabels: { 'istio.io/rev': revision } } }];
+    const type = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
+    const policy = { ...type, metadata: { namespace: 'db', name: 'x' }, spec: { ingress: [{ from }] } };
+    return selectingOf(policy);
+  };
+  const forward = await prepare(old, 'b-2', { to: 'b-2', isBack: false, selecting: admitting('a-1') });
+  assert.equal(forward.kind, 'refused');
+  const back = await prepare(moved, 'a-1', { isBack: true, selecting: admitting('b-2') });
+  assert.ok(back.kind === 'moves', JSON.stringify(back));
+  assert.equal(back.warnings[0]?.path, 'db/NetworkPolicy/x');
+});
+
 test('a pod moves to the revision of a tag', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'prod', isBack: false, tag: 'prod' });
   assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));

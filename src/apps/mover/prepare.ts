@@ -21,7 +21,7 @@ import {
   selectorRefusal,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { pinnedImageOf, proxyRevision, type Selecting } from '../../core/workload/index.ts';
+import { pinnedImageOf, proxyRevision, type Selecting, withoutForeign } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-pod.ts';
@@ -64,10 +64,9 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
-  const isRescue = wanted.isBack || wanted.isUrgent === true || wanted.hold !== undefined;
   const refusal =
     (wanted.isMover === true ? undefined : moverRefusal(pod)) ??
-    podRefusal(pod, wanted.metrics.get(pod.metadata.name), isRescue);
+    podRefusal(pod, wanted.metrics.get(pod.metadata.name), isRescue(wanted));
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {
@@ -76,6 +75,10 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
     if (!(error instanceof UsageError)) throw error;
     return refused(withWayOut(error.message));
   }
+}
+
+function isRescue({ isBack, isUrgent, hold }: Wanted): boolean {
+  return isBack || isUrgent === true || hold !== undefined;
 }
 
 /** Quotas count new pods of dry runs too. */
@@ -103,15 +106,14 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
   return await tryBridge(cluster, pod, { namespace, name: pod.metadata.name, destination, injected }, wanted);
 }
 
-async function tryBridge(
-  cluster: Cluster,
-  pod: Pod,
-  move: PodMove,
-  { revision, selecting }: Wanted,
-): Promise<Prepared> {
+async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Wanted): Promise<Prepared> {
+  const { revision, selecting } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
-  const refusal = selectorRefusal(pod, lost.find(({ code }) => code === 'selector-loses-pods')?.path);
+  const stopping = isRescue(wanted)
+    ? lostObjects(pod, destination, { namespace, selecting: withoutForeign(selecting, namespace) })
+    : lost;
+  const refusal = selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const because = incompatibility(pod, injected);
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });

@@ -21,7 +21,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import type { MoveFlags } from './flags.ts';
 import { Report } from './report.ts';
-import { meshedNamespaces, revisionSelectors, selectPods } from './select-pods.ts';
+import { meshedNamespaces, type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
 
 interface Candidate {
   readonly pod: Pod;
@@ -35,7 +35,8 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const connection = await connectCluster(flags, io);
   const { signal, onInterrupt, done } = interruptions();
   try {
-    await moveNamespaces({ connection, workloads, flags, signal, rules, proven: new ProvenProxies() }, onInterrupt, io);
+    const shared = { proven: new ProvenProxies(), readSelectors: revisionSelectors(connection, io.nowMs) };
+    await moveNamespaces({ connection, workloads, flags, signal, rules, ...shared }, onInterrupt, io);
   } finally {
     done();
     connection.close();
@@ -77,6 +78,7 @@ interface Call {
   readonly report: Report;
   /** One for all namespaces, so that only the first pod of the call waits for the proof. */
   readonly proven: ProvenProxies;
+  readonly readSelectors: ReadSelectors;
 }
 
 /** Returns the number of pods that have begun. */
@@ -90,7 +92,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const gate = new RestartGate(connection, namespace, io.nowMs);
   if (flags.dryRun !== true) await gate.restoreAll();
   const pods = await selectPods(connection, { namespace, workloads, selector: flags.selector });
-  const selecting = await revisionSelectors(connection, namespace);
+  const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(connection, namespace);
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };
   const candidates = await prepareAll(pods, (pod) => preparePod(connection, pod, wanted));

@@ -6,7 +6,7 @@ import { controllerKey, proxyRevision, type Selecting } from '../../core/workloa
 import type { Cluster } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { runningPods } from '../shared/pods.ts';
-import { readSelectingFor } from '../shared/selecting-objects.ts';
+import { readMeshWide, readSelectingFor } from '../shared/selecting-objects.ts';
 
 /** kubectl's short names. */
 const shortNames: Readonly<Record<string, string>> = {
@@ -105,7 +105,22 @@ const controllers = [
   ['apps/v1', 'DaemonSet', 'daemonsets'],
 ] as const;
 
-/** The selectors and configuration that may lose pods of the namespace when their revision changes. */
-export async function revisionSelectors(cluster: Cluster, namespace: string): Promise<readonly Selecting[]> {
-  return (await readSelectingFor(cluster, namespace, controllers)).flatMap(selectingOf);
+/** The lists of all namespaces are too long to read them for each pod. */
+const meshWideLifeMs = 10_000;
+
+export type ReadSelectors = (namespace: string) => Promise<readonly Selecting[]>;
+
+/** Returns a function that reads the selectors and configuration that may lose pods of a namespace when their revision changes. */
+export function revisionSelectors(cluster: Cluster, nowMs: () => number): ReadSelectors {
+  let last: { readonly untilMs: number; readonly objects: ReturnType<typeof readMeshWide> } | undefined;
+  const readShared = (): ReturnType<typeof readMeshWide> => {
+    if (last === undefined || nowMs() >= last.untilMs)
+      last = { untilMs: nowMs() + meshWideLifeMs, objects: readMeshWide(cluster) };
+    return last.objects.catch((error: unknown) => {
+      last = undefined;
+      throw error;
+    });
+  };
+  return async (namespace) =>
+    (await readSelectingFor(cluster, namespace, controllers, readShared)).flatMap(selectingOf);
 }

@@ -43,7 +43,7 @@ export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSo
       const pending = await withOwners(pendingPods(caches.pods.groups(), rules, caches.tags()));
       return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
     },
-    readSelecting: (namespace) => revisionSelectors(cluster, namespace),
+    readSelecting: revisionSelectors(cluster, nowMs),
     readMetrics: (namespace) => readMetrics(cluster, namespace),
     readProgress: async (mover) => {
       const { files } = readRules();

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { selectingOf } from '../../core/admission/injectors/index.ts';
+import { lostSelections } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { readSelectingFor } from './selecting-objects.ts';
+import { readSelecting, readSelectingFor } from './selecting-objects.ts';
 
 const answering = (status: number): ApiServer => ({
   send: async ({ path }) => ({ status: path.includes('/istio-system/') ? status : 200, body: { items: [] } }),
@@ -11,3 +13,38 @@ test('the configuration of the whole mesh is skipped only if the account may not
   assert.deepEqual(await readSelectingFor(answering(403), 'shop', []), []);
   await assert.rejects(readSelectingFor(answering(500), 'shop', []), /HTTP 500/);
 });
+
+const labels = { 'istio.io/rev': 'a' };
+const peer = { namespaceSelector: {}, podSelector: { matchLabels: labels } };
+const injector = { name: 'rev.object.sidecar-injector.istio.io', clientConfig: { service: { namespace: 'mesh' } } };
+const other = { name: 'other.example', clientConfig: { service: { namespace: 'db' } } };
+
+/** A cluster with one object for the revision a, and a control plane in the namespace mesh. */
+function clusterWith(plural: string, namespace: string, spec: object): ApiServer {
+  const itemsAt = (path: string): readonly object[] => {
+    if (path.includes('/mutatingwebhook')) return [{ metadata: { name: 'x' }, webhooks: [injector, other] }];
+    const isListed = path.replace(`namespaces/${namespace}/`, '').split(/[/?]/)[4] === plural;
+    return isListed ? [{ metadata: { name: 'x', namespace, labels }, spec }] : [];
+  };
+  return { send: async ({ path }) => ({ status: 200, body: { items: itemsAt(path) } }) };
+}
+
+for (const [plural, namespace, spec, count] of [
+  ['wasmplugins', 'shop', {}, 1],
+  ['telemetries', 'istio-system', {}, 1],
+  ['proxyconfigs', 'shop', {}, 1],
+  ['grpcroutes', 'db', {}, 1],
+  ['tcproutes', 'db', {}, 1],
+  ['virtualservices', 'shop', {}, 1],
+  ['destinationrules', 'db', {}, 1],
+  ['networkpolicies', 'db', { ingress: [{ from: [peer] }] }, 1],
+  ['envoyfilters', 'mesh', {}, 1],
+  ['envoyfilters', 'db', {}, 0],
+] as const)
+  test(`a pod of shop loses ${count} of the ${plural} in ${namespace}`, async () => {
+    const cluster = clusterWith(plural, namespace, spec);
+    const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
+    const versions = { versionOf: () => undefined, matches: () => false };
+    for (const objects of [await readSelectingFor(cluster, 'shop', []), await readSelecting(cluster)])
+      assert.equal(lostSelections(objects.flatMap(selectingOf), pods, versions).length, count);
+  });

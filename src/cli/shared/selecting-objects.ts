@@ -1,5 +1,5 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
-import type { SelectingObject } from '../../core/admission/injectors/index.ts';
+import { type SelectingObject, selectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
 import {
   configuringTypes,
@@ -10,6 +10,7 @@ import {
   selectingTypes,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { configurationsOf } from './cluster-objects.ts';
 import { isForbidden, listIfServed } from './list-objects.ts';
 
 /** Types whose own label limits them to a revision. Only objects with this label are read. */
@@ -17,44 +18,92 @@ const bound: readonly ObjectType[] = [
   ['networking.istio.io/v1beta1', 'VirtualService', 'virtualservices'],
   ['networking.istio.io/v1beta1', 'ServiceEntry', 'serviceentries'],
   ['gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes'],
+  ['gateway.networking.k8s.io/v1', 'GRPCRoute', 'grpcroutes'],
+  // Depending on its release, the Gateway API serves one of these versions or both.
+  ...['v1', 'v1alpha2'].flatMap((version): readonly ObjectType[] => [
+    [`gateway.networking.k8s.io/${version}`, 'TCPRoute', 'tcproutes'],
+    [`gateway.networking.k8s.io/${version}`, 'TLSRoute', 'tlsroutes'],
+  ]),
 ];
+
+const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
+  [...selectingTypes, ...configuringTypes].filter(([, kind]) => kinds.includes(kind));
 
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
-/** The rights to read Istio's configuration. */
+/** The rights to read Istio's configuration, and to find its root namespace. */
 export function configurationRules(): Role['rules'] {
   const types = Map.groupBy([...configuringTypes, ...bound], ([apiVersion]) => apiVersion.split('/')[0] ?? '');
-  return Array.from(types, ([group, some]) => ({
+  const rules = Array.from(types, ([group, some]) => ({
     apiGroups: [group],
-    resources: some.map(([, , plural]) => plural),
+    resources: [...new Set(some.map(([, , plural]) => plural))],
     verbs: ['list'],
   }));
+  return [
+    ...rules,
+    { apiGroups: ['admissionregistration.k8s.io'], resources: ['mutatingwebhookconfigurations'], verbs: ['list'] },
+  ];
 }
 
 /** In all namespaces. */
 export async function readSelecting(cluster: ApiServer): Promise<readonly SelectingObject[]> {
-  const lists = await Promise.all([readTypes(cluster, selectingTypes), readConfiguration(cluster)]);
-  return lists.flat();
+  const [roots, ...lists] = await Promise.all([
+    readRoots(cluster),
+    readTypes(cluster, selectingTypes),
+    readConfiguration(cluster),
+  ]);
+  return withRoots(unique(lists.flat()), roots);
 }
 
-/** Those that may concern pods of one namespace, which include objects of `controllers`. */
+/**
+ * Those that may concern pods of one namespace, which include objects of `controllers`.
+ * @param readShared may return an earlier result of `readMeshWide`
+ */
 export async function readSelectingFor(
   cluster: ApiServer,
   namespace: string,
   controllers: readonly ObjectType[],
+  readShared = () => readMeshWide(cluster),
 ): Promise<readonly SelectingObject[]> {
-  const lists = await Promise.all([
+  const [shared, ...own] = await Promise.all([
+    readShared(),
     readTypes(cluster, [...selectingTypes, ...controllers], { namespace }),
     readConfiguration(cluster, namespace),
-    // An account for a few namespaces may not read these. Routes of all namespaces apply to a pod's own requests.
-    readTypes(cluster, bound, { query: labelled }).catch(noneIfForbidden),
-    readConfiguration(cluster, controlPlaneNamespace).catch(noneIfForbidden),
   ]);
-  return lists.flat();
+  return unique([...own.flat(), ...shared.filter(({ metadata }) => metadata.namespace !== namespace)]);
+}
+
+/** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
+export async function readMeshWide(cluster: ApiServer): Promise<readonly SelectingObject[]> {
+  const roots = await readRoots(cluster);
+  const lists = [
+    ...[...bound, ...typesOf('DestinationRule')].map((type) => readTypes(cluster, [type], { query: labelled })),
+    ...typesOf('NetworkPolicy', 'Gateway').map((type) => readTypes(cluster, [type])),
+    ...roots.map((root) => readConfiguration(cluster, root)),
+  ];
+  return withRoots((await Promise.all(lists.map((each) => each.catch(noneIfForbidden)))).flat(), roots);
+}
+
+/** Istio's root namespace is by default that of the control plane. Its webhooks show that namespace, and tenants cannot create webhooks. */
+async function readRoots(cluster: ApiServer): Promise<readonly string[]> {
+  const namespaces = (await configurationsOf(cluster).catch(noneIfForbidden))
+    .flatMap(({ webhooks = [] }) => webhooks)
+    .filter(({ name }) => name.endsWith('sidecar-injector.istio.io'))
+    .flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []);
+  return [...new Set([controlPlaneNamespace, ...namespaces])];
+}
+
+function withRoots(objects: readonly SelectingObject[], roots: readonly string[]): readonly SelectingObject[] {
+  return objects.map((object) => ({ ...object, isInRoot: roots.includes(object.metadata.namespace ?? '') }));
+}
+
+function unique(objects: readonly SelectingObject[]): readonly SelectingObject[] {
+  const keyOf = ({ kind, metadata }: SelectingObject): string => `${metadata.namespace}/${kind}/${metadata.name}`;
+  return [...new Map(objects.map((object) => [keyOf(object), object])).values()];
 }
 
 /** After any other error, a pod could lose a policy of the whole mesh unnoticed. */
-function noneIfForbidden(error: unknown): readonly SelectingObject[] {
+function noneIfForbidden(error: unknown): readonly never[] {
   if (isForbidden(error)) return [];
   throw error;
 }
@@ -67,6 +116,7 @@ async function readConfiguration(cluster: ApiServer, namespace?: string): Promis
   return (await Promise.all(lists)).flat();
 }
 
+/** Keeps only the objects that depend on the revision. */
 async function readTypes(
   cluster: ApiServer,
   types: readonly ObjectType[],
@@ -75,8 +125,11 @@ async function readTypes(
   const lists = types.map(async (type) => {
     const [apiVersion, kind] = type;
     const path = listPath(type, namespace) + query;
-    const found = (await listIfServed<SelectingObject>(cluster, path)) ?? [];
-    return found.map((object) => ({ ...object, apiVersion, kind }));
+    const keep = (item: unknown): readonly SelectingObject[] => {
+      const object = { ...(item as SelectingObject), apiVersion, kind };
+      return selectingOf(object).length === 0 ? [] : [object];
+    };
+    return ((await listIfServed(cluster, path, undefined, keep)) ?? []).flat();
   });
   return (await Promise.all(lists)).flat();
 }

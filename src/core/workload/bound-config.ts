@@ -10,7 +10,7 @@ const groups = /^(?:networking|security|telemetry|extensions)\.istio\.io\//;
 const routes = /^gateway\.networking\.k8s\.io\//;
 
 /** These configure the proxies of their own namespace, or in the root namespace those of the mesh. Others also apply to clients elsewhere. */
-const local = /^(?:Sidecar|EnvoyFilter|ProxyConfig|Telemetry|WasmPlugin|.*(?:Policy|Authentication))$/;
+const local = /^(?:Sidecar|EnvoyFilter|ProxyConfig|Telemetry|WasmPlugin|TrafficExtension|.*(?:Policy|Authentication))$/;
 
 export const boundPath = ['metadata', 'labels'] as const;
 
@@ -29,7 +29,8 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
   if (revision === undefined || !mayBeBound(textAt(object, 'apiVersion'), kind)) return [];
   const isLocal = local.test(kind);
   const { selector, workloadSelector: ofWorkloads } = asObject(object['spec']);
-  const { matchLabels, matchExpressions = [] } = workloadSelector(isLocal ? (selector ?? labelsOf(ofWorkloads)) : {});
+  const hasPods = isLocal || kind === 'Gateway';
+  const { matchLabels, matchExpressions = [] } = workloadSelector(hasPods ? (selector ?? labelsOf(ofWorkloads)) : {});
   const own = { matchLabels: { ...matchLabels, [revisionKey]: revision }, matchExpressions };
   return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal }];
 }

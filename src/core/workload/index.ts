@@ -28,6 +28,7 @@ export {
   lostSelections,
   type ProxyVersions,
   type Selecting,
+  withoutForeign,
 } from './lost-selection.ts';
 export {
   type InjectionPolicy,

@@ -8,6 +8,8 @@ export interface Selecting extends PodSelector {
   readonly kind: string;
   readonly namespace: string | undefined;
   readonly name: string;
+  /** Whether a control plane runs in its namespace. This is assumed for istio-system. */
+  readonly isInRoot?: boolean | undefined;
 }
 
 /** Pods whose revision label changes. */
@@ -50,6 +52,18 @@ export function lostSelections<S extends Selecting, P extends ChangedPods>(
 /** Whether the object depends on the revision of the proxy. Other selectors compare the label, which can be a revision tag. */
 export function isConfiguration({ path, versions }: Selecting): boolean {
   return path === boundPath || versions !== undefined;
+}
+
+/**
+ * The selectors that may stop a hold or a rollback: those of the pods' namespace and of the root namespace. Otherwise any team could
+ * stop them in the whole cluster.
+ */
+export function withoutForeign(all: readonly Selecting[], namespace: string): readonly Selecting[] {
+  return all.filter((each) => each.namespace === namespace || isOfRoot(each));
+}
+
+function isOfRoot({ isInRoot, namespace }: Selecting): boolean {
+  return isInRoot === true || namespace === controlPlaneNamespace;
 }
 
 interface Others {
@@ -107,11 +121,14 @@ function withRevisions(
 }
 
 /** Whether the selector can select pods of the namespace. */
-function isNear({ kind, crossesNamespaces, namespace }: Selecting, ofPods: string | undefined): boolean {
-  // Istio's objects in its own namespace are for the whole mesh, and so are Gateways and the subsets of a host.
-  const isGlobal = namespace === controlPlaneNamespace || kind === 'Gateway' || kind === 'DestinationRule';
+function isNear(selecting: Selecting, ofPods: string | undefined): boolean {
+  const { kind, crossesNamespaces, namespace, namespaces } = selecting;
   // A manifest without a namespace can be applied to any.
-  return crossesNamespaces || isGlobal || namespace === undefined || ofPods === undefined || namespace === ofPods;
+  if (ofPods === undefined) return true;
+  const isOwn = namespace === undefined || namespace === ofPods;
+  if (namespaces !== undefined) return namespaces.includes(ofPods) || (isOwn && namespaces.includes('.'));
+  // Istio's objects in its own namespace are for the whole mesh, and so are Gateways and the subsets of a host.
+  return isOwn || crossesNamespaces || isOfRoot(selecting) || kind === 'Gateway' || kind === 'DestinationRule';
 }
 
 /** Pods without the label get the one of their injector, which is not known here, so only the other labels count. */

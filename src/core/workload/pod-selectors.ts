@@ -1,9 +1,9 @@
 // Where objects of any kind select pods by their labels: Services, budgets, policies, affinity, Istio's resources,
 // monitors.
-import { isObject, type JsonObject, textAt } from '../std/json.ts';
+import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
 import { calicoSelector } from './calico-selector.ts';
-import { revisionKey } from './labels.ts';
+import { namespaceNameKey, revisionKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 const selecting: ReadonlySet<string> = new Set([
@@ -23,15 +23,19 @@ const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespa
 
 /** Every selector in an object that depends on the revision of pods. */
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
-  return [...boundSelectors(object), ...selectorsByLabel(object, revisionKey)];
+  const all = [...boundSelectors(object), ...selectorsByLabel(object, revisionKey)];
+  const exportTo = asList(asObject(object['spec'])['exportTo']).map(String);
+  if (exportTo.length === 0 || exportTo.includes('*')) return all;
+  // Istio's configuration applies only to clients in the namespaces that it is exported to.
+  return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces: ['.', ...exportTo] } : each));
 }
 
 export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
   const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
   const isGlobal = globalKinds.has(textAt(object, 'kind'));
   return selectorsBelow(object, [], isCalico)
-    .map(({ path, selector, crossesNamespaces }) => ({
-      path,
+    .map(({ selector, crossesNamespaces, ...rest }) => ({
+      ...rest,
       selector: withPodKeys(selector),
       crossesNamespaces: crossesNamespaces || isGlobal,
     }))
@@ -68,8 +72,14 @@ function selectorsBelow(value: unknown, path: readonly string[], isCalico: boole
     if (isCalico && key === 'selector' && typeof inner === 'string')
       return [{ path: at, selector: calicoSelector(inner), crossesNamespaces }];
     if (!isObject(inner) || !isSelector(at)) return selectorsBelow(inner, at, isCalico);
-    return [{ path: at, selector: selectorOf(inner), crossesNamespaces }];
+    return [{ path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) }];
   });
+}
+
+/** Other labels of namespaces are not known here, so they are assumed to match. */
+function namedNamespaces({ namespaceSelector, namespaces }: JsonObject): readonly string[] | undefined {
+  const name = workloadSelector(namespaceSelector).matchLabels?.[namespaceNameKey];
+  return name === undefined ? undefined : [name, ...asList(namespaces).map(String)];
 }
 
 function peerSelectors(value: unknown, path: readonly string[]): readonly PodSelector[] {

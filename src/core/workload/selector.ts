@@ -20,6 +20,8 @@ export interface PodSelector {
   readonly selector: Selector;
   /** Whether it may select pods outside of the object's namespace, because a selector of namespaces is beside it. */
   readonly crossesNamespaces: boolean;
+  /** Set if it selects pods only in these namespaces. "." is the object's own. */
+  readonly namespaces?: readonly string[] | undefined;
   /** Set for a patch of an EnvoyFilter that applies only to some versions of the proxy. */
   readonly versions?: {
     /** In RE2 syntax. It matches a part of the version. */

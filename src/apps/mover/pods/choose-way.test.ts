@@ -24,7 +24,17 @@ function injected(revision: string, version: string, label = revision) {
   return { ...podOf('old', true, { annotations, labels: { ...labels, ...rev(label) } }), spec };
 }
 
-const rows: readonly (readonly [what: string, object: typeof policy, tag: string | undefined, RegExp])[] = [
+const route = (namespace: string) => {
+  const own = named('networking.istio.io/v1', 'VirtualService', rev('a'));
+  return { ...own, metadata: { ...own.metadata, namespace } };
+};
+
+type Row = readonly [what: string, object: typeof policy, tag: string | undefined, RegExp, isUrgent?: boolean];
+const rows: readonly Row[] = [
+  ['a route of another namespace', route('bank'), undefined, /^bank\/VirtualService/],
+  ['no route of another namespace for a hold', route('bank'), undefined, /^replace$/, true],
+  ["a route of the pod's namespace for a hold", route('shop'), undefined, /^shop\/VirtualService/, true],
+  ['a route of the root namespace for a hold', route('istio-system'), undefined, /^istio-system\//, true],
   ['a Service that selects the old revision', service('a'), undefined, /^shop\/Service\/x: its selector/],
   ['a policy of the old revision', policy, undefined, /^shop\/AuthorizationPolicy\/x: its label/],
   ['a policy of the old revision, behind a revision tag', policy, 'prod', /^shop\/AuthorizationPolicy\/x: its label/],
@@ -32,7 +42,7 @@ const rows: readonly (readonly [what: string, object: typeof policy, tag: string
   ['a filter for both versions', filter('^1\\.2'), undefined, /^replace$/],
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
-for (const [what, object, tag, expected] of rows)
+for (const [what, object, tag, expected, isUrgent = false] of rows)
   test(`the way replace checks ${what}`, async () => {
     const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
     const bodies: Readonly<Record<string, object>> = {
@@ -51,6 +61,6 @@ for (const [what, object, tag, expected] of rows)
       readSelecting: async () => selectingOf(object),
       readMetrics: () => assert.fail('this way has no right to read metrics'),
     };
-    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'] });
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent });
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });

@@ -2,6 +2,7 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
+import { withoutForeign } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-pod.ts';
@@ -37,14 +38,12 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   return { ...first, because: `${first.because}; ${next.way}: ${next.because}`, cause: first.cause ?? next.cause };
 }
 
-async function tryInPlace(
-  { cluster, isServed, readSelecting, readMetrics }: WayContext,
-  pod: Pod,
-  { namespace, to, isUrgent = false }: Request,
-): Promise<Choice> {
+async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
+  const { cluster, isServed, readMetrics } = context;
+  const { namespace, to, isUrgent = false } = request;
   const isBack = recordOf(pod)?.from.revision === to && isServed(to);
   const prepared = await preparePod(cluster, pod, {
-    selecting: await readSelecting(namespace),
+    selecting: await selectingFor(context, request),
     metrics: await readMetrics(namespace),
     namespace,
     revision: to,
@@ -71,16 +70,25 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
 
 /** A new pod gets ready without its Service or its policies, so nothing else would stop the replacement of all pods. */
 async function lossRefusal(
-  { readSelecting }: WayContext,
+  context: WayContext,
   { pod, created }: { readonly pod: Pod; readonly created: Pod },
-  { namespace, to }: Request,
+  request: Request,
 ): Promise<Refusal | undefined> {
+  const { namespace, to } = request;
   const after = { revision: to, image: proxyOf(created)?.image ?? '', labels: created.metadata.labels ?? {} };
-  const all = lostObjects(pod, after, { namespace, selecting: await readSelecting(namespace) });
+  const all = lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
   // As in place, a pod may lose configuration when it returns to the revision that it was created with.
   const isBack = recordOf(pod)?.from.revision === to;
   const lost = all.find(({ code }) => !isBack || code !== 'config-loses-pods');
   return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
+}
+
+async function selectingFor(
+  { readSelecting }: WayContext,
+  { namespace, isUrgent }: Request,
+): Promise<Wanted['selecting']> {
+  const all = await readSelecting(namespace);
+  return isUrgent === true ? withoutForeign(all, namespace) : all;
 }
 
 export function refused(

@@ -19,6 +19,7 @@ export interface SelectingObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
+  readonly isInRoot?: Selecting['isInRoot'];
 }
 
 /** The labels in the pod template of a workload of the mesh. */
@@ -49,8 +50,8 @@ export function selectingFindings({ objects, templates, rules, versions }: Selec
 
 /** The selectors of an object that depend on the revision. */
 export function selectingOf(object: SelectingObject): readonly Selecting[] {
-  const { kind, metadata } = object;
-  const names = { kind, name: metadata.name, namespace: metadata.namespace ?? '' };
+  const { kind, metadata, isInRoot } = object;
+  const names = { kind, name: metadata.name, namespace: metadata.namespace ?? '', isInRoot };
   return selectorsByRevision(object as unknown as JsonObject).map((found) => ({ ...found, ...names }));
 }
 

@@ -142,6 +142,23 @@ const applying: readonly (readonly [what: string, text: string, isLost: boolean]
     true,
   ],
   ['a route elsewhere', bound('networking.istio.io/v1 VirtualService', { namespace: 'bank' }), true],
+  ...(['[.]', '[., db]', '[shop]', "['*']", '[]'] as const).map((exportTo, i) => {
+    const spec = `{exportTo: ${exportTo}}`;
+    const text = bound('networking.istio.io/v1 VirtualService', { namespace: 'bank', spec });
+    return [`a route elsewhere with ${spec}`, text, i > 1] as const;
+  }),
+  ['a private route', bound('networking.istio.io/v1 VirtualService', { spec: '{exportTo: [.]}' }), true],
+  [
+    'a private DestinationRule elsewhere',
+    bound('networking.istio.io/v1 DestinationRule', { namespace: 'bank', spec: '{exportTo: [.]}' }),
+    false,
+  ],
+  ['a Gateway of other pods', bound('networking.istio.io/v1 Gateway', { spec: '{selector: {app: x}}' }), false],
+  [
+    'a Gateway of these pods, elsewhere',
+    bound('networking.istio.io/v1 Gateway', { namespace: 'bank', spec: '{selector: {app: shop}}' }),
+    true,
+  ],
   ['an HTTPRoute', bound('gateway.networking.k8s.io/v1 HTTPRoute'), true],
   ['a Gateway with a workload of its own', bound('gateway.networking.k8s.io/v1 Gateway'), false],
   ['the new revision', bound('security.istio.io/v1 AuthorizationPolicy', { labels: 'istio.io/rev: 1-26-0' }), false],
@@ -185,6 +202,16 @@ const keeping: readonly (readonly [what: string, text: string])[] = [
 for (const [what, text] of keeping) {
   test(`no warning: ${what}`, () => assert.deepEqual(warnings(text), []));
 }
+
+for (const [from, count] of [
+  ['shop', 1],
+  ['db', 0],
+] as const)
+  test(`a NetworkPolicy that admits pods of the namespace ${from} gives ${count} warnings`, () => {
+    const peer = `{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ${from}}}, podSelector: ${matching}}`;
+    const policy = object('networking.k8s.io/v1 NetworkPolicy', `{ingress: [{from: [${peer}]}]}`, 'bank');
+    assert.equal(warnings(policy).length, count);
+  });
 
 test('pods without the label have had the one of their injector', () => {
   assert.equal(warnings(object('v1 Service', `{selector: {${pinned}}}`), 'app: shop').length, 1);
