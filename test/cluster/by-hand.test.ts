@@ -134,7 +134,7 @@ const second = `istio-sidecar-injector-${revision}-second`;
 function limitedKubeconfig(): string {
   const name = 'half';
   kubectl(['-n', 'shop', 'create', 'serviceaccount', name]);
-  const verbs = ['--verb=list,get', '--resource=mutatingwebhookconfigurations,deployments,nodes'];
+  const verbs = ['--verb=list,get', '--resource=mutatingwebhookconfigurations,deployments,nodes,configmaps'];
   kubectl(['create', 'clusterrole', 'half-list', ...verbs]);
   const one = [
     '--verb=patch',

@@ -12,8 +12,10 @@ interface Options {
   readonly namespace: string;
   /** Names of webhook configurations. They need not exist. */
   readonly configurations: readonly string[];
-  /** Whether every replica can answer the declared webhooks. */
+  /** Whether every replica runs with the current settings. */
   readonly isSettled: boolean;
+  /** Whether this replica can answer the webhooks of a configuration. */
+  readonly isServed: (configuration: string) => boolean;
   readonly log: Log;
 }
 
@@ -41,7 +43,7 @@ async function updateConfiguration(name: string, caBundle: string, options: Opti
   const { status, body } = await cluster.send({ method: 'GET', path });
   if (status === 404) return undefined;
   if (status !== 200) return `${name}: reading it: HTTP ${status}`;
-  const missing = options.isSettled ? missingWebhooks(body, caBundle) : undefined;
+  const missing = options.isSettled && options.isServed(name) ? missingWebhooks(body, caBundle) : undefined;
   const change = missing === undefined ? newBundles(path, body, caBundle, options) : replacement(path, body, missing);
   if (change === undefined) return undefined;
   const changed = await cluster.send(change);

@@ -83,6 +83,18 @@ test('a server is ready although one of its revisions was uninstalled, and logs 
   assert.deepEqual(lines, ['this revision has no valid injector configuration, so its pods cannot be injected']);
 });
 
+test('a server without any valid configuration is not ready while one is invalid, so that older replicas stay', () => {
+  const { cluster, injectors } = start();
+  const invalid = { ...injectorMap, data: { config: '[', values } };
+  cluster.put('configmaps/istio-sidecar-injector-b-2', invalid);
+  cluster.put('configmaps/istio-b-2', meshMap);
+  cluster.sync();
+  assert.equal(injectors.ready(), false);
+  cluster.put('configmaps/istio-sidecar-injector-b-2', injectorMap);
+  cluster.put('configmaps/istio-sidecar-injector-b-2', invalid);
+  assert.equal(injectors.ready(), true);
+});
+
 test('a pod gets the proxy image and the control plane of the same revision', () => {
   const { reviewer } = startComplete();
   const { answer, verdict } = answered(reviewer('b-2')?.review(review({})));

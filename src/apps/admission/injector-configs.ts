@@ -1,6 +1,7 @@
 // Watches everything that injection depends on: each revision's ConfigMaps (the ones that istiod reads too), the nodes'
 // versions, and the ProxyConfig resources.
 
+import { injectorConfigMaps } from '../../core/admission/install/index.ts';
 import {
   InjectError,
   type InjectorConfig,
@@ -23,7 +24,10 @@ export interface InjectorConfigs {
   readonly native: () => boolean;
   /** Returns the same object until a ProxyConfig changes, so that callers can compare identities. */
   readonly proxyConfigs: () => ProxyConfigs;
-  /** Whether everything that exists is known. A revision without a valid configuration does not stop the others. */
+  /**
+   * Whether everything that exists is known. A revision without a valid configuration does not stop the others. But if none is valid
+   * and one is invalid, the server must not replace replicas that still have the last valid one.
+   */
   readonly ready: () => boolean;
   readonly stop: () => void;
 }
@@ -39,9 +43,14 @@ export const noInjectors: InjectorConfigs = {
 
 export function followInjectors(cluster: Cluster, revisions: readonly string[], log: Log): InjectorConfigs {
   const configs = new Map<string, InjectorConfig>();
-  const configMaps = revisions.flatMap((revision) =>
-    followConfigMaps(cluster, { revision, log, use: (config) => configs.set(revision, config) }),
-  );
+  let hasSeenInvalid = false;
+  const configMaps = revisions.flatMap((revision) => {
+    const use = (config: InjectorConfig | undefined): void => {
+      if (config === undefined) hasSeenInvalid = true;
+      else configs.set(revision, config);
+    };
+    return followConfigMaps(cluster, { revision, log, use });
+  });
   const nodes = followNodes(cluster);
   const unreported = [...revisions];
   const proxyConfigs = followProxyConfigs(cluster);
@@ -52,7 +61,7 @@ export function followInjectors(cluster: Cluster, revisions: readonly string[], 
     ready: () => {
       const isReady = proxyConfigs.known() && [nodes.following, ...configMaps].every(({ synced }) => synced());
       if (isReady) for (const revision of unreported.splice(0)) reportMissing(configs, revision, log);
-      return isReady;
+      return isReady && (configs.size > 0 || !hasSeenInvalid);
     },
     stop: () => {
       for (const { stop } of [...configMaps, nodes.following, proxyConfigs.following]) stop();
@@ -72,21 +81,21 @@ interface ConfigMap {
 interface RevisionOptions {
   readonly revision: string;
   readonly log: Log;
-  readonly use: (config: InjectorConfig) => void;
+  /** Undefined: the configuration is invalid. */
+  readonly use: (config: InjectorConfig | undefined) => void;
 }
 
 /** Follows both ConfigMaps of a revision: the injector's templates and values, and the mesh configuration. */
 function followConfigMaps(cluster: Cluster, { revision, log, use }: RevisionOptions): readonly Follower[] {
   const found: { injector?: ConfigMap; mesh?: ConfigMap } = {};
-  const follow = (part: keyof typeof found, prefix: string): Follower => {
-    const name = revision === 'default' ? prefix : `${prefix}-${revision}`;
+  const follow = (part: keyof typeof found): Follower => {
+    const name = injectorConfigMaps(revision)[part];
     const resource = { group: '', version: 'v1', plural: 'configmaps', namespace: controlPlaneNamespace, name };
     return cluster.follow(resource, 'objects', {
       put: (object) => {
         found[part] = object as ConfigMap;
         if (found.injector === undefined || found.mesh === undefined) return;
-        const config = readConfig(found.injector, found.mesh, { revision, log });
-        if (config !== undefined) use(config);
+        use(readConfig(found.injector, found.mesh, { revision, log }));
       },
       remove: () =>
         log.warn(
@@ -95,7 +104,7 @@ function followConfigMaps(cluster: Cluster, { revision, log, use }: RevisionOpti
         ),
     });
   };
-  return [follow('injector', 'istio-sidecar-injector'), follow('mesh', 'istio')];
+  return [follow('injector'), follow('mesh')];
 }
 
 function readConfig(

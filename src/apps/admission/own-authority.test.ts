@@ -68,6 +68,7 @@ function replicas(...names: readonly string[]) {
   });
   let nowMs = Date.UTC(2026, 10, 30);
   let reads = 0;
+  const unserved = new Set<string>();
   const runs = async (count: number): Promise<void> => {
     const expected = reads + count + 1;
     await until(() => reads >= expected);
@@ -95,6 +96,7 @@ function replicas(...names: readonly string[]) {
       secret: 'fairway-admission-ca',
       service: service.name,
       configurations: ['fairway-1-krispr', configuration],
+      isServed: (each) => !unserved.has(each),
       policy: { rootLifeMs: 600 * minute, leafLifeMs: 60 * minute, settleMs: 5 * minute },
       intervalMs: 1,
       nowMs: () => nowMs,
@@ -104,6 +106,7 @@ function replicas(...names: readonly string[]) {
     return authority;
   };
   return {
+    unserved,
     kept: objects,
     all: names.map((name) => start(name)),
     start,
@@ -182,8 +185,8 @@ describe('the authority', () => {
     assert.ok(serials.size > 8, String(serials.size));
   });
 
-  test('webhooks of a Helm release are added when the Deployment is rolled out, and restored', async () => {
-    const { kept, all, runs } = replicas('a');
+  test('webhooks of a Helm release are added when the Deployment is rolled out and has their templates, and restored', async () => {
+    const { kept, all, runs, unserved } = replicas('a');
     await all[0]?.certificate();
     const path = configurationPath.replace('1-krispr', '2-inject-not-applied');
     const declared = JSON.stringify([{ name: 'rev', clientConfig: { service } }]);
@@ -197,7 +200,11 @@ describe('the authority', () => {
     setStatus({ ...counts, availableReplicas: 1 });
     await runs(3);
     assert.deepEqual(webhooks(), []);
+    unserved.add('fairway-2-inject-not-applied');
     setStatus(counts);
+    await runs(4);
+    assert.deepEqual(webhooks(), []);
+    unserved.clear();
     await until(() => webhooks().length === 1);
     assert.equal(webhooks()[0]?.clientConfig.caBundle, webhooksOf(kept)[0]?.clientConfig.caBundle);
     kept.put(path, { ...kept.get(path), webhooks: [] });

@@ -35,6 +35,8 @@ export interface AuthorityOptions {
   readonly service: string;
   /** Names of the webhook configurations that must trust the roots. */
   readonly configurations: readonly string[];
+  /** Declared webhooks are added only to configurations that the server can answer. */
+  readonly isServed: (configuration: string) => boolean;
   readonly policy: Policy;
   readonly intervalMs: number;
   readonly nowMs: () => number;

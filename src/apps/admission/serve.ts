@@ -61,6 +61,8 @@ export interface RunningAdmission {
   readonly port: number;
   readonly metricsPort: number;
   readonly isReady: () => boolean;
+  /** Whether the server has the templates of a revision. */
+  readonly canInject: (revision: string) => boolean;
   readonly drain: () => Promise<void>;
 }
 
@@ -124,7 +126,8 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
       await parts.stop();
       log.info({}, 'drained');
     };
-    return { port: listener.port, metricsPort: health.port, isReady, drain };
+    const canInject = (revision: string): boolean => injectors.of(revision) !== undefined;
+    return { port: listener.port, metricsPort: health.port, isReady, canInject, drain };
   } catch (error) {
     await parts.stop();
     throw error;

@@ -12,7 +12,7 @@ import type { RulePorts } from '../../../apps/admission/follow-rules.ts';
 import type { LeaderElector } from '../../../apps/admission/leader-elector.ts';
 import { type AuthorityOptions, type OwnAuthority, startAuthority } from '../../../apps/admission/own-authority.ts';
 import { tableSchedule } from '../../../apps/admission/policy-tables.ts';
-import { type AdmissionSettings, serveAdmission } from '../../../apps/admission/serve.ts';
+import { type AdmissionSettings, type RunningAdmission, serveAdmission } from '../../../apps/admission/serve.ts';
 import { servePolicy } from '../../../apps/admission/serve-policy.ts';
 import type { Certificate } from '../../../apps/admission/server.ts';
 import { defaultPolicy } from '../../../core/admission/authority/index.ts';
@@ -136,13 +136,18 @@ async function serveWebhooks(
   flags: ServeFlags,
   { rules, connection, io, serving }: Wiring<Connection | undefined>,
 ): Promise<void> {
+  let running: RunningAdmission | undefined;
+  const isServed = (name: string): boolean =>
+    flags.inject.every(
+      (revision) => name !== injectConfigurationName(revision) || running?.canInject(revision) === true,
+    );
   const authority =
     flags.tlsCert === undefined && connection !== undefined
-      ? startAuthority(authorityOptions(flags, { cluster: connection, nowMs: io.nowMs, log: rules.log }))
+      ? startAuthority(authorityOptions(flags, { cluster: connection, nowMs: io.nowMs, log: rules.log, isServed }))
       : undefined;
   try {
     allocateYoung();
-    const running = await serveAdmission(webhookSettings(flags), {
+    running = await serveAdmission(webhookSettings(flags), {
       ...rules,
       ...certificatePorts(authority, flags, io.cwd),
       cluster: connection,
@@ -216,7 +221,7 @@ function electorOf({ namespace }: ServeFlags, services: Pick<AuthorityOptions, '
 
 function authorityOptions(
   flags: ServeFlags,
-  services: Pick<AuthorityOptions, 'cluster' | 'nowMs' | 'log'>,
+  services: Pick<AuthorityOptions, 'cluster' | 'nowMs' | 'log' | 'isServed'>,
 ): AuthorityOptions {
   const { namespace, inject } = flags;
   const rootLifeMs = duration(flags.rootLife, '--root-life');

@@ -16,6 +16,7 @@ import type { Io } from '../../shared/io.ts';
 import { list } from '../../shared/list-objects.ts';
 import { writeLine } from '../../shared/print.ts';
 import { requireSameSidecars } from './same-sidecars.ts';
+import { requireTemplates } from './templates.ts';
 
 const collection = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
 
@@ -32,6 +33,7 @@ export async function switchInjector(
     const istiods = all.filter((each) => isIstiods(each, revision));
     if (istiods.length === 0) throw noIstiod(revision);
     if (what === 'take-over') {
+      await requireTemplates(cluster, revision);
       if (flags.force !== true) await requireSameSidecars(cluster, revision);
       requireOwn(all, istiods, revision);
       await requireAnswer(cluster, revision);

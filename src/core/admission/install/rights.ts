@@ -139,10 +139,14 @@ const proxyConfigsRole: Role = {
   rules: [{ apiGroups: ['networking.istio.io'], resources: ['proxyconfigs'], verbs: watchVerbs }],
 };
 
+/** The names of the ConfigMaps in istio-system with a revision's templates and values, and with its mesh configuration. */
+export function injectorConfigMaps(revision: string): Readonly<Record<'injector' | 'mesh', string>> {
+  const suffix = revision === 'default' ? '' : `-${revision}`;
+  return { injector: `istio-sidecar-injector${suffix}`, mesh: `istio${suffix}` };
+}
+
 function injectorRole(revisions: readonly string[]): Role {
-  const resourceNames = revisions.flatMap((name) =>
-    name === 'default' ? ['istio-sidecar-injector', 'istio'] : [`istio-sidecar-injector-${name}`, `istio-${name}`],
-  );
+  const resourceNames = revisions.flatMap((name) => Object.values(injectorConfigMaps(name)));
   return {
     namespace: controlPlaneNamespace,
     purpose: 'templates',
