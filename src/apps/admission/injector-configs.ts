@@ -42,15 +42,7 @@ export const noInjectors: InjectorConfigs = {
 };
 
 export function followInjectors(cluster: Cluster, revisions: readonly string[], log: Log): InjectorConfigs {
-  const configs = new Map<string, InjectorConfig>();
-  let hasSeenInvalid = false;
-  const configMaps = revisions.flatMap((revision) => {
-    const use = (config: InjectorConfig | undefined): void => {
-      if (config === undefined) hasSeenInvalid = true;
-      else configs.set(revision, config);
-    };
-    return followConfigMaps(cluster, { revision, log, use });
-  });
+  const { configs, configMaps, areAllInvalid } = followRevisions(cluster, revisions, log);
   const nodes = followNodes(cluster);
   const unreported = [...revisions];
   const proxyConfigs = followProxyConfigs(cluster);
@@ -61,12 +53,25 @@ export function followInjectors(cluster: Cluster, revisions: readonly string[], 
     ready: () => {
       const isReady = proxyConfigs.known() && [nodes.following, ...configMaps].every(({ synced }) => synced());
       if (isReady) for (const revision of unreported.splice(0)) reportMissing(configs, revision, log);
-      return isReady && (configs.size > 0 || !hasSeenInvalid);
+      return isReady && !areAllInvalid();
     },
     stop: () => {
       for (const { stop } of [...configMaps, nodes.following, proxyConfigs.following]) stop();
     },
   };
+}
+
+function followRevisions(cluster: Cluster, revisions: readonly string[], log: Log) {
+  const configs = new Map<string, InjectorConfig>();
+  let hasSeenInvalid = false;
+  const configMaps = revisions.flatMap((revision) => {
+    const use = (config: InjectorConfig | undefined): void => {
+      if (config === undefined) hasSeenInvalid = true;
+      else configs.set(revision, config);
+    };
+    return followConfigMaps(cluster, { revision, log, use });
+  });
+  return { configs, configMaps, areAllInvalid: () => hasSeenInvalid && configs.size === 0 };
 }
 
 function reportMissing(configs: ReadonlyMap<string, unknown>, revision: string, log: Log): void {

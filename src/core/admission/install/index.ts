@@ -14,15 +14,8 @@ export {
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
 export { groupResourceOf, resourceOf } from './resource.ts';
-export {
-  type Account,
-  accountWithRoles,
-  holdsRole,
-  leaseRules,
-  type Role,
-  rulesByGroup,
-  injectorConfigMaps,
-} from './rights.ts';
+export { injectorConfigMaps } from './injector-config-maps.ts';
+export { type Account, accountWithRoles, holdsRole, leaseRules, type Role, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 export { admissionOptions, memoryOptions, priorityClass } from './workload.ts';

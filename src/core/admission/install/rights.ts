@@ -15,6 +15,7 @@ import {
   leaseName,
   ownLabels,
 } from './options.ts';
+import { injectorConfigMaps } from './injector-config-maps.ts';
 import { tableResource } from './policy.ts';
 import { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 
@@ -138,12 +139,6 @@ const proxyConfigsRole: Role = {
   purpose: 'proxy-configs',
   rules: [{ apiGroups: ['networking.istio.io'], resources: ['proxyconfigs'], verbs: watchVerbs }],
 };
-
-/** The names of the ConfigMaps in istio-system with a revision's templates and values, and with its mesh configuration. */
-export function injectorConfigMaps(revision: string): Readonly<Record<'injector' | 'mesh', string>> {
-  const suffix = revision === 'default' ? '' : `-${revision}`;
-  return { injector: `istio-sidecar-injector${suffix}`, mesh: `istio${suffix}` };
-}
 
 function injectorRole(revisions: readonly string[]): Role {
   const resourceNames = revisions.flatMap((name) => Object.values(injectorConfigMaps(name)));
