@@ -1,5 +1,6 @@
 // Public API of install: the Kubernetes objects of the admission server.
 export { declaredWebhooksKey, isRolledOut, missingWebhooks } from './declared-webhooks.ts';
+export { injectorConfigMaps } from './injector-config-maps.ts';
 export { affectsPods, installManifests } from './manifests.ts';
 export {
   appName,
@@ -14,7 +15,6 @@ export {
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
 export { groupResourceOf, resourceOf } from './resource.ts';
-export { injectorConfigMaps } from './injector-config-maps.ts';
 export { type Account, accountWithRoles, holdsRole, leaseRules, type Role, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';

@@ -5,6 +5,7 @@ import { holdName } from '../../rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../rollout/reach/index.ts';
 import { controlPlaneNamespace } from '../../workload/index.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
+import { injectorConfigMaps } from './injector-config-maps.ts';
 import {
   appName,
   caSecretName,
@@ -15,7 +16,6 @@ import {
   leaseName,
   ownLabels,
 } from './options.ts';
-import { injectorConfigMaps } from './injector-config-maps.ts';
 import { tableResource } from './policy.ts';
 import { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 
