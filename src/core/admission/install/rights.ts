@@ -5,6 +5,7 @@ import { holdName } from '../../rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../rollout/reach/index.ts';
 import { controlPlaneNamespace } from '../../workload/index.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
+import { injectorConfigMaps } from './injector-config-maps.ts';
 import {
   appName,
   caSecretName,
@@ -140,9 +141,7 @@ const proxyConfigsRole: Role = {
 };
 
 function injectorRole(revisions: readonly string[]): Role {
-  const resourceNames = revisions.flatMap((name) =>
-    name === 'default' ? ['istio-sidecar-injector', 'istio'] : [`istio-sidecar-injector-${name}`, `istio-${name}`],
-  );
+  const resourceNames = revisions.flatMap((name) => Object.values(injectorConfigMaps(name)));
   return {
     namespace: controlPlaneNamespace,
     purpose: 'templates',
