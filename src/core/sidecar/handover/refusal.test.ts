@@ -92,3 +92,21 @@ for (const [what, mountPath, volume, isShared, isRefused] of [
     assert.equal(podRefusal({ ...ready, spec })?.because.includes(mountPath), isRefused || undefined);
     assert.equal(podRefusal({ ...bridged, spec: { ...bridged.spec, ...spec } }), undefined);
   });
+
+for (const [kind, restartPolicy, isRefused] of [
+  ['Job', 'OnFailure', true],
+  ['Job', 'Never', false],
+  ['PyTorchJob', 'Always', true],
+  ['ReplicaSet', 'Always', false],
+] as const)
+  test(`a pod of a ${kind} with restartPolicy ${restartPolicy} ${isRefused ? 'does not move' : 'moves'}`, () => {
+    const metadata = { name: 'a', ownerReferences: [{ kind, name: 'a', controller: true }] };
+    const pod = { ...ready, metadata, spec: { ...ready.spec, restartPolicy } };
+    for (const isRescue of [false, true])
+      assert.equal(podRefusal(pod, undefined, isRescue)?.because.includes('backoffLimit'), isRefused || undefined);
+  });
+
+test('a pod does not move if an annotation gives its proxy another status port', () => {
+  const because = (port: string) => podRefusal(annotated(ready, 'status.sidecar.istio.io/port', port))?.because;
+  assert.deepEqual(['15020', '15025'].map(because), [undefined, 'its proxy has another statusPort than 15020']);
+});

@@ -1,4 +1,5 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
+import type { JsonObject } from '../../std/json.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
 import { writtenPaths } from './bridge.ts';
@@ -37,7 +38,7 @@ export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false, rev
   if (!mayBegin && !isDrained(pod) && !hasRunningBridge(pod))
     return { because: 'it is not ready', hint: 'wait until it is, or replace the pod' };
   const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, metrics);
-  return portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
+  return jobRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
 }
 
 /** A move that continues starts no further proxy. */
@@ -45,11 +46,25 @@ function hasBridgeTo(pod: Pod, revision: string | undefined): boolean {
   return hasRunningBridge(pod) && (revision === undefined || revision === recordOf(pod)?.revision);
 }
 
+/**
+ * With OnFailure, the Job controller adds up the restarts of all containers of all pods (job_controller.go, pastBackoffLimitOnFailure).
+ * Kubeflow's kinds, such as PyTorchJob, also do that with Always. A podFailurePolicy needs Never, and applies only to failed pods.
+ */
+function jobRefusal({ metadata, spec }: Pod): Refusal | undefined {
+  const job = metadata.ownerReferences?.find(({ kind, controller }) => controller === true && kind.endsWith('Job'));
+  if (job === undefined || spec.restartPolicy === 'Never') return undefined;
+  return {
+    because: 'the restart of its proxy would count against the backoffLimit of its Job, which could then fail',
+    hint: 'wait until the Job has ended',
+  };
+}
+
 /** The ports of Istio's agent and Envoy that a move uses. */
 const usualPorts = { proxyAdminPort: 15000, statusPort: 15020 } as const;
 
 function portRefusal(pod: Pod): Refusal | undefined {
-  const config = configOf(proxyOf(pod));
+  const annotated = pod.metadata.annotations?.['status.sidecar.istio.io/port'];
+  const config: JsonObject = { ...configOf(proxyOf(pod)), ...(annotated ? { statusPort: Number(annotated) } : {}) };
   const other = Object.entries(usualPorts).find(([key, port]) => (config[key] ?? port) !== port);
   if (other === undefined) return undefined;
   return { because: `its proxy has another ${other[0]} than ${other[1]}`, hint: 'restart the pod instead' };
