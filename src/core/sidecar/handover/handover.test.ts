@@ -286,6 +286,18 @@ test('a proxy does not restart if that would restart the application, stop its D
   assert.match(restartObstacle(restarted, -1000) ?? '', /in 10 minutes/);
 });
 
+for (const [list, livenessProbe, isObstacle] of [
+  ['containers', { periodSeconds: 1, failureThreshold: 2 }, true],
+  ['containers', { periodSeconds: 2 }, true],
+  ['containers', { periodSeconds: 5, failureThreshold: 2 }, false],
+  ['containers', {}, false],
+  ['initContainers', { failureThreshold: 1 }, true],
+] as const)
+  test(`the liveness probe ${JSON.stringify(livenessProbe)} in ${list} ${isObstacle ? 'prevents' : 'allows'} a restart`, () => {
+    const spec = { ...old.spec, [list]: [...(old.spec[list] ?? []), { name: 'db', livenessProbe }] };
+    assert.equal(restartObstacle({ ...old, spec }, 0)?.includes('liveness probe of db'), isObstacle || undefined);
+  });
+
 test('the classic sidecar of a Job restarts only with another image', () => {
   const [, proxy] = old.spec.initContainers ?? [];
   assert.ok(proxy);

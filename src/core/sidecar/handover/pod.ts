@@ -67,7 +67,7 @@ export interface Container {
   readonly restartPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
-  readonly livenessProbe?: { readonly failureThreshold?: number };
+  readonly livenessProbe?: { readonly failureThreshold?: number; readonly periodSeconds?: number };
 }
 
 export interface Variable {

@@ -3,7 +3,17 @@
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { revisionKey, selects } from '../../workload/index.ts';
 import { startKey } from './bridge.ts';
-import { hasEnded, isPodReady, type Pod, proxyListOf, proxyOf, proxyStatusOf, variableOf } from './pod.ts';
+import {
+  type Container,
+  hasEnded,
+  isPodReady,
+  type Pod,
+  proxyListOf,
+  proxyName,
+  proxyOf,
+  proxyStatusOf,
+  variableOf,
+} from './pod.ts';
 import { recordKey, recordOf } from './record.ts';
 
 /** Annotation of a Service whose `publishNotReadyAddresses` a move has set: the name of the pod. */
@@ -152,12 +162,21 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
   const { restartPolicy = 'Always' } = pod.spec;
   if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === image)
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
-  const strict = pod.spec.containers.find(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
+  const strict = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find(hasStrictProbe);
   if (strict !== undefined)
-    return `the liveness probe of ${strict.name} passes through the proxy and has failureThreshold 1, so the application would restart too`;
+    return `the liveness probe of ${strict.name} passes through the proxy and can fail within ${restartSeconds} seconds, so the application could restart too`;
   if (variableOf(proxyOf(pod), 'ISTIO_META_DNS_CAPTURE') === 'true')
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
   return undefined;
+}
+
+/** How long a proxy usually does not answer probes during its restart. */
+const restartSeconds = 5;
+
+/** The first of the failed probes can come at once. */
+function hasStrictProbe({ name, livenessProbe }: Container): boolean {
+  const { failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
+  return name !== proxyName && (failureThreshold - 1) * periodSeconds < restartSeconds;
 }
 
 /** Reads the kubelet's status, because the record of a move lacks crashes and is deleted when the pod goes back. */
