@@ -1,13 +1,19 @@
 // Opens the places that --machines names, as one cloud: the limit of a group applies to all of them together.
 import { resolve } from 'node:path';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Io } from '../shared/io.ts';
 
+type Surroundings = Pick<Io, 'env' | 'cwd'>;
+
 const writeTimeoutMs = 60_000;
 
-/** With several places, the IDs of machines begin with their place. @throws UsageError for an invalid place */
-export async function openClouds(places: readonly string[], io: Io): Promise<Cloud> {
+/**
+ * Lists no machine whose tag names another cluster. With several places, the IDs of machines begin with their place.
+ * @throws UsageError for an invalid place
+ */
+export async function openClouds(places: readonly string[], io: Surroundings, cluster?: string): Promise<Cloud> {
   const clouds = await Promise.all(
     Array.from(new Set(places), async (place) => ({
       place,
@@ -21,7 +27,7 @@ export async function openClouds(places: readonly string[], io: Io): Promise<Clo
         const machines = await cloud.list().catch((cause: unknown) => failToList(place, cause));
         return machines.map((each) => ({ ...each, id: prefix + each.id }));
       });
-      return (await Promise.all(lists)).flat();
+      return (await Promise.all(lists)).flat().filter(({ tags }) => (tags[tagKeys.cluster] || cluster) === cluster);
     },
     setTags: async (id, tags, signal) => {
       const found = clouds.find(({ prefix }) => id.startsWith(prefix));
@@ -31,7 +37,7 @@ export async function openClouds(places: readonly string[], io: Io): Promise<Clo
   };
 }
 
-async function openCloud(place: string, { env, cwd }: Io): Promise<Cloud> {
+async function openCloud(place: string, { env, cwd }: Surroundings): Promise<Cloud> {
   const [, kind, name = ''] = /^(\w+):(.+)$/.exec(place) ?? [];
   if (kind === 'ec2') return (await import('../../adapters/cloud/ec2.ts')).ec2Cloud(name);
   if (kind === 'gce') return (await import('../../adapters/cloud/gce.ts')).gceCloud(name, env);

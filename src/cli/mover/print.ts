@@ -13,7 +13,8 @@ import type { Io } from '../shared/io.ts';
 import { table, writeLine, writeProblems } from '../shared/print.ts';
 
 export function printForecast(machines: readonly Machine[], rules: UpdateRules, io: Io): void {
-  if (machines.length === 0) return writeLine(io.stdout, `No running machine has the tag ${tagKeys.group}.`);
+  if (machines.length === 0)
+    return writeLine(io.stdout, `No running machine of this cluster has the tag ${tagKeys.group}.`);
   const { updates, left } = forecastUpdates(machines, rules, io.nowMs());
   const { problems } = decideUpdates(machines, rules, io.nowMs());
   const [waiting, updating] = [updates.length + left.length, machines.filter(isUpdating).length];
@@ -27,8 +28,8 @@ export function printForecast(machines: readonly Machine[], rules: UpdateRules, 
   const rows = Array.from(lines, ([key, some]) => [...key.split('\0'), listNames(some.map(({ id }) => id))]);
   if (rows.length > 0)
     io.stdout.write(`\n${table([['DAY (UTC)', 'GROUP', 'REVISION', 'MACHINES'], ...rows], io.columns)}`);
-  if (left.length > 0)
-    writeLine(io.stdout, `Not scheduled, because of unavailable machines, failures or freezes: ${listNames(left)}`);
+  const because = rules.isPaused === true ? 'the Mesh is paused' : 'of unavailable machines, failures or freezes';
+  if (left.length > 0) writeLine(io.stdout, `Not scheduled, because ${because}: ${listNames(left)}`);
   writeProblems(problems, io);
   if (waiting + updating + problems.length > 0) io.exitCode = 1;
 }

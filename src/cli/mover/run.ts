@@ -43,7 +43,7 @@ interface Mover extends Inputs {
 }
 
 export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
-  const cloud = flags.machines && (await openClouds(flags.machines, io));
+  const cloud = flags.machines && (await openClouds(flags.machines, io, flags.cluster));
   const first = await readFiles(flags, io);
   writeProblems(first.problems, io);
   const [log, metrics] = [pino({ base: null }, io.stderr), createMoverMetrics()];

@@ -71,9 +71,9 @@ export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
     readRules: async (): Promise<UpdateRules> => {
       const mesh = await readMesh(cluster);
       const { fleet, targetOf } = readRules();
-      const isPaused = isMeshPaused(mesh);
       return {
-        targetOf: (namespace) => (isPaused ? undefined : targetOf(namespace)?.revision),
+        targetOf: (namespace) => targetOf(namespace)?.revision,
+        isPaused: isMeshPaused(mesh),
         slotOf: slots(fleet.salt),
         mover: fleet.mover,
         fleet,

@@ -104,6 +104,7 @@ const cases: readonly (readonly [
   ['machines without entries do not all begin', ['down', 'down', 'down'], {}, '0', 'group-limit'],
   ['a new machine gets a revision during a rollback', ['booted', 'ahead'], {}, '0,1', ''],
   ['a machine whose tags were rejected does not block others', ['rejected', 'old'], {}, '1', ''],
+  ['a rollback of a group without healthy entries is reported', ['aheadDown', 'aheadDown'], {}, '0,1', 'machine-group'],
   ['a machine without a valid group is reported', ['noGroup'], {}, '', 'machine-group'],
 ];
 for (const [what, names, mover, begun, codes] of cases)
@@ -119,6 +120,15 @@ test('an update that does not end is reported with the error of its download', (
   const machines = machinesOf(['silent']).map((each) => ({ ...each, report }));
   const [problem] = decideUpdates(machines, usual, nowMs).problems;
   assert.match(problem?.message ?? '', /after 30 minutes, because the download fails: no artifact$/);
+});
+
+test('in a pause only a new machine gets a revision, and begun updates end', () => {
+  const rules = { ...usual, slotOf: () => 0, isPaused: true };
+  const changed = (...names: readonly State[]): readonly string[] =>
+    decideUpdates(machinesOf(names), rules, nowMs).changes.map(({ kind, machine }) => `${kind} ${machine.id}`);
+  assert.deepEqual(changed('old', 'down', 'booted'), ['begin 2']);
+  assert.deepEqual(changed('ahead', 'aheadDown', 'arrived'), ['finish 2']);
+  assert.deepEqual(forecastUpdates(machinesOf(['old', 'booted']), rules, nowMs).left, ['0']);
 });
 
 test('a new machine of a stopped group gets the previous revision', () => {

@@ -24,6 +24,8 @@ export interface UpdateRules {
   readonly slotOf: SlotOf;
   readonly mover: FleetMover;
   readonly fleet?: Versions;
+  /** Whether the Mesh is paused. Then only new machines get a revision. */
+  readonly isPaused?: boolean;
 }
 
 export interface TagChange {
@@ -66,16 +68,17 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
-  const { nowMs, mover, fleet } = pass;
+  const { nowMs, mover, fleet, isPaused = false } = pass;
   const limits = mover.machines;
   const recordedMs = rolloutStartMs(machines, target);
   const startMs = recordedMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
-    chooseMachines({ name, machines: some, target, fleet, limits, isDue, nowMs }),
+    chooseMachines({ name, machines: some, target, fleet, limits, isDue, isPaused, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
-  const first = recordedMs === undefined ? machines.find((each) => revisionOf(each) !== target) : undefined;
+  const first =
+    recordedMs === undefined && !isPaused ? machines.find((each) => revisionOf(each) !== target) : undefined;
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
   const rollout = rolloutTag(target, startMs);
   const changes = machines.flatMap((machine): TagChange | [] => {

@@ -24,6 +24,7 @@ export interface Group {
   readonly limits: FleetMover['machines'];
   /** Whether the time for the machine's upgrade has come. */
   readonly isDue: (machine: Machine) => boolean;
+  readonly isPaused: boolean;
   readonly nowMs: number;
 }
 
@@ -36,7 +37,7 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isDue } = group;
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
-  const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
+  const pending = group.isPaused ? [] : machines.filter((each) => revisionOf(each) !== target && !isNew(each));
   const back = pending.filter(rollbackTest(target, group.fleet));
   const due = isStopped || back.length > 0 ? [] : pending.filter(isDue);
   const firstRevision = (isStopped && failed[0]?.tags[tagKeys.previous]) || target;
@@ -49,6 +50,7 @@ export function chooseMachines(group: Group): Choice {
       ...(isStopped ? [stopped(group, failed)] : []),
       ...machines.flatMap((each) => machineProblem(each, group) ?? []),
       ...limitProblems(group, due),
+      ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
     ],
   };
 }
@@ -136,6 +138,13 @@ function stopped({ name, target }: Group, failed: readonly Machine[]): Problem {
   const message = `no further update begins, because ${target} has failed on ${namesOf(failed)}`;
   const hint = 'go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml';
   return { code: 'group-stopped', severity: 'error', path: name, message, hint };
+}
+
+/** The rollback still begins, because a bad revision also makes istiod delete the entries. */
+function withoutEntries({ name, target }: Group): Problem {
+  const message = `no machine has a healthy WorkloadEntry in this cluster, so all go back to ${target} at once`;
+  const hint = `if they belong to another cluster, give them the tag ${tagKeys.cluster} with its name`;
+  return { code: 'machine-group', severity: 'warning', path: name, message, hint };
 }
 
 function limitProblems(group: Group, due: readonly Machine[]): readonly Problem[] {

@@ -11,6 +11,8 @@ import type { HostReport } from '../host/index.ts';
 export const tagKeys = {
   /** NAMESPACE/WORKLOAD_GROUP. The machine's owner sets it, because istiod deletes the WorkloadEntry of a machine that is down. */
   group: 'mesh-group',
+  /** Optional: the cluster with the machine's WorkloadEntry, as in `--cluster`. The machine's owner sets it. */
+  cluster: 'mesh-cluster',
   /** What mxagent should run. */
   revision: 'mesh-revision',
   /** The revision before the last upgrade. Empty after a rollback. */
