@@ -48,3 +48,14 @@ const jobs: readonly (readonly [what: string, manifest: string, isNoted: boolean
 for (const [what, manifest, isNoted] of jobs)
   test(`a new label on a Job ${what}: ${isNoted ? 'the cluster may reject it' : 'no remark'}`, () =>
     assert.deepEqual(remarks(manifest), isNoted ? ['note job-immutable'] : []));
+
+for (const [spec, codes] of [
+  ['', ['selector-has-revision']],
+  ['selector: {}, ', ['selector-has-revision']],
+  ['selector: {app: a}, ', []],
+] as const)
+  test(`a ReplicationController with {${spec}} ${codes.length > 0 ? 'gets no' : 'gets a'} label`, () => {
+    const manifest = workload('v1 ReplicationController', { labels: 'app: a', spec });
+    const result = mutateStream(byteText(toByteString(manifest)), { mutators: [revisionLabel({ revisionOf })] });
+    assert.deepEqual([result.changed.length, result.remarks.map(({ code }) => code)], [1 - codes.length, codes]);
+  });

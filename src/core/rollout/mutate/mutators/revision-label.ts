@@ -68,7 +68,8 @@ export function revisionLabel(options: RevisionLabelOptions): Mutator {
 
 function verdictOf(subject: Subject, settings: Required<RevisionLabelOptions>): Verdict {
   const selector = selectorOf(subject);
-  const outside = outsideMesh(subject, settings.labelsOf) ?? selectorProblem(selector);
+  const outside =
+    outsideMesh(subject, settings.labelsOf) ?? selectorProblem(selector) ?? defaultedSelector(subject, selector);
   if (outside !== undefined) return withAmbientProxy(outside, subject, settings.revisionOf);
   const assignment = settings.revisionOf(subject.namespace);
   const invalid = hasBuckets(assignment) ? invalidNamespace(subject.namespace) : undefined;
@@ -140,6 +141,14 @@ function selectorProblem(selector: Selector): Verdict | undefined {
   if (!keysOf(selector).includes(revisionKey)) return undefined;
   const message = `the selector contains ${revisionKey}, so the label is not changed: pods with another label would no longer belong to their owner, which would create new pods without end`;
   return { kind: 'skips', remark: warning('selector-has-revision', message) };
+}
+
+/** The API server copies the labels of the template into an empty selector of these kinds, and then rejects a template with another revision. */
+function defaultedSelector({ kind }: Subject, selector: Selector): Verdict | undefined {
+  if (!['ReplicationController', 'DeploymentConfig'].includes(kind) || keysOf(selector).length > 0) return undefined;
+  const message = `it has no selector, so the label is not changed: the API server would copy ${revisionKey} into the selector`;
+  const hint = 'add spec.selector with the other labels of the template';
+  return { kind: 'skips', remark: { ...warning('selector-has-revision', message), hint } };
 }
 
 function selectorOf(subject: Subject): Selector {
