@@ -29,6 +29,8 @@ function config({ server = 'https://api.example:6443', extra = {}, current = 'on
 
 const valid: readonly (readonly [what: string, shape: Shape, context: string | undefined, url: string])[] = [
   ['the current context', {}, undefined, 'https://api.example:6443/'],
+  ['a server without a scheme', { server: 'api.example:6443' }, undefined, 'https://api.example:6443/'],
+  ['an address without a scheme', { server: '[::1]:6443' }, undefined, 'https://[::1]:6443/'],
   ['a context by name, without a current context', { current: '' }, 'two', 'https://api.example:6443/'],
   [
     'no TLS, with insecure-skip-tls-verify',

@@ -96,6 +96,8 @@ export function serverUrlOf(config: KubeConfig, context: string | undefined): UR
   const cluster = config.getCurrentCluster();
   if (cluster === null)
     throw new UsageError('the kubeconfig has no current context with a cluster', { hint: `set --context; ${known}` });
+  // kubectl also accepts HOST:PORT.
+  if (/^[^/@]+:\d+$/.test(cluster.server)) Object.assign(cluster, { server: `https://${cluster.server}` });
   const { server, skipTLSVerify } = cluster;
   const shown = withoutCredentials(server);
   if (!URL.canParse(server)) throw new UsageError(`the server in the kubeconfig is not a valid URL: ${shown}`);

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { after, test } from 'node:test';
+import { inspect } from 'node:util';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { loadKubeconfig } from './kubeconfig.ts';
 
@@ -73,3 +74,11 @@ for (const [what, user, header, expected] of users)
     await (await loadKubeconfig({ kubeconfigs: list('user', 'second') })).applyToHTTPSOptions(options);
     assert.match(String(options.headers[header]), expected);
   });
+
+test('an error does not quote the output of a login program', async () => {
+  write('bare', 'one', 'bare', { exec: { apiVersion: 'v', command: 'echo', args: ['secret'] } });
+  const config = await loadKubeconfig({ kubeconfig: path('bare') });
+  await assert.rejects(config.applyToHTTPSOptions({}), (error) =>
+    /^(?![^]*secret).*login program/.test(inspect(error)),
+  );
+});

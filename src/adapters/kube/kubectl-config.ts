@@ -25,12 +25,17 @@ export class KubectlConfig extends KubeConfig {
   override async applyToHTTPSOptions(options: Parameters<KubeConfig['applyToHTTPSOptions']>[0]): Promise<void> {
     const user: FullUser | null = this.getCurrentUser();
     if (user?.exec) setExecInfo(user.exec, this.getCurrentCluster());
-    await super.applyToHTTPSOptions(options);
+    await super.applyToHTTPSOptions(options).catch(failWithoutOutput);
     // Other programs renew the file.
     const token = user?.tokenFile ? (await readFile(user.tokenFile, 'utf8')).trim() : '';
     const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };
     Object.assign((options.headers ??= {}), user?.headers, authorization);
   }
+}
+
+/** The error of JSON.parse quotes the text, which may be a token. */
+function failWithoutOutput(error: unknown): never {
+  throw error instanceof SyntaxError ? new Error('the login program did not print an ExecCredential in JSON') : error;
 }
 
 /** Paths are relative to the folder of the kubeconfig. A command without a folder is looked up in PATH. */
