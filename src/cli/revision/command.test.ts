@@ -65,6 +65,24 @@ test('revision check: a namespace without workloads uses the revision of its lab
   assert.match(stdout, /^namespace ci +istio\.io\/rev=1-25-2 +`fairway adopt` shows the next safe step$/m);
 });
 
+const ambient = { 'istio.io/dataplane-mode': 'ambient' };
+for (const [what, ofNamespace, ofTemplate, isUsed] of [
+  ['in an ambient namespace', ambient, {}, true],
+  ['with the ambient mode', {}, ambient, true],
+  ['with the ambient mode and without injection', {}, { ...ambient, 'sidecar.istio.io/inject': 'false' }, false],
+] as const)
+  test(`revision check: a template ${what} ${isUsed ? 'uses' : 'does not use'} the revision of its label`, async () => {
+    const workload = deployment('shop/web', { 'istio.io/rev': '1-25-2', ...ofTemplate });
+    const { stdout } = await check(
+      '1-25-2',
+      injectors[0] ?? {},
+      namespace('shop', ofNamespace),
+      workload,
+      pod('shop/a', 'Job/a', '1-26-0'),
+    );
+    assert.match(stdout, isUsed ? /web +new pods request it +change or remove the label/ : /can be removed/);
+  });
+
 test('revision check: ztunnel and gateways use a revision, although nothing injects their proxies', async () => {
   const [injector = {}] = injectors;
   const uninjected = (place: string, owner: string, labels: object = {}) => {

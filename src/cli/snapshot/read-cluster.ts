@@ -18,6 +18,7 @@ import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   dataplaneModeKey,
+  injectKey,
   type Labels,
   overridingKeys,
   ownerOf,
@@ -109,6 +110,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
   const { metadata, spec, status } = workload;
   const identity = identityOf(workload);
+  const isAmbient = podLabels[dataplaneModeKey] === 'ambient' && podLabels[injectKey] !== 'false';
   const grace = spec?.template?.spec?.terminationGracePeriodSeconds;
   return {
     namespace,
@@ -120,6 +122,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       revision,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
+      hasAmbientProxy: (isAmbient && injected !== undefined) || undefined,
       installedWith: installedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,

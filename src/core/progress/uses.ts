@@ -10,7 +10,7 @@ import {
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
+import { adoptHint, dataplaneModeKey, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { replaceHint } from './replace-hint.ts';
 
@@ -47,9 +47,12 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
   const holds = effectiveHolds(cluster);
+  const ambient = new Set(
+    inventory.namespaces.filter(({ labels }) => labels.get(dataplaneModeKey) === 'ambient').map((each) => each.name),
+  );
   const workloads = inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
-    const use = workloadUse(revision, workload, isHeld);
+    const use = workloadUse(revision, workload, { isHeld, isAmbient: ambient.has(workload.namespace) });
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
@@ -120,8 +123,15 @@ function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory)
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function workloadUse(revision: string, workload: InventoryWorkload, isHeld: boolean) {
-  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload);
+function workloadUse(
+  revision: string,
+  workload: InventoryWorkload,
+  { isHeld, isAmbient }: Readonly<Record<'isHeld' | 'isAmbient', boolean>>,
+) {
+  const ofPods =
+    runningUse(revision, workload, isHeld) ??
+    ambientUse(revision, workload, isAmbient) ??
+    templateUse(revision, workload);
   return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
 }
 
@@ -143,6 +153,17 @@ function runningUse(
           : replaceHint(workload),
     };
   return undefined;
+}
+
+/** Injectors ignore the ambient mode, but `fairway mutate` skips such workloads. */
+function ambientUse(
+  revision: string,
+  workload: InventoryWorkload,
+  isInAmbientNamespace: boolean,
+): Pick<Use, 'how' | 'remedy'> | undefined {
+  const isInjected = workload.hasAmbientProxy ?? (isInAmbientNamespace && !workload.outsideMesh);
+  if (!isInjected || workload.revision !== revision) return undefined;
+  return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
 }
 
 function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {

@@ -24,7 +24,15 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
     rows(
       'workloads',
       workloads.map(
-        ({ pods, outsideMesh, moving: _moving, unfinishedMoves: _moves, installedWith: _with, ...rest }) => ({
+        ({
+          pods,
+          outsideMesh,
+          moving: _moving,
+          unfinishedMoves: _moves,
+          installedWith: _with,
+          hasAmbientProxy: _ambient,
+          ...rest
+        }) => ({
           ...rest,
           replicas: pods,
           ...(outsideMesh ? { outsideMesh } : {}),
