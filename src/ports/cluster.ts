@@ -25,6 +25,8 @@ export interface ClusterRequest {
   readonly accept?: string;
   /** For lists of metadata. The managedFields in the response may then be empty, which halves the time to parse it. */
   readonly skipsManagedFields?: boolean;
+  /** A longer response is an error, whose cause is a RangeError. */
+  readonly maxBytes?: number;
 }
 
 /** Responses with an error status are returned as well; `send` rejects only if there is no response. */

@@ -5,6 +5,8 @@ import {
   type Effect,
   type Input,
   initialState,
+  isTooLong,
+  maxPageBytes,
   type Policy,
   type State,
   transition,
@@ -127,10 +129,7 @@ class ResourceFollower {
     const request = { method: 'GET', path, accept, ...size } as const;
     const response = await this.options.transport.send(request).catch((error: Error) => error);
     if (!isActive) return;
-    if (response instanceof Error) {
-      const isTooLong = response.cause instanceof RangeError;
-      return this.fail({ kind: 'failed', message: String(response) }, isTooLong);
-    }
+    if (response instanceof Error) return this.fail({ kind: 'failed', message: String(response) }, isTooLong(response));
     const { status, body, ...retry } = response;
     if (status === 200) this.receivePage(body);
     else this.fail({ kind: 'failed', status, message: `HTTP ${status}`, ...retry });
@@ -208,21 +207,19 @@ class ResourceFollower {
     else this.fail(ended);
   }
 
-  /** @param isTooLong the answer is longer than this client accepts */
-  private fail({ status, retryAfterMs, message }: Extract<StreamEnd, { kind: 'failed' }>, isTooLong = false): void {
+  /** @param wasTooLong the answer is longer than this client accepts */
+  private fail({ status, retryAfterMs, message }: Extract<StreamEnd, { kind: 'failed' }>, wasTooLong = false): void {
     if (status === 404) this.absent = true;
     this.options.log('failed', { resource: this.resource.plural, message, status });
     this.feed({
       kind: 'failed',
-      isTooLong,
+      isTooLong: wasTooLong,
       ...(status === undefined ? {} : { status }),
       ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     });
   }
 }
 
-/** Several resources are listed at the same time. After a longer page, the next request is for fewer objects. */
-const maxPageBytes = 32 * 2 ** 20;
 const metadataList = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
 const metadataEvents = 'application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io';
 

@@ -32,8 +32,6 @@ export interface Transport {
 
 export interface TransportRequest extends ClusterRequest {
   readonly timeoutMs?: number;
-  /** A longer response is an error. */
-  readonly maxBytes?: number;
 }
 
 export interface StreamListener {

@@ -11,6 +11,7 @@ import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import { configuringTypes, listPath, ownerOf, selectingTypes } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { listAt } from './list-at.ts';
 import { sendTo } from './pod-client.ts';
 
 /** Undefined if the pod does not belong to a Deployment. */
@@ -41,7 +42,7 @@ export async function readClaims(cluster: Cluster, namespace: string, set: Repli
 export async function readSelecting(cluster: Cluster, namespace: string): Promise<readonly JsonObject[]> {
   const lists = [...selectingTypes, ...configuringTypes].map(async (type) => {
     const [, kind] = type;
-    return (await list<JsonObject>(cluster, listPath(type, namespace))).map((object) => ({ ...object, kind }));
+    return (await listAt<JsonObject>(cluster, listPath(type, namespace))).map((object) => ({ ...object, kind }));
   });
   return (await Promise.all(lists)).flat();
 }
@@ -51,8 +52,8 @@ async function readReplicas(cluster: Cluster, namespace: string, name?: string):
   if (deployment === undefined) return undefined;
   const labels = Object.entries(deployment.spec.selector.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
   const query = `?labelSelector=${encodeURIComponent(labels.join(','))}`;
-  const sets = await list<ReplicaSet>(cluster, `${apps(namespace)}/replicasets${query}`);
-  return { deployment, sets, pods: await list<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`) };
+  const sets = await listAt<ReplicaSet>(cluster, `${apps(namespace)}/replicasets${query}`);
+  return { deployment, sets, pods: await listAt<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`) };
 }
 
 function apps(namespace: string): string {
@@ -62,8 +63,4 @@ function apps(namespace: string): string {
 /** The API server does not validate the names in owner references and volumes. */
 async function read<T>(cluster: Cluster, path: string, name = ''): Promise<T | undefined> {
   return await sendTo<T>(cluster, { method: 'GET', path: `${path}/${encodeURIComponent(name)}` });
-}
-
-async function list<T>(cluster: Cluster, path: string): Promise<readonly T[]> {
-  return (await sendTo<{ readonly items?: readonly T[] }>(cluster, { method: 'GET', path }))?.items ?? [];
 }

@@ -20,6 +20,7 @@ import {
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { type EndpointSlice, isServingIn } from './endpoints.ts';
+import { listAt } from './list-at.ts';
 import { patchAt, sendTo } from './pod-client.ts';
 
 export type Permission =
@@ -33,10 +34,6 @@ const settleMs = 1000;
 
 /** How long a pod waits for another one of its Service that starts or ends. */
 const otherMs = 5 * 60_000;
-
-interface List<T> {
-  readonly items: readonly T[];
-}
 
 type Alone = Extract<RestartPermission, { readonly kind: 'alone' }>;
 
@@ -180,8 +177,7 @@ export class RestartGate {
   }
 
   async #list<T>(plural: string, group = '/api/v1'): Promise<readonly T[]> {
-    const path = `${group}/namespaces/${this.#namespace}/${plural}`;
-    return (await sendTo<List<T>>(this.#cluster, { method: 'GET', path }))?.items ?? [];
+    return await listAt<T>(this.#cluster, `${group}/namespaces/${this.#namespace}/${plural}`);
   }
 }
 

@@ -3,6 +3,7 @@
 import type { Configuration, LabelledNamespace } from '../../core/admission/injectors/index.ts';
 import { policyName } from '../../core/admission/install/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
+import { ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
 
@@ -26,10 +27,13 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
 export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
   return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {
-    const { name, namespace = '', creationTimestamp = '', ownerReferences = [] } = (set as Named).metadata;
-    const owner = ownerReferences.find(({ controller }) => controller === true);
+    const { name, namespace = '', creationTimestamp = '' } = (set as Named).metadata;
+    const owner = ownerOf(set as Named);
     const key = `${namespace}/${owner?.kind}/${owner?.name}`;
-    const shared = known.get(key) ?? { namespace, ownerReferences: owner === undefined ? [] : [owner] };
+    const shared = known.get(key) ?? {
+      namespace,
+      ownerReferences: owner === undefined ? [] : [{ ...owner, controller: true }],
+    };
     known.set(key, shared);
     return { metadata: { name, creationTimestamp, ...shared } };
   });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { largeObjects } from '../../apps/shared/testing/large-objects.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { Cluster, ClusterResponse } from '../../ports/cluster.ts';
 import { list } from './list-objects.ts';
@@ -65,4 +66,11 @@ test('a list has a largest number of pages', async () => {
   const send: Cluster['send'] = () => Promise.resolve(page('a', `n${count++}`));
   await assert.rejects(list({ ...answering().cluster, send }, '/pods'), /does not end/);
   assert.equal(count, 1000);
+});
+
+test('pages have fewer objects while these are large, and more again afterwards', async () => {
+  const { cluster, pages } = largeObjects(3000, 40);
+  const found = await list(cluster, '/pods');
+  assert.equal(new Set(found.map((each) => JSON.stringify(each))).size, 3000);
+  assert.ok(pages.length < 60 && Math.max(...pages) <= 32, String(pages));
 });

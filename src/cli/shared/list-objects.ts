@@ -1,4 +1,5 @@
 // Lists of a cluster's objects, in pages.
+import { Pager } from '../../apps/shared/pager.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { asList, asObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
@@ -41,8 +42,7 @@ export async function list<T = unknown>(
 export const notAnApiServer = 'the server in the kubeconfig is not an API server, or a proxy requires a login';
 
 /** More objects than a cluster can have. */
-const mostPages = 1000;
-const pageSize = 500;
+const mostObjects = 500_000;
 
 /** Like `list`, but returns undefined if the cluster does not serve these objects. */
 export async function listIfServed<T = unknown>(
@@ -52,15 +52,16 @@ export async function listIfServed<T = unknown>(
   keep: Keep<T> = (object) => object as T,
 ): Promise<readonly T[] | undefined> {
   const format = accept === undefined ? {} : { accept, skipsManagedFields: accept === metadataOnly };
-  const read = (query: Readonly<Record<string, string>>): Promise<ClusterResponse> =>
-    sendRequest(cluster, { method: 'GET', path: withQuery(path, query), ...format });
+  const request = { method: 'GET', path, ...format } as const;
+  const pager = new Pager((each) => sendRequest(cluster, each), request);
   const pages: (readonly T[])[] = [];
   let next = '';
-  while (pages.length < mostPages) {
-    const response = await read({ limit: String(pageSize), ...(next === '' ? {} : { continue: next }) });
+  while (pager.requested < mostObjects) {
+    const response = await pager.read(next);
     if (response.status === 404) return undefined;
     // The version of the first page is gone. As client-go's pager does, start again without pages.
-    if (response.status === 410 && next !== '') return pageOf(path, await read({})).items.map(keep);
+    if (response.status === 410 && next !== '')
+      return pageOf(path, await sendRequest(cluster, request)).items.map(keep);
     const page = pageOf(path, response);
     pages.push(page.items.map(keep));
     if (page.next === '') return pages.flat();
@@ -68,11 +69,6 @@ export async function listIfServed<T = unknown>(
     next = page.next;
   }
   throw new TransientError(`GET ${path}: the list does not end`, { hint: notAnApiServer });
-}
-
-function withQuery(path: string, query: Readonly<Record<string, string>>): string {
-  const text = new URLSearchParams(query).toString();
-  return text === '' ? path : `${path}${path.includes('?') ? '&' : '?'}${text}`;
 }
 
 interface Page {

@@ -1,0 +1,38 @@
+// Requests the pages of one list, with fewer objects where these are large.
+import { isTooLong, maxPageBytes } from '../../core/admission/reflector/index.ts';
+import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
+
+const pageSize = 500;
+
+export class Pager {
+  /** The sum of the limits of all pages that have arrived. */
+  requested = 0;
+  #limit = pageSize;
+  readonly #send: ApiServer['send'];
+  readonly #request: ClusterRequest;
+
+  constructor(send: ApiServer['send'], request: ClusterRequest) {
+    this.#send = send;
+    this.#request = request;
+  }
+
+  /** @param token from the previous page, or "" */
+  async read(token: string): Promise<ClusterResponse> {
+    const { path } = this.#request;
+    const limit = this.#limit;
+    const query = new URLSearchParams({ limit: String(limit), ...(token === '' ? {} : { continue: token }) });
+    // One object always fits, but a server may ignore the limit.
+    const size = limit > 1 ? { maxBytes: maxPageBytes } : {};
+    try {
+      const paged = `${path}${path.includes('?') ? '&' : '?'}${query}`;
+      const response = await this.#send({ ...this.#request, path: paged, ...size });
+      this.requested += limit;
+      this.#limit = Math.min(pageSize, 2 * limit);
+      return response;
+    } catch (error) {
+      if (limit === 1 || !isTooLong(error)) throw error;
+      this.#limit = Math.max(1, Math.floor(limit / 4));
+      return await this.read(token);
+    }
+  }
+}
