@@ -2,6 +2,7 @@
 // that differ. Changes by users are overwritten.
 import { tableObject, tableResource } from '../../core/admission/install/index.ts';
 import {
+  crowdedNamespaces,
   missingWrites,
   type PolicyTable,
   type StoredTable,
@@ -100,6 +101,8 @@ async function writeMissing(options: TableOptions, changedMs: number | undefined
   for (const write of writes) await send(cluster, write);
   if (writes.length === 0) {
     metrics.policyTables.set(parts.length);
+    for (const namespace of crowdedNamespaces(table))
+      log.warn({ namespace }, 'too many selectors contain istio.io/rev, so pods of this namespace keep their labels');
     return true;
   }
   const delayMs = changedMs === undefined ? 0 : Math.round(performance.now() - changedMs);

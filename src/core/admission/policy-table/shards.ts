@@ -10,13 +10,29 @@ export const tableLabel = 'fairway.dev/policy';
 /** For the JSON of one object's table. The API server adds a few hundred bytes, because the maps are atomic. */
 const defaultLimitBytes = 900 * 1024;
 
-/** One or more tables of at most `limitBytes` each. Names are far shorter than the limit, so that every entry fits. */
-export function shards(table: PolicyTable, limitBytes: number = defaultLimitBytes): readonly PolicyTable[] {
-  const slotOf = slots('');
+/** One or more tables of at most `limitBytes` each, without the `crowdedNamespaces`. */
+export function shards(whole: PolicyTable, limitBytes: number = defaultLimitBytes): readonly PolicyTable[] {
+  const [slotOf, crowded] = [slots(''), new Set(crowdedNamespaces(whole))];
+  const [table = whole] = crowded.size === 0 ? [] : split(whole, 1, (namespace) => (crowded.has(namespace) ? -1 : 0));
   for (let count = Math.ceil(sizeOf(table) / limitBytes); ; count++) {
     const parts = split(table, count, (namespace) => slotOf(namespace) % count);
     if (parts.every((part) => sizeOf(part) <= limitBytes) || count >= maxShards) return parts;
   }
+}
+
+/** A namespace cannot be split. This is enough for several hundred Deployments that select their pods by the label. */
+const namespaceLimitBytes = 64 * 1024;
+
+/** Namespaces with too many selectors that contain the revision label. They get no entry, so their pods keep their labels. */
+export function crowdedNamespaces({ selecting, services }: PolicyTable): readonly string[] {
+  const bytes = new Map<string, number>();
+  for (const [key, value] of [...Object.entries(selecting), ...Object.entries(services)])
+    bytes.set(namespaceOf(key), (bytes.get(namespaceOf(key)) ?? 0) + `"${key}":"${value}",`.length);
+  return [...bytes].flatMap(([namespace, sum]) => (sum > namespaceLimitBytes ? namespace : []));
+}
+
+function namespaceOf(key: string): string {
+  return key.split('/')[0] ?? key;
 }
 
 /** The API server reads all of them for each new pod; thousands would be slower than the webhook. */
@@ -34,7 +50,7 @@ function split({ tags, kinds, ...maps }: PolicyTable, count: number, shardOf: (n
   }));
   for (const field of ['revisions', 'unlabelled', 'held', 'selecting', 'services'] as const)
     for (const [key, value] of Object.entries(maps[field])) {
-      const part = parts[shardOf(key.split('/')[0] ?? key)];
+      const part = parts[shardOf(namespaceOf(key))];
       if (part !== undefined) part[field][key] = value;
     }
   return parts;

@@ -44,6 +44,16 @@ test('all entries of a namespace are in the same part', () => {
   assert.deepEqual([part?.unlabelled, part?.selecting], [{ 'namespace-7': '' }, { 'namespace-7/ReplicaSet/web': '' }]);
 });
 
+const owners = Array.from({ length: 300 }, (_, i) => [`a/Deployment/${String(i).padEnd(253, 'a')}`, ''] as const);
+for (const [what, entries] of [
+  ['owners', { selecting: Object.fromEntries(owners) }],
+  ['Services', { services: { 'a/a-1': 'app=web;'.repeat(9000) } }],
+] as const)
+  test(`a namespace with too many selecting ${what} is left out`, () => {
+    const all = { ...table({ a: 'b-2', b: 'b-2' }), held: { a: '' }, unlabelled: { a: '' }, ...entries };
+    assert.deepEqual(shards(all), [table({ b: 'b-2' })]);
+  });
+
 test('an empty table has one part', () => assert.equal(shards(table({})).length, 1));
 
 test('missing tables are created, changed ones replaced, equal ones not written', () => {
