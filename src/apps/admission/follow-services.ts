@@ -1,7 +1,9 @@
 // A copy of the few Services that select pods by the revision label. Other Services are not kept.
 import { type SelectingService, selectingService } from '../../core/admission/review/index.ts';
 import { asObject, objectAt, textAt } from '../../core/std/json.ts';
+import { revisionKey } from '../../core/workload/index.ts';
 import type { Follow } from './follow-mesh.ts';
+import { LimitedCopies } from './limited-copies.ts';
 
 export interface FollowedServices {
   readonly all: () => readonly SelectingService[];
@@ -9,7 +11,7 @@ export interface FollowedServices {
 }
 
 export function followServices(follow: Follow, changed: () => void): FollowedServices {
-  const byUid = new Map<string, SelectingService>();
+  const byUid = new LimitedCopies(byRevisionOnly);
   let byNamespace: ReadonlyMap<string, readonly SelectingService[]> | undefined;
   const set = (uid: string, service?: SelectingService): void => {
     if (service !== undefined) byUid.set(uid, service);
@@ -22,7 +24,12 @@ export function followServices(follow: Follow, changed: () => void): FollowedSer
     remove: (uid) => set(uid),
   });
   return {
-    all: () => [...byUid.values()],
+    all: () => byUid.values(),
     inNamespace: (name) => (byNamespace ??= Map.groupBy(byUid.values(), ({ namespace }) => namespace)).get(name) ?? [],
   };
+}
+
+/** It selects more pods than the Service does, so that the Service loses none. */
+function byRevisionOnly(service: SelectingService): SelectingService {
+  return { ...service, selector: { [revisionKey]: service.selector[revisionKey] ?? '' } };
 }

@@ -144,3 +144,18 @@ test('after an invalid ConfigMap or the deletion of one, the last valid configur
   assert.ok(lines.includes('invalid injector configuration; the last valid one stays in use'));
   assert.equal(answered(reviewer('b-2')?.review(review({}))).verdict, 'inject');
 });
+
+test('the ProxyConfigs of a namespace share a limit, and deleted ones make room', () => {
+  const { cluster, injectors } = startComplete();
+  const spec = { environmentVariables: { A: 'a'.repeat(60_000) } };
+  const put = (namespace: string, name: string) =>
+    cluster.put('proxyconfigs', { metadata: { uid: name, namespace, name }, spec });
+  const whole = (namespace: string) =>
+    (injectors.proxyConfigs().get(namespace) ?? []).filter(({ config }) => config !== undefined).length;
+  for (let i = 0; i < 200; i++) put('shop', `a${i % 100}`);
+  put('cart', 'b');
+  assert.deepEqual([whole('shop'), whole('cart')], [34, 1]);
+  cluster.remove('proxyconfigs', 'a0');
+  put('shop', 'a99');
+  assert.equal(whole('shop'), 34);
+});

@@ -7,14 +7,15 @@ import {
   indexProxyConfigs,
   type NodeVersion,
   nativeSidecars,
-  type ProxyConfigResource,
   type ProxyConfigs,
   parseInjector,
   proxyConfigResource,
+  withoutSettings,
 } from '../../core/sidecar/inject/index.ts';
 import { controlPlaneNamespace } from '../../core/workload/index.ts';
 import type { Cluster, Follower } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
+import { LimitedCopies } from './limited-copies.ts';
 
 export interface InjectorConfigs {
   /** The last valid configuration of a revision; undefined before the first. */
@@ -146,7 +147,7 @@ interface FollowedProxyConfigs {
 }
 
 function followProxyConfigs(cluster: Cluster): FollowedProxyConfigs {
-  const byUid = new Map<string, ProxyConfigResource>();
+  const byUid = new LimitedCopies(withoutSettings);
   let index: ProxyConfigs | undefined;
   const resource = { group: 'networking.istio.io', version: 'v1beta1', plural: 'proxyconfigs' };
   const following = cluster.follow(resource, 'objects', {

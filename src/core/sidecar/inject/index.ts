@@ -19,6 +19,7 @@ export {
   type ProxyConfigResource,
   type ProxyConfigs,
   proxyConfigResource,
+  withoutSettings,
 } from './proxy-configs.ts';
 export { displayName, injectReview, type ReviewContext, type ReviewResult } from './review.ts';
 export { proxyEnvOfPath } from './url.ts';

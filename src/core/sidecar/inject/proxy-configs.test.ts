@@ -92,16 +92,12 @@ test('PROXY_CONFIG contains concurrency and image', () => {
   assert.match(env['PROXY_CONFIG'] ?? '', /"imageType":"debug"/);
 });
 
-/** The environment of the injected proxy. */
-function proxyEnv(
-  resources: readonly ReturnType<typeof resource>[],
-  annotations: Record<string, string>,
-): Record<string, string> {
+function reviewWith(resources: readonly ReturnType<typeof resource>[], annotations: Record<string, string>) {
   const object = {
     metadata: { name: 'web', labels: { app: 'web' }, annotations },
     spec: { containers: [{ name: 'app', image: 'example.test/app:1' }] },
   };
-  const result = injectReview(
+  return injectReview(
     { object, namespace: 'shop' },
     {
       config,
@@ -112,8 +108,32 @@ function proxyEnv(
       proxyConfigs: indexProxyConfigs(resources.filter((each) => each !== undefined)),
     },
   );
+}
+
+/** The environment of the injected proxy. */
+function proxyEnv(
+  resources: readonly ReturnType<typeof resource>[],
+  annotations: Record<string, string>,
+): Record<string, string> {
+  const result = reviewWith(resources, annotations);
   assert.equal(result.kind, 'injected');
   const text = JSON.stringify(result.kind === 'injected' ? result.patch : []);
   const found = [...text.matchAll(/\{"name":"(FROM|MESH|PROXY_CONFIG)","value":("(?:[^"\\]|\\.)*")\}/g)];
   return Object.fromEntries(found.map(([, key = '', value = '""']) => [key, JSON.parse(value) as string]));
 }
+
+const variables = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, i) => [`V${i}`, '']));
+const large = { environmentVariables: variables(2000) };
+for (const [name, namespace, spec, kind] of [
+  ['500 variables are injected', 'shop', { environmentVariables: variables(500) }, 'injected'],
+  ['a large one rejects the pods of its namespace', 'shop', large, 'rejected'],
+  ['a large one rejects the pods that it selects', 'shop', { ...labelled(''), ...large }, 'rejected'],
+  ['a large one leaves other pods alone', 'shop', { ...large, selector: { matchLabels: { a: 'b' } } }, 'injected'],
+  ['a large one leaves other namespaces alone', 'other', large, 'injected'],
+  ['a large selector counts for all pods', 'shop', { selector: { matchLabels: variables(2000) } }, 'rejected'],
+] as const)
+  test(`ProxyConfig: ${name}`, () => {
+    const read = resource(namespace, spec);
+    assert.equal(reviewWith([read], {}).kind, kind);
+    assert.ok(JSON.stringify(read).length < 10_000);
+  });

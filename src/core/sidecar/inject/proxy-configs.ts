@@ -2,8 +2,10 @@
 // the proxies of a mesh, a namespace or selected workloads. Which ones apply to a pod, and in which order, follows
 // istio/istio pilot/pkg/model/proxy_config.go.
 import { isObject, type JsonObject, objectAt, textAt, textsAt } from '../../std/json.ts';
+import { keptBytes } from '../../std/kept-bytes.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { revisionKey } from '../../workload/index.ts';
+import { InjectError } from './error.ts';
 
 export interface ProxyConfigResource {
   readonly namespace: string;
@@ -13,8 +15,8 @@ export interface ProxyConfigResource {
   readonly selector: Readonly<Record<string, string>> | undefined;
   /** The revision that it applies to; undefined means all. */
   readonly revision: string | undefined;
-  /** The settings as fields of MeshConfig's ProxyConfig. */
-  readonly config: JsonObject;
+  /** The settings as fields of MeshConfig's ProxyConfig; undefined if they are too large to keep. */
+  readonly config: JsonObject | undefined;
 }
 
 /** Resources by namespace, oldest first: if several apply, the oldest one is used. */
@@ -37,7 +39,7 @@ export function proxyConfigResource(object: unknown): ProxyConfigResource | unde
   if (!isObject(object)) return undefined;
   const [metadata, spec] = [objectAt(object, 'metadata'), objectAt(object, 'spec')];
   const selector = spec['selector'];
-  return {
+  const resource = {
     namespace: textAt(metadata, 'namespace') ?? '',
     name: textAt(metadata, 'name') ?? '',
     createdMs: Date.parse(textAt(metadata, 'creationTimestamp') ?? '') || 0,
@@ -45,6 +47,17 @@ export function proxyConfigResource(object: unknown): ProxyConfigResource | unde
     revision: textAt(objectAt(metadata, 'labels'), revisionKey),
     config: configOf(spec),
   };
+  return keptBytes(resource) <= maxBytes ? resource : withoutSettings(resource);
+}
+
+/** Enough for 500 variables. Each review that uses the resource copies them. */
+const maxBytes = 64 * 1024;
+const maxSelectorBytes = 1024;
+
+/** A small substitute that rejects the pods to which the resource applies. With a large selector, these are all of its namespace. */
+export function withoutSettings(resource: ProxyConfigResource): ProxyConfigResource {
+  const selector = keptBytes(resource.selector) <= maxSelectorBytes ? resource.selector : {};
+  return { ...resource, selector, config: undefined };
 }
 
 function configOf({ concurrency, environmentVariables, image }: JsonObject): JsonObject {
@@ -93,13 +106,21 @@ function proxyConfigLayers(configs: ProxyConfigs, target: ProxyConfigTarget): Pr
     rootNamespace === '' ? undefined : resourcesIn(rootNamespace).find(hasNoSelector),
     namespace === rootNamespace ? undefined : inNamespace.find(hasNoSelector),
   ];
+  const selecting = inNamespace.find((each) => selects(each, labels));
   return {
-    below: general.flatMap((each) => (each === undefined ? [] : [each.config])),
-    above: inNamespace.find(({ selector }) => selects(selector, labels))?.config,
+    below: general.flatMap((each) => (each === undefined ? [] : [settingsOf(each)])),
+    above: selecting && settingsOf(selecting),
   };
 }
 
-/** The configurations that apply to a pod, whose namespace must be set. */
+function settingsOf({ namespace, name, config }: ProxyConfigResource): JsonObject {
+  if (config !== undefined) return config;
+  throw new InjectError(
+    `ProxyConfig ${namespace}/${name} is too large, alone or with the others of its namespace; make them smaller, and create it again`,
+  );
+}
+
+/** The configurations that apply to a pod, whose namespace must be set. @throws InjectError if one is too large */
 export function podLayers(
   configs: ProxyConfigs | undefined,
   pod: JsonObject,
@@ -122,10 +143,9 @@ function hasNoSelector({ selector }: ProxyConfigResource): boolean {
   return selector === undefined;
 }
 
-/** A selector without labels selects nothing. */
-function selects(selector: ProxyConfigResource['selector'], labels: Readonly<Record<string, string>>): boolean {
+/** A selector without labels selects nothing, except in the result of `withoutSettings`. */
+function selects({ selector, config }: ProxyConfigResource, labels: Readonly<Record<string, string>>): boolean {
   const matchLabels = Object.entries(selector ?? {});
-  return (
-    matchLabels.length > 0 && matchLabels.every(([key, value]) => Object.hasOwn(labels, key) && labels[key] === value)
-  );
+  if (matchLabels.length === 0) return selector !== undefined && config === undefined;
+  return matchLabels.every(([key, value]) => Object.hasOwn(labels, key) && labels[key] === value);
 }
