@@ -1,7 +1,7 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
 
 import { describeHold, type Hold, releaseCommand } from '../../core/rollout/hold/index.ts';
-import { pinnedProblems } from '../../core/rollout/reach/index.ts';
+import { pinnedProblems, unreachedHint } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
   bridgeFor,
@@ -21,7 +21,7 @@ import {
   selectorRefusal,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { pinnedImageOf, proxyRevision, type Selecting } from '../../core/workload/index.ts';
+import { managedGatewayKey, pinnedImageOf, proxyRevision, type Selecting } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-pod.ts';
@@ -63,6 +63,10 @@ export interface Wanted {
 export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
+  if (pod.metadata.labels?.[managedGatewayKey] !== undefined)
+    return revision !== undefined && proxyRevision(pod.metadata) === revision
+      ? { kind: 'current' }
+      : refused(ofGateway);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
   const isRescue = wanted.isBack || wanted.isUrgent === true || wanted.hold !== undefined;
   const refusal =
@@ -138,6 +142,11 @@ function withOwnRevision(refusal: Refusal, pod: Pod, revision: string): Refusal 
   if (!isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' })) return refusal;
   return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
 }
+
+const ofGateway: Refusal = {
+  because: 'it belongs to a Gateway, whose pods istiod creates',
+  hint: unreachedHint('gateway'),
+};
 
 function held(hold: Hold): Refusal {
   const hint = `leave out --to and --back to follow the hold, or end it: ${releaseCommand(hold.namespace)}`;

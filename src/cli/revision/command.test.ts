@@ -89,6 +89,27 @@ test('revision check: ztunnel and gateways use a revision, although nothing inje
   assert.match(stdout, /^shop\/Gateway\/web +1 running pod +change the label of the Gateway/m);
 });
 
+test('revision check lists a Gateway, but not the Deployment that istiod has created for it', async () => {
+  const labels = { 'gateway.istio.io/managed': 'istio', 'gateway.networking.k8s.io/gateway-name': 'web' };
+  const metadata = {
+    labels: { ...labels, 'sidecar.istio.io/inject': 'false' },
+    annotations: { 'istio.io/rev': '1-25-2' },
+  };
+  const { stdout } = await check(
+    '1-25-2',
+    ...injectors,
+    namespace('shop'),
+    {
+      ...deployment('shop/web-istio'),
+      metadata: { namespace: 'shop', name: 'web-istio', labels, ownerReferences: [{ kind: 'Gateway', name: 'web' }] },
+      spec: { template: { metadata } },
+    },
+    { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'shop', name: 'web-istio-0', ...metadata } },
+  );
+  assert.match(stdout, /^shop\/Gateway\/web +.*change the label of the Gateway/m);
+  assert.doesNotMatch(stdout, /web-istio|Helm/);
+});
+
 test('revision check: objects without pods or namespaces prove nothing', async () => {
   const [injector = {}] = injectors;
   for (const [missing, other] of [

@@ -18,7 +18,9 @@ import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   dataplaneModeKey,
+  gatewayNameKey,
   type Labels,
+  managedGatewayKey,
   overridingKeys,
   ownerOf,
   revisionKey,
@@ -135,13 +137,14 @@ function installedWith(labels: Labels = {}): string | undefined {
   return prunedComponents.includes(labels['operator.istio.io/component'] ?? '') ? labels[revisionKey] : undefined;
 }
 
-/** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. */
+/** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. Its owner reference is not that of a controller. */
 function identityOf(workload: Workload): { readonly kind: string; readonly name: string } {
   const owner = ownerOf(workload);
-  const { kind, metadata } = workload;
-  return owner?.kind === 'Gateway'
-    ? { kind: 'Gateway', name: owner.name || metadata.name }
-    : { kind, name: metadata.name };
+  const { name, labels = {} } = workload.metadata;
+  const isGateway = owner?.kind === 'Gateway' || (labels[managedGatewayKey] !== undefined && gatewayNameKey in labels);
+  return isGateway
+    ? { kind: 'Gateway', name: labels[gatewayNameKey] || owner?.name || name }
+    : { kind: workload.kind, name };
 }
 
 /** Labels that decide about injection, and the one that names the owner. */
