@@ -107,6 +107,20 @@ for (const [what, label, spec, hint] of [
     assert.match(prepared.refusal.hint ?? '', hint);
   });
 
+test('a selector of another namespace stops a move, but is only a warning on the way back', async () => {
+  const admitting = (revision: string) => {
+    const from = [{ namespaceSelector: {}, podSelector: { matchLabels: { 'istio.io/rev': revision } } }];
+    const type = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
+    const policy = { ...type, metadata: { namespace: 'db', name: 'x' }, spec: { ingress: [{ from }] } };
+    return selectingOf(policy);
+  };
+  const forward = await prepare(old, 'b-2', { to: 'b-2', isBack: false, selecting: admitting('a-1') });
+  assert.equal(forward.kind, 'refused');
+  const back = await prepare(moved, 'a-1', { isBack: true, selecting: admitting('b-2') });
+  assert.ok(back.kind === 'moves', JSON.stringify(back));
+  assert.equal(back.warnings[0]?.path, 'db/NetworkPolicy/x');
+});
+
 test('a pod moves to the revision of a tag', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'prod', isBack: false, tag: 'prod' });
   assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
@@ -162,3 +176,17 @@ test('the pod of a Gateway is refused, unless it has the revision', async () => 
   assert.match(other.kind === 'refused' ? other.refusal.because : '', /belongs to a Gateway/);
   assert.equal((await prepare(pod, 'a-1', { to: 'a-1', isBack: false, tag: 'none' })).kind, 'current');
 });
+
+const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'true' }] };
+const classic = (image: string) => ({ containers: [{ name: 'istio-proxy', image }], restartPolicy: 'Never' });
+const [init = { name: '' }] = old.spec.initContainers ?? [];
+for (const [what, spec, expected] of [
+  ['captures DNS', { containers: [capturing] }, /^bridge-stays: .*DNS queries/],
+  ['keeps the image of a classic sidecar in a Job', classic(destination.image), /^bridge-stays: .*restartPolicy Never/],
+  ['changes the image of a classic sidecar in a Job', classic('proxyv2:a-1'), /^$/],
+] as const)
+  test(`it is known before the move whether the bridge stays in a pod that ${what}`, async () => {
+    const prepared = await prepare({ ...old, spec: { ...spec, initContainers: [init] } }, 'b-2', { isBack: false });
+    assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
+    assert.match(prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join(), expected);
+  });

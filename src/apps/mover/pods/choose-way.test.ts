@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
 import { example, labels, podOf } from '../../../core/progress/replace/testing/example.ts';
+import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import { chooseWay } from './choose-way.ts';
 
@@ -24,7 +25,17 @@ function injected(revision: string, version: string, label = revision) {
   return { ...podOf('old', true, { annotations, labels: { ...labels, ...rev(label) } }), spec };
 }
 
-const rows: readonly (readonly [what: string, object: typeof policy, tag: string | undefined, RegExp])[] = [
+const route = (namespace: string) => {
+  const own = named('networking.istio.io/v1', 'VirtualService', rev('a'));
+  return { ...own, metadata: { ...own.metadata, namespace } };
+};
+
+type Row = readonly [what: string, object: typeof policy, tag: string | undefined, RegExp, isUrgent?: boolean];
+const rows: readonly Row[] = [
+  ['a route of another namespace', route('bank'), undefined, /^bank\/VirtualService/],
+  ['no route of another namespace for a hold', route('bank'), undefined, /^replace$/, true],
+  ["a route of the pod's namespace for a hold", route('shop'), undefined, /^shop\/VirtualService/, true],
+  ['a route of the root namespace for a hold', route('istio-system'), undefined, /^istio-system\//, true],
   ['a Service that selects the old revision', service('a'), undefined, /^shop\/Service\/x: its selector/],
   ['a policy of the old revision', policy, undefined, /^shop\/AuthorizationPolicy\/x: its label/],
   ['a policy of the old revision, behind a revision tag', policy, 'prod', /^shop\/AuthorizationPolicy\/x: its label/],
@@ -32,7 +43,7 @@ const rows: readonly (readonly [what: string, object: typeof policy, tag: string
   ['a filter for both versions', filter('^1\\.2'), undefined, /^replace$/],
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
-for (const [what, object, tag, expected] of rows)
+for (const [what, object, tag, expected, isUrgent = false] of rows)
   test(`the way replace checks ${what}`, async () => {
     const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
     const bodies: Readonly<Record<string, object>> = {
@@ -51,6 +62,23 @@ for (const [what, object, tag, expected] of rows)
       readSelecting: async () => selectingOf(object),
       readMetrics: () => assert.fail('this way has no right to read metrics'),
     };
-    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'] });
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent });
+    assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
+
+for (const [what, request, expected] of [
+  ['an upgrade', {}, /^a second proxy would stay .* liveness probe of app/],
+  ['a rollback', { isUrgent: true }, /^in-place$/],
+  ['a move that has begun', { hasBegun: true }, /^in-place$/],
+] as const)
+  test(`the way in-place checks whether the bridge would stay after ${what}`, async () => {
+    const pod = injectedPod('a', { spec: { containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] } });
+    const context = {
+      cluster: { send: async () => ({ status: 200, body: injectedPod('b') }), follow: () => assert.fail() },
+      isServed: () => true,
+      readSelecting: async () => [],
+      readMetrics: async () => new Map(),
+    };
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });

@@ -2,6 +2,8 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../../core/std/errors.ts';
+import { withoutForeign } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-pod.ts';
@@ -21,6 +23,8 @@ interface Request {
   readonly to: string;
   readonly ways: readonly Way[];
   readonly isUrgent?: boolean;
+  /** An earlier move of the pod continues. */
+  readonly hasBegun?: boolean;
 }
 
 type Choice =
@@ -37,14 +41,12 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   return { ...first, because: `${first.because}; ${next.way}: ${next.because}`, cause: first.cause ?? next.cause };
 }
 
-async function tryInPlace(
-  { cluster, isServed, readSelecting, readMetrics }: WayContext,
-  pod: Pod,
-  { namespace, to, isUrgent = false }: Request,
-): Promise<Choice> {
+async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
+  const { cluster, isServed, readMetrics } = context;
+  const { namespace, to, isUrgent = false, hasBegun = false } = request;
   const isBack = recordOf(pod)?.from.revision === to && isServed(to);
   const prepared = await preparePod(cluster, pod, {
-    selecting: await readSelecting(namespace),
+    selecting: await selectingFor(context, request),
     metrics: await readMetrics(namespace),
     namespace,
     revision: to,
@@ -54,13 +56,23 @@ async function tryInPlace(
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
-  // `fairway move` only warns of configuration that the pod loses, because a person reads its output.
-  const lost = isBack ? undefined : prepared.warnings.find(({ code }) => code === 'config-loses-pods');
-  if (lost === undefined) return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
-  return refused('in-place', {
-    because: `${lost.path}: ${lost.message}`,
-    hint: `${lost.hint}, or run \`fairway move\``,
-  });
+  const refusal = warningRefusal(prepared.warnings, { isBack, mayStay: isUrgent || hasBegun });
+  if (refusal !== undefined) return refused('in-place', refusal);
+  return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
+}
+
+/** `fairway move` only warns of a bridge that stays and of configuration that the pod loses, because a person reads its output. */
+function warningRefusal(
+  warnings: readonly Problem[],
+  { isBack, mayStay }: { readonly isBack: boolean; readonly mayStay: boolean },
+): Refusal | undefined {
+  const lost = isBack ? undefined : warnings.find(({ code }) => code === 'config-loses-pods');
+  if (lost !== undefined)
+    return { because: `${lost.path}: ${lost.message}`, hint: `${lost.hint}, or run \`fairway move\`` };
+  const stays = mayStay ? undefined : warnings.find(({ code }) => code === 'bridge-stays');
+  return (
+    stays && { because: stays.message, hint: 'restart the workload, or for a Deployment add replace to mover.ways' }
+  );
 }
 
 async function tryReplace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
@@ -71,16 +83,25 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
 
 /** A new pod gets ready without its Service or its policies, so nothing else would stop the replacement of all pods. */
 async function lossRefusal(
-  { readSelecting }: WayContext,
+  context: WayContext,
   { pod, created }: { readonly pod: Pod; readonly created: Pod },
-  { namespace, to }: Request,
+  request: Request,
 ): Promise<Refusal | undefined> {
+  const { namespace, to } = request;
   const after = { revision: to, image: proxyOf(created)?.image ?? '', labels: created.metadata.labels ?? {} };
-  const all = lostObjects(pod, after, { namespace, selecting: await readSelecting(namespace) });
+  const all = lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
   // As in place, a pod may lose configuration when it returns to the revision that it was created with.
   const isBack = recordOf(pod)?.from.revision === to;
   const lost = all.find(({ code }) => !isBack || code !== 'config-loses-pods');
   return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
+}
+
+async function selectingFor(
+  { readSelecting }: WayContext,
+  { namespace, isUrgent }: Request,
+): Promise<Wanted['selecting']> {
+  const all = await readSelecting(namespace);
+  return isUrgent === true ? withoutForeign(all, namespace) : all;
 }
 
 export function refused(

@@ -17,6 +17,7 @@ export interface Service {
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec?: {
+    readonly type?: string;
     readonly selector?: Readonly<Record<string, string>>;
     readonly internalTrafficPolicy?: string;
     readonly externalTrafficPolicy?: string;
@@ -69,7 +70,7 @@ function permissionOf(service: Service, pod: Pod, { pods, restarting, nowMs }: N
   );
   const busy = others.filter((each) => restarting.has(each.metadata.name) || isRestarting(each, nowMs));
   const serving = others.filter((each) => isServing(each) && !busy.includes(each));
-  const hasSubstitute = serving.some((each) => getsSameRequests(each, pod, service));
+  const hasSubstitute = !hasLoadBalancer(pod, service) && serving.some((each) => getsSameRequests(each, pod, service));
   const first = busy[0]?.metadata.name;
   if (first !== undefined && (!hasSubstitute || busy.length >= (serving.length + busy.length) * restartingShare))
     return { kind: 'later', until: `the proxy of ${first} has restarted`, busy: first };
@@ -83,6 +84,18 @@ function permissionOf(service: Service, pod: Pod, { pods, restarting, nowMs }: N
   // The move of another pod would restore the Service too early.
   if (publishedFor !== undefined && publishedFor !== name) return waitFor(publishedFor);
   return isPublishing ? { kind: 'now' } : { kind: 'publish', services: [service] };
+}
+
+/** Annotations of a Service whose pods are targets of a load balancer of AWS or Google. */
+const targetKeys = ['alb.ingress.kubernetes.io/target-type', 'cloud.google.com/neg-status'];
+
+/**
+ * A load balancer removes a pod that is not ready, and needs minutes to add it again. The pod is ready long before, so
+ * the next pod would follow, and soon none would be left. Load balancers are the usual reason for readiness gates.
+ */
+function hasLoadBalancer({ spec: { readinessGates = [] } }: Pod, { metadata, spec }: Service): boolean {
+  const isTarget = targetKeys.some((key) => metadata.annotations?.[key] !== undefined);
+  return spec?.type === 'LoadBalancer' || isTarget || readinessGates.length > 0;
 }
 
 /** Labels that differ between the replicas of a workload. */
@@ -123,15 +136,22 @@ const backOffMs = 10 * 60_000;
 
 /** Why the pod's own proxy must not restart, so that the bridge has to stay; undefined if it may. */
 export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
-  const { restartPolicy = 'Always' } = pod.spec;
-  if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === recordOf(pod)?.image)
-    return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
+  const lasting = lastingObstacle(pod, recordOf(pod)?.image);
+  if (lasting !== undefined) return lasting;
   const leftMs = Math.min(secondLastRestartMs(pod), nowMs) + backOffMs - nowMs;
   // A pod whose proxy is in a crash loop is not ready anyway, so a delay does no harm.
   if (leftMs > 0 && proxyStatusOf(pod)?.state?.waiting === undefined) {
     const minutes = Math.ceil(leftMs / 60_000);
     return `the kubelet would delay the third restart of the proxy within 10 minutes; run the command again in ${minutes} minutes`;
   }
+  return undefined;
+}
+
+/** An obstacle to a restart with this image that lasts as long as the pod, and is known before the move. */
+export function lastingObstacle(pod: Pod, image: string | undefined): string | undefined {
+  const { restartPolicy = 'Always' } = pod.spec;
+  if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === image)
+    return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const strict = pod.spec.containers.find(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
   if (strict !== undefined)
     return `the liveness probe of ${strict.name} passes through the proxy and has failureThreshold 1, so the application would restart too`;
