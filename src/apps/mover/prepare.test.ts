@@ -170,8 +170,8 @@ test('a pod that keeps its own image moves with a warning', async () => {
 });
 
 test('the pod of a Gateway is refused, unless it has the revision', async () => {
-  const labels = { 'gateway.istio.io/managed': 'istio', 'sidecar.istio.io/inject': 'false' };
-  const pod = { ...old, metadata: { name: 'web-istio-0', labels, annotations: { 'istio.io/rev': 'a-1' } } };
+  const own = { 'gateway.istio.io/managed': 'istio', 'sidecar.istio.io/inject': 'false' };
+  const pod = { ...old, metadata: { name: 'web-istio-0', labels: own, annotations: { 'istio.io/rev': 'a-1' } } };
   const other = await prepare(pod, 'b-2', { to: 'b-2', isBack: false, tag: 'none' });
   assert.match(other.kind === 'refused' ? other.refusal.because : '', /belongs to a Gateway/);
   assert.equal((await prepare(pod, 'a-1', { to: 'a-1', isBack: false, tag: 'none' })).kind, 'current');

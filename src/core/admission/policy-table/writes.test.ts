@@ -45,12 +45,12 @@ test('all entries of a namespace are in the same part', () => {
 });
 
 const owners = Array.from({ length: 300 }, (_, i) => [`a/Deployment/${String(i).padEnd(253, 'a')}`, ''] as const);
-for (const [what, entries] of [
+for (const [what, selectors] of [
   ['owners', { selecting: Object.fromEntries(owners) }],
   ['Services', { services: { 'a/a-1': 'app=web;'.repeat(9000) } }],
 ] as const)
   test(`a namespace with too many selecting ${what} is left out`, () => {
-    const all = { ...table({ a: 'b-2', b: 'b-2' }), held: { a: '' }, unlabelled: { a: '' }, ...entries };
+    const all = { ...table({ a: 'b-2', b: 'b-2' }), held: { a: '' }, unlabelled: { a: '' }, ...selectors };
     assert.deepEqual(shards(all), [table({ b: 'b-2' })]);
   });
 
