@@ -72,13 +72,17 @@ describe('the pace of a move', { concurrency: true }, () => {
     assert.equal(status, 0, text);
   });
 
-  test('the third move within ten minutes stays on the bridge', async () => {
+  test('the third move within ten minutes stays on the bridge, and the next bridge has its own sockets', async () => {
     for (const flags of [['--to', newer], ['--back']]) {
       const { status, text } = await move('often', ...flags).result();
       assert.equal(status, 0, text);
     }
     const { text } = await move('often', '--to', newer).result();
     assert.match(text, /the kubelet would delay .*; run the command again in \d+ minutes/);
+    await move('often', '--back').result();
+    const log = kubectl(['-n', namespace, 'logs', 'deployment/often', '-c', 'fairway-proxy-4']);
+    assert.match(log, /Starting SDS grpc server/);
+    assert.doesNotMatch(log, /Existing workload SDS socket found/);
   });
 
   const connections = [

@@ -8,7 +8,7 @@ import {
   type PolicyRules,
 } from '../../std/account-policy.ts';
 import { revisionKey } from '../../workload/index.ts';
-import { apiTokenPath, dataPath, startKey, startValue, writtenPaths } from './bridge.ts';
+import { apiTokenPath, sparePaths, startKey, startValue, writtenPaths } from './bridge.ts';
 import { hasSameEnvironment } from './bridge-environment.ts';
 import { bridgePrefix, proxyName } from './pod.ts';
 import { publishedAtKey } from './publication.ts';
@@ -85,7 +85,7 @@ const isUnprivileged = [
   `!${security}.?allowPrivilegeEscalation.orValue(true)`,
   `${security}.?capabilities.?add.orValue([]).size() == 0`,
 ].join(' && ');
-const dataMount = `o.mountPath == "${dataPath}" && o.name == m.name && m.mountPath in ${JSON.stringify(writtenPaths)}`;
+const dataMount = `o.mountPath in ${JSON.stringify(sparePaths)} && o.name == m.name && m.mountPath in ${JSON.stringify(writtenPaths)}`;
 const isMountedByProxy = `m.mountPath != "${apiTokenPath}" && p.?volumeMounts.orValue([]).exists(o, o == m || ${dataMount})`;
 
 function bridgeRules(isAllowedImage: string): PolicyRules {

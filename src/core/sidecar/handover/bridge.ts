@@ -2,7 +2,7 @@
 // image, ports and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
 // that moves pods cannot run other programs in them.
 import { parseQuantity } from '../../std/quantity.ts';
-import { bridgePrefix, type Container, type Pod, proxyOf, type Variable, variableOf } from './pod.ts';
+import { bridgePrefix, type Container, type Pod, proxyOf, runningBridges, type Variable, variableOf } from './pod.ts';
 
 /** Ports on the loopback interface. */
 export interface BridgePorts {
@@ -25,7 +25,8 @@ export const writtenPaths = [
   '/var/run/secrets/workload-spiffe-uds',
   '/var/run/secrets/credential-uds',
 ];
-export const dataPath = '/var/lib/istio/data';
+/** The pod's own proxy has no such files in the volumes at these paths, so a bridge can write its files there. */
+export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
 /** The token for the API server, which a proxy does not need. */
 export const apiTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 
@@ -58,7 +59,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
   const wanted = proxyOf(injected);
   if (own === undefined || wanted === undefined) throw new Error('a bridge needs a pod with a proxy');
   const name = nextName(pod);
-  const data = own.volumeMounts?.find(({ mountPath }) => mountPath === dataPath);
+  const spare = spareVolume(pod, own);
   const ports = bridgePorts({ name });
   return {
     ...pick(wanted, ['image']),
@@ -74,8 +75,18 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
     securityContext: { ...own.securityContext, readOnlyRootFilesystem: false },
     volumeMounts: (own.volumeMounts ?? [])
       .filter(({ subPath, mountPath }) => subPath === undefined && mountPath !== apiTokenPath)
-      .map((mount) => (writtenPaths.includes(mount.mountPath) && data ? { ...mount, name: data.name } : mount)),
+      .map((mount) => (writtenPaths.includes(mount.mountPath) && spare ? { ...mount, name: spare } : mount)),
   };
+}
+
+/** Two bridges must not share a volume: the later one would use the sockets of the other, which removes them when it ends. */
+function spareVolume(pod: Pod, { volumeMounts = [] }: Container): string | undefined {
+  const [first, second] = sparePaths.map((path) => volumeMounts.find(({ mountPath }) => mountPath === path)?.name);
+  const isTaken = runningBridges(pod).some((bridge) =>
+    bridge.volumeMounts?.some(({ name, mountPath }) => name === first && writtenPaths.includes(mountPath)),
+  );
+  const isWritable = pod.spec.volumes?.some(({ name, emptyDir }) => name === second && emptyDir !== undefined);
+  return isTaken && isWritable === true ? second : first;
 }
 
 function nextName({ spec, status }: Pod): string {

@@ -5,7 +5,7 @@ import { proxyRevision } from '../../workload/index.ts';
 import { bridgeFor, bridgePorts, startKey, startVariable } from './bridge.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
 import { controlPlaneOf, readTraffic } from './envoy-facts.ts';
-import type { Container, Pod } from './pod.ts';
+import { type Container, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
 import { podRefusal } from './refusal.ts';
 import { publishedForKey, restartObstacle, restartPermission, type Service } from './restart.ts';
@@ -44,6 +44,23 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
   assert.deepEqual(
     volumeMounts?.map((mount) => mount.name),
     ['istio-data', 'istio-data', 'istio-token'],
+  );
+});
+
+test('a bridge does not share its sockets with a bridge that still runs', () => {
+  const own = proxyOf(old) ?? assert.fail();
+  const certificates = { name: 'workload-certs', mountPath: '/var/run/secrets/workload-spiffe-credentials' };
+  const proxy = { ...own, volumeMounts: [...(own.volumeMounts ?? []), certificates] };
+  const spec = { containers: [proxy], volumes: [{ name: certificates.name, emptyDir: {} }] };
+  const beside = (bridge: Container, state: object): Container => {
+    const status = { ephemeralContainerStatuses: [{ name: bridge.name, state }] };
+    return bridgeFor({ ...old, spec: { ...spec, ephemeralContainers: [bridge] }, status }, next);
+  };
+  const first = bridgeFor({ ...old, spec }, next);
+  const second = beside(first, { running: {} });
+  assert.deepEqual(
+    [first, second, beside(second, { running: {} }), beside(first, {})].map((each) => each.volumeMounts?.[0]?.name),
+    ['istio-data', 'workload-certs', 'istio-data', 'istio-data'],
   );
 });
 

@@ -133,8 +133,12 @@ export function bridgesOf(pod: Pod): readonly Container[] {
 }
 
 /** Whether a move of the pod has begun and not ended. A bridge whose image cannot be pulled stays listed without an effect. */
+export function runningBridges(pod: Pod): readonly Container[] {
+  return bridgesOf(pod).filter(({ name }) => bridgeStatusOf(pod, name)?.state?.running !== undefined);
+}
+
 export function hasRunningBridge(pod: Pod): boolean {
-  return bridgesOf(pod).some(({ name }) => bridgeStatusOf(pod, name)?.state?.running !== undefined);
+  return runningBridges(pod).length > 0;
 }
 
 export function isPodReady({ status }: Pod): boolean {
