@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -343,6 +343,18 @@ test('plan: a snapshot of several clusters gives the totals, and a line for each
   assert.match(one.stdout, /^1 of 2 namespaces move/);
   const unknown = await capture(['plan', '--from', 'none', '--snapshot', 'fleet.json', '--cluster', 'ap'], { cwd });
   assert.match(unknown.stderr, /lists no cluster "ap"/);
+});
+
+test('plan: the edit that gives the last cluster the shared rules moves it', async () => {
+  const cwd = mkdtempSync(join(top, 'last-cluster-'));
+  mkdirSync(join(cwd, 'old'));
+  for (const folder of ['.', 'old']) writeFileSync(join(cwd, folder, 'rollouts.yml'), 'production: {1-25-2: 100}\n');
+  writeFileSync(join(cwd, 'old/test.yml'), 'production: {1-26-0: 100}\n');
+  writeFileSync(join(cwd, 'old/fairway.yml'), 'clusters: {eu: {}, test: {rollouts: test.yml}}\n');
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {}, test: {}}\n');
+  const args = ['plan', '--from', 'old/rollouts.yml', '--namespaces', '-'];
+  const { stdout, stderr } = await capture(args, { cwd, stdin: 'shop\n' });
+  assert.match(stdout, /^1 of 2 namespaces moves? in 1 of 2 clusters/, stderr);
 });
 
 test('plan: one cluster with its own rules', async () => {

@@ -1,5 +1,4 @@
 // Plans an edit for all clusters of a fleet: each has its own inventory, and may have its own rollouts file and excluded namespaces.
-import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -9,13 +8,14 @@ import { compare, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
-/** The clusters that need a plan of their own: those of the snapshot and those that it lacks, or those of fairway.yml if they differ. */
-export function clustersToPlan(fleet: Fleet, { clusters }: ReadInventory): readonly string[] {
+/** The clusters that need a plan of their own: those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */
+export function clustersToPlan({ from, to: { fleet } }: Sides, { clusters }: ReadInventory): readonly string[] {
   const listed = [...(fleet.clusters ?? [])];
   if (listed.some(([name]) => clusters.has(name)))
     return [...new Set([...clusters.keys(), ...listed.map(([name]) => name)])];
   if (clusters.size > 0) return [...clusters.keys()];
-  return clustersDiffer(fleet) ? listed.map(([name]) => name) : [];
+  const differ = clustersDiffer(fleet) || (from !== undefined && clustersDiffer(from.fleet));
+  return differ ? listed.map(([name]) => name) : [];
 }
 
 interface Target {

@@ -13,7 +13,7 @@ import { loadSides } from './sides.ts';
 export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const fleetSides = await loadSides(flags, io);
   const read = await readInventory(flags, fleetSides.to.fleet, io);
-  const clusters = flags.cluster === undefined ? clustersToPlan(fleetSides.to.fleet, read) : [];
+  const clusters = flags.cluster === undefined ? clustersToPlan(fleetSides, read) : [];
   if (clusters.length > 1) {
     const plans = await planClusters(clusters, read, flags, io);
     await printClusters(plans, flags.output, io);
