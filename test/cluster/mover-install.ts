@@ -131,7 +131,8 @@ async function allowedOf(requests: readonly string[]): Promise<readonly string[]
 async function checkPolicy(): Promise<void> {
   await until('the policy', () => isRejected({ metadata: { labels: { app: 'other' } } }));
   assert.ok(await isRejected({ spec: { containers: [{ name: 'web', image: 'docker.io/istio/proxyv2' }] } }));
-  const metadata = { labels: { 'pod-template-hash': null }, annotations: { 'fairway.dev/replaced': '{}' } };
+  const annotations = { 'fairway.dev/replaced': '{}', 'argocd.argoproj.io/sync-options': 'Prune=false' };
+  const metadata = { labels: { 'pod-template-hash': null }, annotations };
   await runLines([patchLine({ metadata })]);
 }
 

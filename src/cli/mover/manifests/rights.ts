@@ -11,7 +11,7 @@ import {
   rulesByGroup,
 } from '../../../core/admission/install/index.ts';
 import { meshResource } from '../../../core/progress/index.ts';
-import { hashKey } from '../../../core/progress/replace/index.ts';
+import { hashKey, notPruned } from '../../../core/progress/replace/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { watchedTypes } from '../../../core/rollout/reach/index.ts';
 import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
@@ -88,7 +88,7 @@ const wayRules: Readonly<Record<Way, Role['rules']>> = {
   ],
 };
 
-const replaceKeys = { labels: [hashKey], annotations: [replacedKey] };
+const replaceKeys = { labels: [hashKey], annotations: [replacedKey, ...Object.keys(notPruned)] };
 
 /** One policy for all ways, because a request must pass every policy. */
 function policy({ name, namespace, labels }: Account, { ways, proxyImages }: RightsOptions): readonly KubeObject[] {

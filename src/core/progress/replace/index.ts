@@ -2,5 +2,5 @@
 
 export { nextStep, type Outcome, type Step } from './next-step.ts';
 export type { Deployment, Observed, ReplicaSet, Replicas } from './observed.ts';
-export { hashKey, type Replacement, releasePatch, replacementOf } from './record.ts';
+export { hashKey, notPruned, type Replacement, releasePatch, replacementOf } from './record.ts';
 export { claimRefusal, claimsOf, newPodOf, notDeployment, selectingRefusal, workloadRefusal } from './refusal.ts';

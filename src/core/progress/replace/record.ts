@@ -33,6 +33,12 @@ export function replacementOf({ metadata }: Pod): Replacement | undefined {
   return data?.uid === metadata.uid && metadata.generateName === `${data?.replicaSet}-` ? data : undefined;
 }
 
+/** Argo CD takes a pod without an owner, but with the label of an application, for an object that is no longer in Git. */
+export const notPruned = {
+  'argocd.argoproj.io/sync-options': 'Prune=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+} as const;
+
 /** Takes the pod out of its ReplicaSet and records that, atomically. `since` is in RFC 3339. */
 export function releasePatch({ pod, set, replicas }: Observed, intent: Pick<Replacement, 'to' | 'since'>): object {
   return patchOf(
@@ -46,6 +52,7 @@ export function releasePatch({ pod, set, replicas }: Observed, intent: Pick<Repl
       others: countOthers(pod, replicas),
       ...intent,
     },
+    notPruned,
   );
 }
 
@@ -55,12 +62,12 @@ export function restorePatch(pod: Pod, record: Replacement, undone: UndoReason):
 }
 
 export function removeRecordPatch(pod: Pod): object {
-  return patchOf(pod, {}, undefined);
+  return patchOf(pod, {});
 }
 
 /** The API server rejects it with 409 if the pod has changed since it was read. */
-function patchOf({ metadata: { resourceVersion } }: Pod, labels: object, record: Replacement | undefined): object {
-  const annotations = { [replacedKey]: record === undefined ? null : JSON.stringify(record) };
+function patchOf({ metadata: { resourceVersion } }: Pod, labels: object, record?: Replacement, more = {}): object {
+  const annotations = { ...more, [replacedKey]: record === undefined ? null : JSON.stringify(record) };
   return { metadata: { resourceVersion, labels, annotations } };
 }
 
