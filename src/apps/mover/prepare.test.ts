@@ -169,6 +169,14 @@ test('a pod that keeps its own image moves with a warning', async () => {
   assert.deepEqual(prepared.kind === 'moves' && prepared.warnings.map(({ code }) => code), ['proxy-pinned']);
 });
 
+test('the pod of a Gateway is refused, unless it has the revision', async () => {
+  const own = { 'gateway.istio.io/managed': 'istio', 'sidecar.istio.io/inject': 'false' };
+  const pod = { ...old, metadata: { name: 'web-istio-0', labels: own, annotations: { 'istio.io/rev': 'a-1' } } };
+  const other = await prepare(pod, 'b-2', { to: 'b-2', isBack: false, tag: 'none' });
+  assert.match(other.kind === 'refused' ? other.refusal.because : '', /belongs to a Gateway/);
+  assert.equal((await prepare(pod, 'a-1', { to: 'a-1', isBack: false, tag: 'none' })).kind, 'current');
+});
+
 const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'true' }] };
 const classic = (image: string) => ({ containers: [{ name: 'istio-proxy', image }], restartPolicy: 'Never' });
 const [init = { name: '' }] = old.spec.initContainers ?? [];
