@@ -84,12 +84,20 @@ async function readKnown(
   const summaries = workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
-    const summary = summaryOf(workload, { facts: of, injected, ownerLabel });
+    const own = summaryOf(workload, { facts: of, injected, ownerLabel });
+    const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     if (summary.outsideMesh) return summary;
     const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, injected }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });
   return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };
+}
+
+/** Whether only the ambient mode keeps `fairway mutate` from changing it. Injectors ignore that mode. */
+function isAmbient(facts: WorkloadFacts, namespaces: ReadonlyMap<string, Labels>): boolean {
+  const { namespace, podLabels = {}, isOutside } = facts;
+  if (podLabels[dataplaneModeKey] === 'ambient') return podLabels[injectKey] !== 'false';
+  return isOutside !== true && namespaces.get(namespace)?.[dataplaneModeKey] === 'ambient';
 }
 
 async function readNodes(cluster: ApiServer): Promise<Pick<ClusterInventory, 'oldestNode' | 'nodesCreatedMs'>> {
@@ -112,7 +120,6 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
   const { metadata, spec, status } = workload;
   const identity = identityOf(workload);
-  const isAmbient = podLabels[dataplaneModeKey] === 'ambient' && podLabels[injectKey] !== 'false';
   const grace = spec?.template?.spec?.terminationGracePeriodSeconds;
   return {
     namespace,
@@ -124,7 +131,6 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       revision,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
-      hasAmbientProxy: (isAmbient && injected !== undefined) || undefined,
       installedWith: installedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,

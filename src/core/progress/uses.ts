@@ -10,7 +10,7 @@ import {
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, dataplaneModeKey, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
+import { adoptHint, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { replaceHint } from './replace-hint.ts';
 
@@ -47,12 +47,9 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
   }));
   const holds = effectiveHolds(cluster);
-  const ambient = new Set(
-    inventory.namespaces.filter(({ labels }) => labels.get(dataplaneModeKey) === 'ambient').map((each) => each.name),
-  );
   const workloads = inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
-    const use = workloadUse(revision, workload, { isHeld, isAmbient: ambient.has(workload.namespace) });
+    const use = workloadUse(revision, workload, isHeld);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
   const uses = [
@@ -123,15 +120,8 @@ function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory)
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function workloadUse(
-  revision: string,
-  workload: InventoryWorkload,
-  { isHeld, isAmbient }: Readonly<Record<'isHeld' | 'isAmbient', boolean>>,
-) {
-  const ofPods =
-    runningUse(revision, workload, isHeld) ??
-    ambientUse(revision, workload, isAmbient) ??
-    templateUse(revision, workload);
+function workloadUse(revision: string, workload: InventoryWorkload, isHeld: boolean) {
+  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload);
   return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
 }
 
@@ -155,17 +145,6 @@ function runningUse(
   return undefined;
 }
 
-/** Injectors ignore the ambient mode, but `fairway mutate` skips such workloads. */
-function ambientUse(
-  revision: string,
-  workload: InventoryWorkload,
-  isInAmbientNamespace: boolean,
-): Pick<Use, 'how' | 'remedy'> | undefined {
-  const isInjected = workload.hasAmbientProxy ?? (isInAmbientNamespace && !workload.outsideMesh);
-  if (!isInjected || workload.revision !== revision) return undefined;
-  return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
-}
-
 function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
   const { outsideMesh } = workload;
   if (workload.templateProxy === revision)
@@ -173,6 +152,8 @@ function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, '
       how: 'its template contains the proxy',
       remedy: outsideMesh ? remedyFor(workload) : 'inject it again with another revision, and deploy it',
     };
+  if (workload.hasAmbientProxy === true && workload.revision === revision)
+    return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
   return workload.injected === revision

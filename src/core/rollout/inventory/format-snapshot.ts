@@ -21,24 +21,12 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
         labels.size === 0 ? { name: own } : { name: own, labels: Object.fromEntries(labels) },
       ),
     ),
-    rows(
-      'workloads',
-      workloads.map(
-        ({
-          pods,
-          outsideMesh,
-          moving: _moving,
-          unfinishedMoves: _moves,
-          installedWith: _with,
-          hasAmbientProxy: _ambient,
-          ...rest
-        }) => ({
-          ...rest,
-          replicas: pods,
-          ...(outsideMesh ? { outsideMesh } : {}),
-        }),
-      ),
-    ),
+    rows('workloads', workloads.map(workloadRow)),
     ...(machines.length === 0 ? [] : [rows('machines', machines)]),
   ].join(',\n');
+}
+
+function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloads'][number]): object {
+  const { moving: _moving, unfinishedMoves: _moves, installedWith: _with, hasAmbientProxy: _ambient, ...rest } = fields;
+  return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };
 }

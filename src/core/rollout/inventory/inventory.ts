@@ -41,8 +41,8 @@ export interface InventoryWorkload {
   readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */
   readonly outsideMesh: boolean;
-  /** Its template has the ambient mode, and an injector still selects its pods. Snapshots do not have this field. */
-  readonly hasAmbientProxy?: true;
+  /** It has the ambient mode, and an injector still selects its pods. Snapshots do not have this field. */
+  readonly hasAmbientProxy?: boolean;
   /** terminationGracePeriodSeconds of its pods. */
   readonly graceSeconds?: number;
 }
