@@ -96,6 +96,10 @@ export function serverUrlOf(config: KubeConfig, context: string | undefined): UR
   const cluster = config.getCurrentCluster();
   if (cluster === null)
     throw new UsageError('the kubeconfig has no current context with a cluster', { hint: `set --context; ${known}` });
+  return urlOf(cluster);
+}
+
+function urlOf(cluster: { readonly server: string; readonly skipTLSVerify: boolean }): URL {
   // kubectl also accepts HOST:PORT.
   if (/^[^/@]+:\d+$/.test(cluster.server)) Object.assign(cluster, { server: `https://${cluster.server}` });
   const { server, skipTLSVerify } = cluster;
