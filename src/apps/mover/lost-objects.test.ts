@@ -42,3 +42,25 @@ for (const [what, labels, version, lost] of rows)
       lost.map((kind) => `shop/${kind}/x`),
     );
   });
+
+const many = (count: number, pattern: (index: number) => string) => Array.from({ length: count }, (_, i) => pattern(i));
+const unknown = /check whether/;
+const costly: readonly (readonly [what: string, patterns: readonly string[], message: RegExp])[] = [
+  ['3000 patches and their copy', [...many(3000, () => '25'), '26'], /^$/],
+  ['short repetitions', ['^1\\.25\\.\\d{1,3}$'], /does not apply/],
+  ['long repetitions', ['(a|b){1000}'.repeat(90)], unknown],
+  ['a large range of characters', ['(?i)[B-\\x{1E942}]'], unknown],
+  ['a long pattern', ['a'.repeat(2000)], unknown],
+  ['100 patterns', many(100, (i) => `x${i}`), /^$/],
+  ['101 patterns', many(101, (i) => `x${i}`), unknown],
+];
+for (const [what, patterns, message] of costly)
+  test(`an EnvoyFilter with ${what} is checked in a short time`, () => {
+    const configPatches = patterns.map((proxyVersion) => ({ match: { proxy: { proxyVersion } } }));
+    const filter = { ...named('networking.istio.io/v1alpha3', 'EnvoyFilter'), spec: { configPatches } };
+    const place = { namespace: 'shop', selecting: selectingOf(filter) };
+    const start = process.cpuUsage();
+    const found = lostObjects(podWith(old), { revision: 'b-2', image: 'proxyv2:1.26.0' }, place);
+    assert.ok(process.cpuUsage(start).user < 2e6);
+    assert.match(found.map((each) => each.message).join(), message);
+  });

@@ -2,8 +2,10 @@
 
 /** Such as `1.26.0`. Undefined for tags of other products, which have other versions: 2.6 of OpenShift contains Istio 1.20. */
 export function versionOfImage(image: string): string | undefined {
+  // Registries accept no longer names. The owner of a pod can write any text.
+  if (image.length > 512) return undefined;
   const [reference = ''] = image.split('@');
-  const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?[^/]*$/.exec(reference) ?? [];
+  const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?[^/:]*$/.exec(reference) ?? [];
   return minor === undefined ? undefined : `1.${minor}.${patch}`;
 }
 

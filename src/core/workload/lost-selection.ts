@@ -23,7 +23,8 @@ export interface ChangedPods {
 export interface ProxyVersions {
   /** Undefined: unknown. */
   readonly versionOf: (revision: string) => string | undefined;
-  readonly matches: (pattern: string, version: string) => boolean;
+  /** Undefined if the pattern is too large, or the namespace of its object has too many. */
+  readonly matches: (pattern: string, version: string, namespace: string | undefined) => boolean | undefined;
 }
 
 export interface LostSelection<S extends Selecting, P extends ChangedPods> {
@@ -39,10 +40,11 @@ export function lostSelections<S extends Selecting, P extends ChangedPods>(
   versions: ProxyVersions,
 ): readonly LostSelection<S, P>[] {
   const filters = new Set<string>();
+  const others: Others = { versions, stemsOf: stemFinder(all, versions) };
   return all.flatMap((selecting) => {
     const filter = `${selecting.namespace}/${selecting.name}`;
     if (selecting.versions !== undefined && filters.has(filter)) return [];
-    const pods = changed.find((each) => losesPods(selecting, each, { all, versions }));
+    const pods = changed.find((each) => losesPods(selecting, each, others));
     if (pods === undefined) return [];
     if (selecting.versions !== undefined) filters.add(filter);
     return [{ selecting, pods }];
@@ -67,8 +69,28 @@ function isOfRoot({ isInRoot, namespace }: Selecting): boolean {
 }
 
 interface Others {
-  readonly all: readonly Selecting[];
   readonly versions: ProxyVersions;
+  /** The stems of the objects with this purpose that select the pods after the change, or with `oldRevision` before it. */
+  readonly stemsOf: (purpose: string, pods: ChangedPods, oldRevision?: string) => ReadonlySet<string>;
+}
+
+/** Keeps its results, because one EnvoyFilter can have thousands of patches with the same purpose. */
+function stemFinder(all: readonly Selecting[], versions: ProxyVersions): Others['stemsOf'] {
+  const known = new Map<ChangedPods, Map<string, ReadonlySet<string>>>();
+  let byPurpose: ReadonlyMap<string | undefined, readonly Selecting[]> | undefined;
+  const find: Others['stemsOf'] = (purpose, pods, oldRevision) => {
+    byPurpose ??= Map.groupBy(all, purposeOf);
+    const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
+    const similar = byPurpose.get(purpose) ?? [];
+    return new Set(similar.filter((one) => selects(withRevisions(one, pods, versions), labels)).map(stemOf));
+  };
+  return (purpose, pods, oldRevision) => {
+    const ofPods = known.get(pods) ?? new Map<string, ReadonlySet<string>>();
+    const key = JSON.stringify([purpose, oldRevision]);
+    const stems = ofPods.get(key) ?? find(purpose, pods, oldRevision);
+    known.set(pods, ofPods.set(key, stems));
+    return stems;
+  };
 }
 
 function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boolean {
@@ -80,16 +102,14 @@ function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boo
  * A copy of the configuration for the new revision replaces the one for the old revision. Its name differs only in numbers. Other names
  * count if the pods get as many objects as they lose.
  */
-function isReplaced(selecting: Selecting, pods: ChangedPods, { all, versions }: Others): boolean {
+function isReplaced(selecting: Selecting, pods: ChangedPods, { stemsOf }: Others): boolean {
   const purpose = purposeOf(selecting);
   if (purpose === undefined) return false;
-  const similar = all.filter((one) => purposeOf(one) === purpose);
-  const stemsWith = (labels: Labels): ReadonlySet<string> =>
-    new Set(similar.filter((one) => selects(withRevisions(one, pods, versions), labels)).map(stemOf));
-  const after = stemsWith(pods.after);
+  const after = stemsOf(purpose, pods);
   if (after.has(stemOf(selecting))) return true;
   // Pods without the label are assumed to have had the revision of this object.
-  const before = stemsWith({ [revisionKey]: selecting.selector.matchLabels?.[revisionKey] ?? '', ...pods.before });
+  const revision = pods.before[revisionKey] ?? selecting.selector.matchLabels?.[revisionKey] ?? '';
+  const before = stemsOf(purpose, pods, revision);
   return before.size > 0 && after.size >= before.size;
 }
 
@@ -103,16 +123,16 @@ function purposeOf({ path, versions, kind, namespace }: Selecting): string | und
   return path === boundPath ? `${namespace} ${kind}` : undefined;
 }
 
-/** The selector of a patch for some versions, with the revisions that have them. An unknown old version counts as one of them. */
+/** The selector of a patch for some versions, with the revisions that have them. If that is unknown, only the old revision counts. */
 function withRevisions(
-  { selector, versions: wanted }: Selecting,
+  { selector, namespace, versions: wanted }: Selecting,
   { before, after }: ChangedPods,
   { versionOf, matches }: ProxyVersions,
 ): Selector {
   if (wanted === undefined) return selector;
   const has = (revision = '', unknown: boolean): boolean => {
     const version = versionOf(revision);
-    return version === undefined ? unknown : matches(wanted.pattern, version);
+    return version === undefined ? unknown : (matches(wanted.pattern, version, namespace) ?? unknown);
   };
   const [old, now] = [before[revisionKey], after[revisionKey]];
   const values = [...(has(old, true) ? [old ?? ''] : []), ...(has(now, false) ? [now ?? ''] : [])];

@@ -64,7 +64,8 @@ export function lostProblem(
   const { path, kind, name, namespace, versions: wanted } = selecting;
   const place = { severity: 'warning', path: `${namespace}/${kind}/${name}` } as const;
   if (wanted !== undefined) {
-    const isKnown = versions.versionOf(after[revisionKey] ?? '') !== undefined;
+    const version = versions.versionOf(after[revisionKey] ?? '');
+    const isKnown = version !== undefined && versions.matches(wanted.pattern, version, namespace) !== undefined;
     const result = isKnown ? `, so the patch does not apply to ${pods}` : `: check whether this includes ${pods}`;
     const message = `it has a patch only for proxies whose version matches ${wanted.pattern}${result}`;
     return { ...place, code: 'config-loses-pods', message, hint: 'add a patch for the version of these pods' };

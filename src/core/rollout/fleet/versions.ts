@@ -3,6 +3,9 @@ import { containsMatch } from '../../formats/pattern/index.ts';
 import { type ProxyVersions, versionOfImage, versionOfRevision } from '../../workload/index.ts';
 import type { Fleet } from './fleet.ts';
 
+/** For each namespace, because its owner can write any number of patterns, and each takes about 1 ms to compile. */
+const maxPatterns = 100;
+
 /**
  * The version of a revision comes from the image of its control plane, from its image in fairway.yml, or else from its name.
  * @param fleet undefined without fairway.yml
@@ -12,12 +15,16 @@ export function proxyVersions(
   fleet: Pick<Fleet, 'revisions'> | undefined,
   images: ReadonlyMap<string, string> = new Map(),
 ): ProxyVersions {
-  const known = new Map<string, boolean>();
+  const known = new Map<string, boolean | undefined>();
+  const byNamespace = new Map<string | undefined, Set<string>>();
   return {
     versionOf: (revision) =>
       versionOfImage(images.get(revision) ?? fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
       versionOfRevision(revision),
-    matches: (pattern, version) => {
+    matches: (pattern, version, namespace) => {
+      const patterns = byNamespace.get(namespace) ?? new Set();
+      if (patterns.size >= maxPatterns && !patterns.has(pattern)) return undefined;
+      byNamespace.set(namespace, patterns.add(pattern));
       const key = `${version} ${pattern}`;
       const found = known.get(key) ?? containsMatch(pattern, version);
       known.set(key, found);
