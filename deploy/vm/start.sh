@@ -13,12 +13,22 @@ ln -sfn /var/run/secrets/tokens var/run/secrets/tokens
 ln -sfn /var/run/secrets/istio var/run/secrets/istio
 export GRPC_XDS_BOOTSTRAP="$PWD/grpc-bootstrap.json"
 
+# The machine keeps the address and the names that istio-start.sh of Istio's package gives it.
+export INSTANCE_IP="${ISTIO_SVC_IP:-${INSTANCE_IP:-}}" POD_NAME="${POD_NAME:-$(uname -n | cut -d . -f 1)}"
+export POD_NAMESPACE="${ISTIO_NAMESPACE:-${POD_NAMESPACE:-default}}"
+service=${ISTIO_SERVICE:-rawvm}
+
 address=$(cat "$version/discovery-address")
+# istioctl writes the istiod of one revision into CA_ADDR. A trial could not reach another CA.
+case ${CA_ADDR:-istiod} in
+  istiod* | "$address") ;;
+  *) echo "warning: CA_ADDR=$CA_ADDR is ignored: the proxy gets its certificate from $address" >&2 ;;
+esac
 export CA_ADDR="$address" CA_ROOT_CA="$version/root-cert.pem" XDS_ROOT_CA="$version/root-cert.pem"
 export ISTIO_BOOTSTRAP="$version/bootstrap.json"
 # The old and the new agent share the status port and the DNS port. mxagent checks each agent on a port of its own.
 export FAIRWAY_PRIVATE_STATUS_PORT="$PROXY_STATUS_PORT"
-export PROXY_CONFIG="{discoveryAddress: '$address', binaryPath: '$version/envoy', configPath: '$PWD/config', drainDuration: ${PROXY_DRAIN:-10s}, proxyAdminPort: $PROXY_ADMIN_PORT}"
+export PROXY_CONFIG="{serviceCluster: '$service', discoveryAddress: '$address', binaryPath: '$version/envoy', configPath: '$PWD/config', drainDuration: ${PROXY_DRAIN:-10s}, proxyAdminPort: $PROXY_ADMIN_PORT}"
 
 # While it starts, another proxy serves. So the machine must not become unhealthy, which would remove it from its Services.
 export FAIRWAY_HEALTH_AFTER_READY=true
@@ -31,5 +41,11 @@ export MINIMUM_DRAIN_DURATION="${PROXY_DRAIN:-10s}" FAIRWAY_DRAIN_DEADLINE="${PR
 # Empty variables also override `proxyMetadata` in the mesh configuration.
 [ "${PROXY_TRIAL:-false}" = false ] || export ISTIO_META_AUTO_REGISTER_GROUP= ISTIO_META_WORKLOAD_ENTRY=
 
+# With TPROXY, Envoy opens transparent sockets.
+capabilities=
+[ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || capabilities='--inh-caps +net_admin --ambient-caps +net_admin'
+
 chown -R "$user:" .
-exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$version/agent" proxy sidecar
+# The flags are split at spaces, but are not patterns of files.
+set -f
+exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups $capabilities "$version/agent" proxy sidecar ${ISTIO_AGENT_FLAGS:-}

@@ -15,7 +15,11 @@ export interface Running {
   readonly isDraining?: boolean;
 }
 
-const recordPath = (folders: Folders, slot: number): string => `${slotPath(folders, slot)}/proxy.json`;
+/** Outside the slot's folder, which belongs to the proxy's user. */
+const recordPath = (folders: Folders, slot: number): string => `${slotPath(folders, slot)}.json`;
+
+/** Where older daemons wrote the file. */
+const oldRecordPath = (folders: Folders, slot: number): string => `${slotPath(folders, slot)}/proxy.json`;
 
 export function findRunning(host: Host, folders: Folders): readonly Running[] {
   return readRecords(host, folders).filter((proxy) => isRunning(host, proxy));
@@ -28,7 +32,8 @@ export function findLastSlot(host: Host, folders: Folders): number {
 
 function readRecords(host: Host, folders: Folders): readonly Running[] {
   return slots.flatMap((slot) => {
-    const record = parseObject(host.files.read(recordPath(folders, slot)) ?? '');
+    const text = host.files.read(recordPath(folders, slot)) ?? host.files.read(oldRecordPath(folders, slot));
+    const record = parseObject(text ?? '');
     const running = { ...asObject(record), slot } as unknown as Running;
     return record === undefined ? [] : [running];
   });
@@ -46,12 +51,12 @@ export function markDraining({ files }: Host, folders: Folders, proxy: Running):
 
 /**
  * The shell writes the file before it becomes the proxy, so that the next daemon finds the proxy even if this one is
- * killed at the same time.
+ * killed at the same time. The folder is new, because root would follow links that the last proxy has left in it.
  */
-const script = `mkdir -p "$PROXY_FOLDER" && cd "$PROXY_FOLDER" || exit
+const script = `rm -rf "$PROXY_FOLDER" && mkdir -p "$PROXY_FOLDER" && cd "$PROXY_FOLDER" || exit
 read -r stat < /proc/$$/stat
 ticks=$(echo "\${stat##*) }" | cut -d ' ' -f 20)
-echo "{\\"revision\\":\\"$PROXY_REVISION\\",\\"pid\\":$$,\\"startTicks\\":$ticks}" > proxy.json
+echo "{\\"revision\\":\\"$PROXY_REVISION\\",\\"pid\\":$$,\\"startTicks\\":$ticks}" > "$PROXY_FOLDER.json"
 exec "$0"`;
 
 /** Starts a proxy that continues when the daemon ends. Undefined if it cannot be started. */

@@ -57,7 +57,7 @@ export class Trial {
     const endRelay = await serveControlPlane(host, folders, revision);
     const flags = ['--state-folder', folders.state, '--run-folder', folders.run];
     const { status, stdout, stderr } = await host.processes.run('/bin/sh', [
-      ...inFolder(folders),
+      ...inNewFolder(folders),
       'unshare',
       ...namespaces,
       ...self,
@@ -70,6 +70,11 @@ export class Trial {
     log('warn', 'the trial failed', { revision, output: `${stdout}${stderr}`.slice(-4000) });
     return stderr.trim().split('\n').at(-1) ?? '';
   }
+}
+
+/** The folder is new, because root would follow links that the last trial has left in it. */
+function inNewFolder(folders: Folders): readonly string[] {
+  return ['-c', 'rm -rf "$0" && exec /bin/sh "$@"', slotPath(folders, trialSlot), ...inFolder(folders)];
 }
 
 /** Arguments of a shell that runs a command in the trial's folder. `stop` finds the processes by that folder. */

@@ -1,0 +1,60 @@
+// The shell scripts that start a proxy, with stubs for the programs that need root.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { hostname, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { fakeHost } from '../testing/fake-host.ts';
+import { findLastSlot, startProxy } from './running.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'fairway-scripts-'));
+after(() => rmSync(folder, { recursive: true }));
+cpSync('deploy/vm', folder, { recursive: true });
+writeFileSync(join(folder, 'discovery-address'), 'mesh.test:15012\n');
+const stubs = { chown: '', sysctl: 'exit 1', setpriv: 'env; echo "$@"', agent: 'echo "$@"' };
+for (const [name, text] of Object.entries(stubs))
+  writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+
+const ports = { PROXY_STATUS_PORT: '1', PROXY_ADMIN_PORT: '2', PROXY_REPORT_PORT: '3' };
+const rows: readonly (readonly [script: string, env: Readonly<Record<string, string>>, output: RegExp])[] = [
+  ['start.sh', { ISTIO_SVC_IP: '203.0.113.7' }, /^INSTANCE_IP=203\.0\.113\.7$/m],
+  ['start.sh', {}, new RegExp(`^POD_NAME=${hostname().split('.')[0]}$`, 'm')],
+  ['start.sh', { ISTIO_NAMESPACE: 'shop' }, /^POD_NAMESPACE=shop$/m],
+  ['start.sh', { ISTIO_SERVICE: 'vm.shop' }, /serviceCluster: 'vm\.shop'/],
+  ['start.sh', { ISTIO_AGENT_FLAGS: '--proxyLogLevel debug' }, /proxy sidecar --proxyLogLevel debug$/m],
+  ['start.sh', { ISTIO_INBOUND_INTERCEPTION_MODE: 'TPROXY' }, /--ambient-caps \+net_admin/],
+  ['start.sh', { CA_ADDR: 'istiod-1-25-2.istio-system.svc:15012' }, /^(?!warning)[^]*CA_ADDR=mesh\.test/],
+  ['start.sh', { CA_ADDR: 'ca.test:443' }, /^warning: CA_ADDR=ca\.test:443 is ignored/],
+  ['intercept.sh', {}, /^warning: .*Linux 5\.14.*\nistio-iptables/],
+  ['intercept.sh', { ISTIO_CUSTOM_IP_TABLES: 'true' }, /^warning: .*\n$/],
+];
+for (const [script, given, output] of rows)
+  test(`${script} with ${JSON.stringify(given)} prints ${output}`, () => {
+    const env = { PATH: `${folder}:${process.env['PATH']}`, ENVOY_USER: 'root', ...ports, ...given };
+    const cwd = mkdtempSync(join(folder, 'slot-'));
+    const { status, stdout, stderr } = spawnSync('/bin/sh', [join(folder, script)], { cwd, env, encoding: 'utf8' });
+    assert.equal(status, 0, stderr);
+    assert.match(`${stderr}${stdout}`, output);
+  });
+
+test('a proxy starts in an empty folder, and a link of the last one is not followed', () => {
+  const [run, other] = [join(folder, 'run'), join(folder, 'other')];
+  mkdirSync(join(run, '0'), { recursive: true });
+  writeFileSync(other, 'kept');
+  symlinkSync(other, join(run, '0/proxy.json'));
+  const fake = fakeHost({});
+  const spawn: typeof fake.processes.spawn = (program) => {
+    spawnSync(program.path, program.args, { env: { ...process.env, ...program.env } });
+    return fake.processes.spawn(program);
+  };
+  startProxy({ ...fake, processes: { ...fake.processes, spawn } }, { state: folder, run }, 'a', 0);
+  assert.deepEqual([readFileSync(other, 'utf8'), readdirSync(join(run, '0'))], ['kept', []]);
+  assert.match(readFileSync(join(run, '0.json'), 'utf8'), /"revision":"a"/);
+});
+
+test('the file of an older daemon counts only while its slot has no other', () => {
+  const [first, second, third] = ['{"startTicks":1}', '{"startTicks":2}', '{"startTicks":3}'];
+  const files = { '/run/1.json': first, '/run/1/proxy.json': third, '/run/2/proxy.json': second };
+  assert.equal(findLastSlot(fakeHost({ files }), { state: '/state', run: '/run' }), 2);
+});
