@@ -36,11 +36,11 @@ export async function buildArtifact({ revision, platform, from, out }: BuildFlag
   }
 }
 
-/** Only of the files that core checks, because it needs their content. */
+/** One file at a time, because a folder can have more files than a process may open. */
 async function readStarts(entries: readonly SourceEntry[]): Promise<ReadonlyMap<string, SourceFile>> {
-  const required: ReadonlySet<string> = new Set(Object.values(artifactFiles));
-  const files = entries.filter(({ name, type }) => type === 'file' && required.has(name));
-  return new Map(await Promise.all(files.map(async (file) => [file.name, await readStart(file)] as const)));
+  const starts = new Map<string, SourceFile>();
+  for (const entry of entries) if (entry.type === 'file') starts.set(entry.name, await readStart(entry));
+  return starts;
 }
 
 function entryProblems(entries: readonly SourceEntry[], folder: string): readonly Problem[] {

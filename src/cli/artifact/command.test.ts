@@ -77,6 +77,19 @@ test('every problem of a folder is reported, and nothing is written', async () =
   assert.equal(existsSync(join(folder, 'artifacts')), false);
 });
 
+test('a private key or a token in any file is an error', async () => {
+  const folder = copy();
+  const key = '-----BEGIN EC PRIVATE KEY-----\nMHc\n';
+  writeFileSync(join(folder, 'files/key.pem'), key);
+  writeFileSync(join(folder, 'files/root-cert.pem'), `-----BEGIN CERTIFICATE-----\n${key}`);
+  writeFileSync(join(folder, 'files/istio-token'), 'eyJhbGc.eyJzdWI.c2ln\n');
+  const { code, stderr } = await run(buildLine, folder);
+  assert.equal(code, 2);
+  assert.match(stderr, /key\.pem: error: the file contains a private key/);
+  assert.match(stderr, /root-cert\.pem: error: the file contains a private key/);
+  assert.match(stderr, /istio-token: error: the file contains a token/);
+});
+
 test('another artifact of a published revision needs --replace', async () => {
   const folder = copy();
   writeFileSync(join(folder, 'files/bootstrap.json'), '{"new": true}');

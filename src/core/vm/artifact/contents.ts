@@ -32,13 +32,27 @@ export function contentProblems(
   files: ReadonlyMap<string, SourceFile>,
   { folder, platform }: { readonly folder: string; readonly platform: Platform },
 ): readonly Problem[] {
-  return purposes.flatMap(([name, purpose]) => {
+  const ofRequired = purposes.flatMap(([name, purpose]) => {
     const file = files.get(name);
     const found = file === undefined ? ['the file is missing', `it is ${purpose}`] : problemOf(name, file, platform);
     if (found === undefined) return [];
     const [message = '', hint = ''] = found;
     return [{ code: 'artifact-invalid', severity: 'error' as const, file: `${folder}/${name}`, message, hint }];
   });
+  return [...ofRequired, ...Array.from(files).flatMap(([name, file]) => secretProblems(`${folder}/${name}`, file))];
+}
+
+const secrets: readonly (readonly [what: string, pattern: RegExp])[] = [
+  ['a private key', /^-----BEGIN [A-Z ]*PRIVATE KEY-----/m],
+  ['a token', /^eyJ[\w-]+\.[\w-]+\.[\w-]+\s*$/],
+];
+
+function secretProblems(file: string, { start }: SourceFile): readonly Problem[] {
+  const text = decodeUtf8(start);
+  const [what] = secrets.find(([, pattern]) => pattern.test(text)) ?? [];
+  if (what === undefined) return [];
+  const hint = 'remove it, because machines read the store without a login';
+  return [{ code: 'artifact-invalid', severity: 'error', file, message: `the file contains ${what}`, hint }];
 }
 
 /** What is wrong with a file, and the way out. */
