@@ -57,6 +57,22 @@ test('revision check: nothing uses the revision', async () => {
   assert.deepEqual([unknown.code, /no cluster has a revision 1-24-0/.test(unknown.stderr)], [2, true]);
 });
 
+test('revision check: the revision default is known while its injector is switched off', async () => {
+  const never = { matchLabels: { 'istio.io/deactivated': 'never-match' } };
+  const clientConfig = { service: { name: 'istiod', namespace: 'istio-system' } };
+  const off = {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'MutatingWebhookConfiguration',
+    metadata: { name: 'istio-sidecar-injector', labels: { 'istio.io/rev': 'default' } },
+    webhooks: [
+      { name: 'rev.sidecar-injector.istio.io', clientConfig, namespaceSelector: never, objectSelector: never },
+    ],
+  };
+  const others = [namespace('shop'), pod('shop/web-0', 'StatefulSet/web', '1-25-2')];
+  const { code, stderr } = await check('default', ...injectors, off, ...others);
+  assert.equal(code, 0, stderr);
+});
+
 test('revision check: a namespace without workloads uses the revision of its label', async () => {
   const [injector = {}] = injectors;
   const label = { 'istio.io/rev': '1-25-2' };

@@ -46,7 +46,11 @@ export async function reportUses(
   io: Io,
 ): Promise<boolean> {
   const isKnown = clusters.some(
-    ({ inventory, fleet }) => inventory.revisions.has(revision) || fleet.revisions?.has(revision) === true,
+    ({ inventory, fleet, webhooks = [] }) =>
+      inventory.revisions.has(revision) ||
+      fleet.revisions?.has(revision) === true ||
+      // istioctl switches the injector of the revision `default` off when it moves the tag `default`.
+      webhooks.some(({ service }) => service === (revision === 'default' ? 'istiod' : `istiod-${revision}`)),
   );
   const uses = usesOf(revision, clusters);
   if (!isKnown && uses.length === 0 && unreachable.length === 0)
