@@ -75,6 +75,7 @@ export {
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { holdSleepSeconds, shortDrain } from './short-drain.ts';
+export { sleepActionMinor } from './sleep-action.ts';
 export {
   type Controller,
   controllersAbove,

@@ -111,6 +111,8 @@ const rows: readonly (readonly [text: string, ...problems: (readonly [at: string
   ['lifecycle: {preStop: {exec: {command: sleep 30}}}\n', ['1:39', /array/]],
   ['lifecycle: {preStop: {sleep: 30}}\n', ['1:30', /object/]],
   ['lifecycle: {preStop: {sleep: {seconds: 3}, exec: {command: [ls]}}}\n', ['1:22', /only one/]],
+  ['lifecycle: {preStop: {sleep: {seconds: 3}}}\nkubernetes: "1.29"\n', ['1:30', /1\.29 has no sleep action/]],
+  ['lifecycle: {preStop: {sleep: {seconds: 3}}}\nkubernetes: "1.30"\n'],
   ['lifecycle: {exitOnZero: request}\n', ['1:25', /did you mean requests/]],
   ['lifecycle: {exitOnZero: true}\n', ['1:25', /requests/]],
   ['lifecycle: {exitOnZero: off, exitOnZeroActiveConnections: true}\n', ['1:30', /keep exitOnZero/]],

@@ -16,6 +16,7 @@ import {
 import { InvariantError, type Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { revisionNameProblem } from '../../std/revision-name.ts';
+import { sleepActionMinor } from '../../workload/index.ts';
 import {
   defaultFleet,
   type Fleet,
@@ -47,7 +48,7 @@ export function parseFleet(text: string, named: Named = {}): Parsed<Fleet> {
     const located = { code: 'fleet-invalid', keysAt, ...named };
     return parsed<Fleet>(undefined, [...problems, ...issueProblems(root, checked.error.issues, located)]);
   }
-  const found = [...namedProblems(root, named), ...duplicateProblems(root, named)];
+  const found = [...namedProblems(root, named), ...duplicateProblems(root, named), ...sleepProblems(root, named)];
   const all = [...problems, ...found];
   if (found.some(({ severity }) => severity !== 'warning')) return parsed<Fleet>(undefined, all);
   return parsed({ ...fleetOf(checked.data), bucketReferences: bucketReferences(root, named) }, all);
@@ -115,6 +116,17 @@ function exitProblems(root: SpecNode, named: Named): Problem[] {
   if (older === undefined || !keys.some(({ text }) => text === 'exitOnZero')) return [];
   const message = 'exitOnZero and exitOnZeroActiveConnections set the same thing';
   return [problemAt(older, { code: 'fleet-invalid', message, hint: 'keep exitOnZero' }, named)];
+}
+
+function sleepProblems(root: SpecNode, named: Named): Problem[] {
+  const version = textOf(root, 'kubernetes');
+  if (version === undefined || Number(version.slice('1.'.length)) >= sleepActionMinor) return [];
+  return ['preStop', 'postStart'].flatMap((hook) => {
+    const sleep = entryOf(entryOf(entryOf(root, 'lifecycle'), hook), 'sleep');
+    const message = `Kubernetes ${version} has no sleep action, so it rejects pods with this hook`;
+    const problem = { severity: 'warning', code: 'hook-kubernetes', message, hint: 'use exec' } as const;
+    return sleep === undefined ? [] : [problemAt(sleep, problem, named)];
+  });
 }
 
 function patternProblems(node: SpecNode, text: string, named: Named): Problem[] {

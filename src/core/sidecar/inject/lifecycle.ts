@@ -3,7 +3,7 @@
 
 import { formatDuration } from '../../std/duration.ts';
 import { type JsonObject, objectAt, sameJson, textAt } from '../../std/json.ts';
-import { holdSleepSeconds } from '../../workload/index.ts';
+import { holdSleepSeconds, sleepActionMinor } from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
 import { agentName, supports } from './agent-version.ts';
 import { findProxy } from './container.ts';
@@ -46,6 +46,9 @@ export function setLifecycle(pod: JsonObject, input: LifecycleInput): readonly s
       'the proxy has its own postStart hook: holding the application until the proxy is ready has no effect',
     );
   }
+  const { kubernetesMinor = sleepActionMinor } = input.options;
+  if (kubernetesMinor < sleepActionMinor && (made.preStop?.['sleep'] ?? made.postStart?.['sleep']) !== undefined)
+    warnings.push(`Kubernetes 1.${kubernetesMinor} has no sleep action, so it rejects the proxy's hook: use exec`);
   write(proxy, hooks);
   return warnings;
 }
@@ -130,7 +133,7 @@ function drainHook(proxy: JsonObject, port: number, warnings: string[]): Hooks {
 }
 
 function sleepHook(minor: number | undefined): JsonObject {
-  if (minor === undefined || minor >= 30) return { sleep: { seconds: holdSleepSeconds } };
+  if (minor === undefined || minor >= sleepActionMinor) return { sleep: { seconds: holdSleepSeconds } };
   return { exec: { command: ['/bin/sh', '-c', `sleep ${holdSleepSeconds}`] } };
 }
 

@@ -10,6 +10,7 @@ import {
   pinnedImage,
   revisionKey,
   shortDrain,
+  sleepActionMinor,
 } from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
@@ -39,7 +40,6 @@ export interface ShutdownGuardOptions {
 }
 
 const [shortestSeconds, longestSeconds] = [5, 15];
-const firstMinor = 30;
 const defaultGraceSeconds = 30;
 const jobs: ReadonlySet<string> = new Set(['Job', 'CronJob']);
 
@@ -58,7 +58,7 @@ export function shutdownGuard(options: ShutdownGuardOptions): Mutator {
 }
 
 function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
-  const { labelsOf = () => undefined, kubernetesMinor = firstMinor } = options;
+  const { labelsOf = () => undefined, kubernetesMinor = sleepActionMinor } = options;
   const outside = outsideMesh(subject, labelsOf);
   if (outside !== undefined) return outside;
   if (endsByItself(subject)) return skips('guard-job', `a ${subject.kind} serves no requests`);
@@ -73,8 +73,8 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   }
   if (graceOf(subject) <= shortestSeconds)
     return skips('guard-grace', `a grace period of ${graceOf(subject)} s is meant to be short`);
-  if (kubernetesMinor < firstMinor) {
-    const message = `Kubernetes 1.${kubernetesMinor} has no sleep action (1.${firstMinor} has): requests may be lost at the end of a pod`;
+  if (kubernetesMinor < sleepActionMinor) {
+    const message = `Kubernetes 1.${kubernetesMinor} has no sleep action (1.${sleepActionMinor} has): requests may be lost at the end of a pod`;
     return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
   }
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
