@@ -111,6 +111,43 @@ for (const [flag, text, stdin, address] of [
     assert.ok(env.get('PROXY_CONFIG')?.includes(`"discoveryAddress":"${address}"`));
   });
 
+const valuesRows: readonly (readonly [own: string, flags: string[], stdin: string, code: number, output: RegExp])[] = [
+  ['1-25-2', [], unlabelled, 0, /"revision":"1-25-2"[^]*istiod-1-25-2/],
+  ['1-25-2', [], pod(), 0, /"revision":"1-25-2"/],
+  ['', [], unlabelled, 0, /"revision":"default"/],
+  ['1-26-0', [], pod(), 2, /values are those of revision 1-26-0, not of 1-25-2/],
+  ['', [], pod(), 2, /values are those of revision default, not of 1-25-2/],
+  ['1-26-0', ['--revision', '1-25-2'], unlabelled, 2, /values are those of revision 1-26-0, not of 1-25-2/],
+  ['1-26-0', ['--revision', '1-26-0'], pod(), 0, /"revision":"1-26-0"/],
+];
+for (const [revision, flags, stdin, expected, output] of valuesRows)
+  test(`the values of revision "${revision}" with [${flags}] give ${output}`, async () => {
+    const template = put('own.txt', 'metadata: {labels: {to: "{{ .ProxyConfig.DiscoveryAddress }}"}}\n');
+    const files = ['--template', template, '--values', put('own.json', JSON.stringify({ revision }))];
+    const { code, stdout, stderr } = await capture(['inject', ...files, ...flags, '-'], { stdin, cwd: folder });
+    assert.equal(code, expected, stderr);
+    assert.match(`${stdout}${stderr}`, output);
+  });
+
+for (const [service, stdin, warns] of [
+  ['istiod-1-25-2', pod(), false],
+  ['istiod-1-26-0', pod(), true],
+  ['istiod', pod(), true],
+  ['istiod-1-25-2', unlabelled, true],
+  ['gateway', pod(), false],
+] as const)
+  test(`the Service ${service} in --mesh-config is ${warns ? 'a' : 'no'} warning for ${stdin === unlabelled ? 'default' : '1-25-2'}`, async () => {
+    const mesh = put('service.yml', `defaultConfig: {discoveryAddress: "${service}.istio-system.svc:15012"}`);
+    const { stderr } = await capture(['inject', ...image, '--mesh-config', mesh, '-'], { stdin, cwd: folder });
+    assert.equal(/warning: .* the control plane of another revision/.test(stderr), warns, stderr);
+  });
+
+test('a sleep hook of fairway.yml is a warning before Kubernetes 1.30', async () => {
+  const fleet = put('sleep.yml', 'kubernetes: "1.28"\nlifecycle: {preStop: {sleep: {seconds: 3}}}\n');
+  const { stderr } = await capture(['inject', ...image, '--fleet', fleet, '-'], { stdin: pod(), cwd: folder });
+  assert.match(stderr, /warning: .*Kubernetes 1\.28 has no sleep action/);
+});
+
 test('-o json and -o yaml convert every document', async () => {
   const stdin = `${service}---\n${pod()}`;
   const json = await capture(['inject', ...image, '-o', 'json', '-'], { stdin, cwd: folder });

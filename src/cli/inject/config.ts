@@ -102,7 +102,7 @@ function withDiscovery(meshText: string, discoveryAddress: string): string {
   return JSON.stringify({ ...mesh, [key]: { ...proxyConfig, discoveryAddress } });
 }
 
-function discoveryOf(revision: string, fleet: Fleet | undefined): string {
+export function discoveryOf(revision: string, fleet: Fleet | undefined): string {
   const suffix = revision === '' || revision === 'default' ? '' : `-${revision}`;
   return fleet?.revisions?.get(revisionName(revision))?.discoveryAddress ?? `istiod${suffix}.istio-system.svc:15012`;
 }

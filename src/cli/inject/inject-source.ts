@@ -17,6 +17,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { asObject, type JsonValue, textAt, valueAt } from '../../core/std/json.ts';
 import { type KindTable, revisionKey, revisionName, templatePath } from '../../core/workload/index.ts';
 import type { Source } from '../mutate/sources.ts';
+import { discoveryOf } from './config.ts';
 import type { InjectFlags } from './flags.ts';
 import { refusalWarnings } from './namespace-rules.ts';
 import { isNative, lifecycleOf } from './proxy-settings.ts';
@@ -111,7 +112,11 @@ function injectObject(object: JsonObject, place: Place): JsonObject {
     result.warnings.forEach(warn);
     if (result.kind === 'skipped' || isRefused(object, place)) return object;
     state.counts.injected++;
-    [...otherLabel(object, state), ...refusalsOf(object, result.object, state)].forEach(warn);
+    [
+      ...otherLabel(object, state),
+      ...otherControlPlane(object, state),
+      ...refusalsOf(object, result.object, state),
+    ].forEach(warn);
     return result.object;
   } catch (error) {
     if (!(error instanceof InjectError)) throw error;
@@ -132,16 +137,39 @@ function excludedNamespace(object: JsonObject, { flags, fleet, kinds }: InjectSt
 }
 
 /** Reports a revision that `--revision` does not accept either. A workload without a label has the revision `default`. */
-function isRefused(object: JsonObject, { source, document, state: { flags, fleet, kinds, problems } }: Place): boolean {
-  const revision = flags.revision ?? revisionLabelOf(object, kinds) ?? '';
+function isRefused(object: JsonObject, { source, document, state }: Place): boolean {
+  const { flags, fleet, problems } = state;
+  const revision = revisionOf(object, state);
   // These two files name the control plane.
-  if (revision === '' && flags.template !== undefined && flags.meshConfig !== undefined) return false;
-  const trouble = revisionTrouble(revisionName(revision), fleet);
+  const isNamed = revision === '' && flags.template !== undefined && flags.meshConfig !== undefined;
+  const trouble =
+    otherValues(revision, state) ?? (isNamed ? undefined : revisionTrouble(revisionName(revision), fleet));
   if (trouble === undefined) return false;
   const message = `${nameOf(object)}: ${trouble.message}`;
   const more = revision === '' ? { hint: 'label the workload with fairway mutate first, or give --revision' } : {};
   problems.push({ ...trouble, ...more, severity: 'error', message, file: source.name, document });
   return true;
+}
+
+/** The proxy would use the control plane of the values, and its annotation would name another one. */
+function otherValues(revision: string, state: InjectState): Pick<Problem, 'code' | 'message' | 'hint'> | undefined {
+  const own = revisionName(revisionOfValues(revision, state));
+  if (own === revisionName(revision)) return undefined;
+  return {
+    code: 'inject-refused',
+    message: `the injector’s values are those of revision ${own}, not of ${revisionName(revision)}`,
+    hint: `give the files of that revision; if it is a revision tag for ${own}, give --revision ${own}`,
+  };
+}
+
+function otherControlPlane(object: JsonObject, state: InjectState): readonly string[] {
+  const revision = revisionOf(object, state);
+  const address = textAt(asObject(state.configOf(revision).mesh.config['defaultConfig']), 'discoveryAddress') ?? '';
+  const isIstiod = /^istiod[^.]*\.[^.]+\.svc\b/.test(address);
+  if (!isIstiod || address.split('.')[0] === discoveryOf(revision, state.fleet).split('.')[0]) return [];
+  return [
+    `the proxy of ${revisionName(revision)} uses ${address}, the control plane of another revision; give --mesh-config and --revision of the same revision`,
+  ];
 }
 
 /** At the creation of the pod, the webhook that the label selects replaces the proxy. */
@@ -169,7 +197,7 @@ function refusalsOf(
 
 function requestFor(object: JsonObject, state: InjectState): WorkloadRequest {
   const { flags, fleet, kinds, proxyConfigs } = state;
-  const revision = flags.revision ?? revisionLabelOf(object, kinds) ?? '';
+  const revision = revisionOf(object, state);
   return {
     config: state.configOf(revision),
     revision,
@@ -182,6 +210,15 @@ function requestFor(object: JsonObject, state: InjectState): WorkloadRequest {
     proxyConfigs,
     ...(flags.compliancePolicy === undefined ? {} : { compliancePolicy: flags.compliancePolicy }),
   };
+}
+
+function revisionOf(object: JsonObject, state: InjectState): string {
+  return state.flags.revision ?? revisionLabelOf(object, state.kinds) ?? revisionOfValues('', state);
+}
+
+/** Istio's chart writes its revision into the values. Values without one fit each revision. */
+function revisionOfValues(revision: string, { configOf }: InjectState): string {
+  return textAt(configOf(revision).values, 'revision') ?? revision;
 }
 
 /** The revision label of the object's pod template. */
