@@ -25,3 +25,6 @@ for (const [name, version] of names)
   test(`the version of the revision ${name}`, () => assert.equal(versionOfRevision(name), version));
 
 test('the minor version', () => assert.equal(minorOf('1.26.0'), 26));
+
+test('an image with a million versions before a slash does not block the program', () =>
+  assert.equal(versionOfImage(`a${':1.1'.repeat(1e6)}/proxyv2:1.26.0`), '1.26.0'));

@@ -3,7 +3,8 @@
 /** Such as `1.26.0`. Undefined for tags of other products, which have other versions: 2.6 of OpenShift contains Istio 1.20. */
 export function versionOfImage(image: string): string | undefined {
   const [reference = ''] = image.split('@');
-  const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?[^/]*$/.exec(reference) ?? [];
+  const name = reference.slice(reference.lastIndexOf('/') + 1);
+  const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?/.exec(name) ?? [];
   return minor === undefined ? undefined : `1.${minor}.${patch}`;
 }
 

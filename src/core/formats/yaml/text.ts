@@ -46,7 +46,7 @@ function skipIndent(text: string, from: number, max: number): number {
 }
 
 function chomp(body: string, lines: readonly string[], indicator: string | undefined): string {
-  const content = body.replace(/\n+$/, '');
+  const content = body.replace(/(?<!\n)\n+$/, '');
   const last = lines.findLastIndex((line) => line !== '');
   if (last < 0) return indicator === '+' ? '\n'.repeat(lines.length) : '';
   if (indicator === '-') return content;
@@ -105,7 +105,7 @@ export function quoted(reader: Reader): string {
 function foldQuoted(body: string): string {
   if (!body.includes('\n')) return body;
   // A backslash before a line end joins the lines without a space.
-  return body.replace(/(\\?)[ \t]*\r?\n((?:[ \t]*\r?\n)*)[ \t]*/g, (_all, joined: string, blanks: string) => {
+  return body.replace(/(\\|(?<![ \t]))[ \t]*\r?\n((?:[ \t]*\r?\n)*)[ \t]*/g, (_all, joined: string, blanks: string) => {
     const breaks = blanks.split('\n').length - 1;
     if (breaks > 0) return '\n'.repeat(breaks);
     return joined === '' ? ' ' : '';

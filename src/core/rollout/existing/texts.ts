@@ -81,7 +81,7 @@ function revisionLine([name, { discoveryAddress }]: readonly [string, InstalledR
 const special = /^(?:true|false|null|yes|no|on|off|y|n|\d{4}-\d\d?-\d\d?)$/;
 
 function scalar(text: string): string {
-  return /^[a-z0-9]*[a-z-][a-z0-9-]*$/.test(text) && !/^[\d-]+e|^-/.test(text) && !special.test(text)
+  return /^\d*[a-z-][a-z0-9-]*$/.test(text) && !/^[\d-]+e|^-/.test(text) && !special.test(text)
     ? text
     : JSON.stringify(text);
 }

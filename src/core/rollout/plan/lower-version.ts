@@ -10,7 +10,7 @@ import { compareRevisions } from '../spec/index.ts';
 export function isLowerVersion(revision: string, than: string, fleet: Pick<Fleet, 'revisions'> | undefined): boolean {
   const names = [revision, than];
   const versions = names.map(proxyVersions(fleet).versionOf);
-  return (orderOf(versions) || orderOf(names.map((name) => /\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
+  return (orderOf(versions) || orderOf(names.map((name) => /(?<!\d)\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
 }
 
 /** The direction in reports: by the versions, or else by the order of the names. */

@@ -34,7 +34,7 @@ export function asNewPod(pod: Pod, revision: string | undefined): object {
  * other image.
  */
 export function isFromSameRepository(pod: Pod): boolean {
-  const repositoryOf = (image = ''): string => image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');
+  const repositoryOf = (image = ''): string => image.replace(/@.*/s, '').replace(/:[^/:]*$/, '');
   const present = proxyOf(pod)?.image;
   return repositoryOf(recordOf(pod)?.from.image ?? present) === repositoryOf(present);
 }

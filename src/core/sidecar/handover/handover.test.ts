@@ -253,10 +253,10 @@ test('an annotation cannot bring an image from another repository', () => {
     const record = JSON.stringify({ revision: 'a', image: 'b', from: { revision: 'c', image } });
     return injectedPod('1-25-2', { metadata: { name: 'a', annotations: { [recordKey]: record } } });
   };
-  const images = ['proxyv2:1-24-0', 'proxyv2@sha256:00', 'evil.example:5000/proxyv2:1'];
+  const images = ['proxyv2:1-24-0', 'proxyv2@sha256:00', 'evil.example:5000/proxyv2:1', `${'@'.repeat(1e6)}\n`];
   assert.deepEqual(
     images.map((image) => isFromSameRepository(withImage(image))),
-    [true, true, false],
+    [true, true, false, false],
   );
 });
 

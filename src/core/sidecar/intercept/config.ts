@@ -140,7 +140,7 @@ function listed(ranges: AllOrListed): readonly string[] {
 }
 
 function isRange(text: string): boolean {
-  const [, v4, v6, length] = /^(?:(\d+\.\d+\.\d+\.\d+)|([0-9a-fA-F:.]*:[0-9a-fA-F:.]*))(?:\/(\d+))?$/.exec(text) ?? [];
+  const [, v4, v6, length] = /^(?:(\d+\.\d+\.\d+\.\d+)|([0-9a-fA-F.]*:[0-9a-fA-F:.]*))(?:\/(\d+))?$/.exec(text) ?? [];
   if (v4 !== undefined) return v4.split('.').every((part) => Number(part) < 256) && Number(length ?? 32) <= 32;
   return v6 !== undefined && Number(length ?? 128) <= 128;
 }

@@ -82,7 +82,7 @@ export function isSafeRealm(realm: string): boolean {
 export function findCredential(secret: string, registry: string): Credential | undefined {
   const auths = parseObject(secret)?.['auths'];
   if (!isObject(auths)) return undefined;
-  const hostOf = (name: string): string => name.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
+  const hostOf = (name: string): string => name.replace(/^https?:\/\//, '').replace(/\/.*/s, '');
   const found = Object.entries(auths).find(([name]) => hostOf(name) === registry)?.[1];
   if (!isObject(found)) return undefined;
   const auth = textAt(found, 'auth');

@@ -45,7 +45,7 @@ export function toInt(value: Value): bigint {
 }
 
 function textToInt(value: string): bigint {
-  const decimal = /^([+-]?)0*(\d+)(?:\.0*)?$/.exec(value);
+  const decimal = /^([+-]?)0*([1-9]\d*|0)(?:\.0*)?$/.exec(value);
   return (decimal === null ? undefined : parseInteger(`${decimal[1]}${decimal[2]}`)) ?? 0n;
 }
 

@@ -81,11 +81,11 @@ function present(values: readonly Value[]): readonly Value[] {
 
 /** strings.TrimSpace. Unlike in JavaScript, U+0085 is white space in Go and U+FEFF is not. */
 export function trimSpace(s: string): string {
-  const [from, to] = [
-    /^[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+/,
-    /[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+$/,
-  ];
-  return s.replace(from, '').replace(to, '');
+  const space = /[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/;
+  let [from, to] = [0, s.length];
+  while (from < to && space.test(s.charAt(from))) from++;
+  while (to > from && space.test(s.charAt(to - 1))) to--;
+  return s.slice(from, to);
 }
 
 function title(s: string): string {

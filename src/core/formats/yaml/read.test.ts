@@ -1,0 +1,12 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readYaml } from './read.ts';
+
+// The admission server reads annotations as YAML. In quadratic time, each of these rows would take an hour.
+const [spaces, breaks] = [' '.repeat(2e6), '\n'.repeat(2e6)];
+const rows: readonly (readonly [what: string, text: string, value: string])[] = [
+  ['spaces in a quoted text of two lines', `"a${spaces}b \n c"`, `a${spaces}b c`],
+  ['empty lines in a block', `|\n a${breaks} b\n\n`, `a${breaks}b\n`],
+];
+for (const [what, text, value] of rows)
+  test(`millions of ${what} do not block the program`, () => assert.ok(readYaml(text) === value));
