@@ -2,6 +2,7 @@
 // the data has another type.
 
 import { unicodeEscape } from './escape-controls.ts';
+import { nestsBeyond } from './nesting.ts';
 
 export interface JsonObject {
   [key: string]: JsonValue;
@@ -88,10 +89,13 @@ export function put<T>(target: Record<string, T>, key: string, value: T): void {
   else target[key] = value;
 }
 
-/** Parses JSON text that holds an object; undefined for any other text. */
+/** Recursive functions, also `JSON.stringify`, overflow the stack at some thousand levels. */
+const maxLevels = 200;
+
+/** Parses JSON text that holds an object; undefined for any other text, and for one with too many levels. */
 export function parseObject(text: string): JsonObject | undefined {
   // Callers pass '' for a missing annotation, and an exception is slow.
-  if (text === '') return undefined;
+  if (text === '' || nestsBeyond(text, maxLevels)) return undefined;
   try {
     const data: unknown = JSON.parse(text);
     return isObject(data) ? data : undefined;

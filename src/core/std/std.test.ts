@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatDuration, parseDurationMs } from './duration.ts';
 import { formatProblem } from './errors.ts';
+import { parseFloat64 } from './go-number.ts';
+import { parseObject } from './json.ts';
 import { compareCodePoints, countCodePoints } from './order.ts';
 import { prng } from './prng.ts';
 
@@ -68,4 +70,16 @@ test('a problem starts with file:line:column and its hint is on the next line', 
     column: 5,
   } as const;
   assert.equal(formatProblem(problem), 'rollouts.yml:3:5: error: shares add up to 99 [sum]\n  hint: add 1');
+});
+
+test('millions of digits that are not a number do not block the program', () => {
+  for (const start of ['', '0x']) assert.equal(parseFloat64(`${start}${'1'.repeat(2e6)}!`), undefined);
+});
+
+test('JSON with too many levels for recursive functions is not an object', () => {
+  const nested = (levels: number): string => `${'{"a":'.repeat(levels)}1${'}'.repeat(levels)}`;
+  assert.deepEqual(
+    [200, 201].map((levels) => parseObject(nested(levels)) !== undefined),
+    [true, false],
+  );
 });

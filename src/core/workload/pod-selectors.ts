@@ -3,7 +3,7 @@
 import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
 import { calicoSelector } from './calico-selector.ts';
-import { namespaceNameKey, revisionKey } from './labels.ts';
+import { labelText, namespaceNameKey, revisionKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 const selecting: ReadonlySet<string> = new Set([
@@ -24,7 +24,7 @@ const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespa
 /** Every selector in an object that depends on the revision of pods. */
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
   const all = [...boundSelectors(object), ...selectorsByLabel(object, revisionKey)];
-  const exportTo = asList(asObject(object['spec'])['exportTo']).map(String);
+  const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
   if (exportTo.length === 0 || exportTo.includes('*')) return all;
   // Istio's configuration applies only to clients in the namespaces that it is exported to.
   return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces: ['.', ...exportTo] } : each));
@@ -58,7 +58,11 @@ function withPodKeys({ matchLabels = {}, matchExpressions = [] }: Selector): Sel
   };
 }
 
+/** API servers accept thousands of levels in custom resources, which would overflow the stack. */
+const maxDepth = 50;
+
 function selectorsBelow(value: unknown, path: readonly string[], isCalico: boolean): readonly PodSelector[] {
+  if (path.length > maxDepth) return [];
   if (Array.isArray(value))
     return value.flatMap((item, index) => selectorsBelow(item, [...path, String(index)], isCalico));
   if (!isObject(value)) return [];
@@ -79,10 +83,11 @@ function selectorsBelow(value: unknown, path: readonly string[], isCalico: boole
 /** Other labels of namespaces are not known here, so they are assumed to match. */
 function namedNamespaces({ namespaceSelector, namespaces }: JsonObject): readonly string[] | undefined {
   const name = workloadSelector(namespaceSelector).matchLabels?.[namespaceNameKey];
-  return name === undefined ? undefined : [name, ...asList(namespaces).map(String)];
+  return name === undefined ? undefined : [name, ...asList(namespaces).map(labelText)];
 }
 
 function peerSelectors(value: unknown, path: readonly string[]): readonly PodSelector[] {
+  if (path.length > maxDepth) return [];
   if (Array.isArray(value)) return value.flatMap((item, index) => peerSelectors(item, [...path, String(index)]));
   return [{ path, selector: workloadSelector(value), crossesNamespaces: true }];
 }

@@ -1,6 +1,6 @@
 // Label selectors as API servers evaluate them (apimachinery, LabelSelectorAsSelector).
 import { asList, asObject, isObject, textAt } from '../std/json.ts';
-import { type Labels, textMap } from './labels.ts';
+import { type Labels, labelText, textMap } from './labels.ts';
 
 export interface Selector {
   readonly matchLabels?: Labels;
@@ -52,7 +52,7 @@ export function workloadSelector(value: unknown): Selector {
   if (!isStructured) return { matchLabels: textMap(selector) };
   const matchExpressions = asList(selector['matchExpressions']).map((each) => {
     const expression = asObject(each);
-    const values = asList(expression['values']).map(String);
+    const values = asList(expression['values']).map(labelText);
     return { key: textAt(expression, 'key') ?? '', operator: textAt(expression, 'operator') ?? '', values };
   });
   return { matchLabels: textMap(selector['matchLabels']), matchExpressions };

@@ -27,6 +27,9 @@ const policy = (revision: string): SelectingObject => {
   const metadata = { name: revision, namespace: 'shop', labels: { 'istio.io/rev': revision } };
   return { apiVersion: 'security.istio.io/v1beta1', kind: 'AuthorizationPolicy', metadata };
 };
+const withSpec = (spec: object): SelectingObject => ({ ...filter(), spec }) as SelectingObject;
+const deep = (open: string, close: string): unknown => JSON.parse(`${open.repeat(9000)}1${close.repeat(9000)}`);
+const hostileTexts = [deep('[', ']'), { toString: 1 }];
 
 const rows: readonly (readonly [what: string, objects: readonly SelectingObject[], found: readonly string[]])[] = [
   [
@@ -41,6 +44,16 @@ const rows: readonly (readonly [what: string, objects: readonly SelectingObject[
   ['a policy for the old revision', [policy('a-1')], ['config-loses-pods shop/AuthorizationPolicy/a-1']],
   ['a patch for the old version', [filter('^1\\.25.*', '1.25')], ['config-loses-pods shop/EnvoyFilter/x']],
   ['patches for each version', [filter('^1\\.25.*', '^1\\.26.*')], []],
+  ['thousands of levels', [withSpec({ a: deep('{"a":', '}'), b: deep('[', ']'), sourceLabels: deep('[', ']') })], []],
+  [
+    'lists and objects instead of texts',
+    [
+      withSpec({ exportTo: hostileTexts }),
+      withSpec({ selector: { matchExpressions: [{ values: hostileTexts }] } }),
+      withSpec({ selector: {}, namespaceSelector: { 'kubernetes.io/metadata.name': 'a' }, namespaces: hostileTexts }),
+    ],
+    [],
+  ],
   ['a policy for each revision', [policy('a-1'), policy('b-2')], []],
 ];
 for (const [what, objects, found] of rows)
