@@ -18,6 +18,7 @@ import type { Schedule } from './loop.ts';
 import { createMetrics } from './metrics.ts';
 import { createParts } from './parts.ts';
 import { followTables, startTables } from './policy-tables.ts';
+import { awaitRemovals } from './removed-revisions.ts';
 
 export interface PolicyPorts extends RulePorts {
   readonly cluster: Cluster;
@@ -44,7 +45,7 @@ export interface RunningPolicy {
  * @throws UsageError if the cluster does not support MutatingAdmissionPolicies
  */
 export async function servePolicy(settings: PolicySettings, ports: PolicyPorts): Promise<RunningPolicy> {
-  const { cluster } = ports;
+  const { cluster, log } = ports;
   const { pollMs, schedule } = settings;
   await requirePolicies(cluster);
   const metrics = createMetrics();
@@ -64,7 +65,8 @@ export async function servePolicy(settings: PolicySettings, ports: PolicyPorts):
     const tables = parts.add(startTables({ ...ports, desired, stored: stored.tables, version, schedule, metrics }));
     for (const source of [rules, caches, stored]) source.onChange(tables.trigger);
 
-    const isReady = (): boolean => caches.synced() && stored.tables() !== undefined;
+    const areInjectorsRemoved = awaitRemovals({ configurations: caches.injectorNames, revisions: [], log });
+    const isReady = (): boolean => caches.synced() && stored.tables() !== undefined && areInjectorsRemoved();
     const health = parts.add(await serveHealth(settings.metrics, metrics, isReady));
     return { metricsPort: health.port, isReady, stop: parts.stop };
   } catch (error) {

@@ -238,20 +238,24 @@ test('events that the API server did not send are a metric', async () => {
   assert.deepEqual([await metric(server, line), await metric(server, line)], [true, true]);
 });
 
-for (const end of ['removal', 'time'] as const)
-  test(`a new server is not ready while API servers call an injector that it does not have, until the end by ${end}`, async () => {
-    let nowMs = now;
-    const { server, cluster } = await start(undefined, undefined, { nowMs: () => nowMs });
-    const name = 'fairway-2-inject-gone';
-    cluster.put('mutatingwebhookconfigurations', injector(name));
-    cluster.sync();
-    assert.equal(server.isReady(), false);
-    if (end === 'time') nowMs += 30_000;
-    else cluster.remove('mutatingwebhookconfigurations', name);
-    assert.equal(server.isReady(), true);
-    cluster.put('mutatingwebhookconfigurations', injector(name));
-    assert.equal(server.isReady(), true);
-  });
+test('a new server is not ready while API servers call an injector that it does not have, and logs that once', async () => {
+  let nowMs = now;
+  const { server, cluster, lines } = await start(undefined, undefined, { nowMs: () => nowMs });
+  const name = 'fairway-2-inject-gone';
+  cluster.put('mutatingwebhookconfigurations', injector(name));
+  cluster.sync();
+  assert.equal(server.isReady(), false);
+  nowMs += 3_600_000;
+  assert.equal(server.isReady(), false);
+  assert.deepEqual(
+    lines.filter(({ level }) => level === 'error').map(({ fields }) => fields),
+    [{ configuration: name }],
+  );
+  cluster.remove('mutatingwebhookconfigurations', name);
+  assert.equal(server.isReady(), true);
+  cluster.put('mutatingwebhookconfigurations', injector(name));
+  assert.equal(server.isReady(), true);
+});
 
 test('garbage is collected once, before the server is ready', async () => {
   const { server, cluster, collections } = await start();

@@ -91,7 +91,7 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
     const areOthersRemoved = awaitRemovals({
       configurations: caches.injectorNames,
       revisions: inject?.revisions ?? [],
-      nowMs,
+      log,
     });
     const isReady = collectingOnce(
       () => phase === 'serving' && caches.synced() && injectors.ready() && areOthersRemoved(),

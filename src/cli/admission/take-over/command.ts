@@ -17,7 +17,9 @@ export function buildTakeOver(io: Io): Command {
 export function buildGiveBack(io: Io): Command {
   return buildSwitch('give-back', io)
     .summary("Switch istiod's injector of a revision on again")
-    .description("Switch istiod's injector of a revision on again after `take-over`.")
+    .description(
+      "Switch istiod's injector of a revision on again after `take-over`. Fairway's injector stays in use until you delete its webhook configuration.",
+    )
     .addHelpText('after', examples({ 'Let istiod inject the pods of 1-25-2': 'fairway admission give-back 1-25-2' }));
 }
 

@@ -8,6 +8,7 @@ import {
   takeOver,
 } from '../../../core/admission/install/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
+import { shellFlag } from '../../../core/std/shell-flag.ts';
 import { revisionKey } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import type { ClusterAccess } from '../../shared/cluster-flags.ts';
@@ -40,6 +41,7 @@ export async function switchInjector(
     }
     const switched = what === 'take-over' ? takeOver : giveBack;
     for (const configuration of istiods) await change(cluster, configuration, switched(configuration), io);
+    if (what === 'give-back') warnOfOwn(all, revision, flags, io);
   } finally {
     cluster.close();
   }
@@ -119,4 +121,13 @@ async function change(cluster: Cluster, { metadata }: Configuration, wanted: Swi
       hint: 'it may have been changed at the same time: try again',
     });
   writeLine(io.stdout, `${metadata.name}: changed`);
+}
+
+/** API servers call Fairway's injector before istiod's, so switching istiod's on does not end an outage of the server. */
+function warnOfOwn(all: readonly Configuration[], revision: string, flags: ClusterAccess, io: Io): void {
+  const name = injectConfigurationName(revision);
+  if (!all.some(({ metadata, webhooks = [] }) => metadata.name === name && webhooks.length > 0)) return;
+  const access = shellFlag('kubeconfig', flags.kubeconfig) + shellFlag('context', flags.context);
+  writeLine(io.stderr, `warning: ${name} still injects pods of ${revision}, and rejects them while its server is down`);
+  writeLine(io.stderr, `  hint: kubectl delete mutatingwebhookconfiguration ${name}${access}`);
 }

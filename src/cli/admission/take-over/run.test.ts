@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { capture } from '../../testing/capture.ts';
+
+const istiods = { metadata: { name: 'istio-sidecar-injector-a', labels: { 'istio.io/rev': 'a' } }, webhooks: [] };
+const own = (revision: string, webhooks: readonly object[]): object => ({
+  metadata: { name: `fairway-2-inject-${revision}` },
+  webhooks,
+});
+
+const rows: readonly (readonly [what: string, configuration: object, stderr: RegExp])[] = [
+  ['warns of the', own('a', [{ name: 'x' }]), /kubectl delete mutatingwebhookconfiguration fairway-2-inject-a\b/],
+  ['ignores an empty', own('a', []), /^$/],
+  ["ignores another revision's", own('b', [{ name: 'x' }]), /^$/],
+];
+for (const [what, configuration, expected] of rows)
+  test(`give-back ${what} configuration of Fairway's injector`, async (t) => {
+    const body = JSON.stringify({ metadata: {}, items: [istiods, configuration] });
+    const server = createServer((_, response) => void response.end(body)).listen(0, '127.0.0.1');
+    const folder = mkdtempSync(join(tmpdir(), 'fairway-give-back-'));
+    t.after(() => {
+      server.close();
+      rmSync(folder, { recursive: true });
+    });
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const kubeconfig = {
+      'current-context': 'c',
+      clusters: [{ name: 'c', cluster: { server: `http://127.0.0.1:${port}`, 'insecure-skip-tls-verify': true } }],
+      contexts: [{ name: 'c', context: { cluster: 'c', user: 'c' } }],
+      users: [{ name: 'c', user: {} }],
+    };
+    writeFileSync(join(folder, 'config'), JSON.stringify(kubeconfig));
+    const { code, stderr } = await capture(['admission', 'give-back', 'a', '--kubeconfig', join(folder, 'config')]);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, expected);
+  });
