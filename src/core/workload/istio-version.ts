@@ -5,7 +5,8 @@ export function versionOfImage(image: string): string | undefined {
   // Registries accept no longer names. The owner of a pod can write any text.
   if (image.length > 512) return undefined;
   const [reference = ''] = image.split('@');
-  const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?[^/:]*$/.exec(reference) ?? [];
+  const name = reference.slice(reference.lastIndexOf('/') + 1);
+  const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?/.exec(name) ?? [];
   return minor === undefined ? undefined : `1.${minor}.${patch}`;
 }
 
