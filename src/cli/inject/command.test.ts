@@ -129,15 +129,15 @@ for (const [revision, flags, stdin, expected, output] of valuesRows)
     assert.match(`${stdout}${stderr}`, output);
   });
 
-for (const [service, stdin, warns] of [
+for (const [name, stdin, warns] of [
   ['istiod-1-25-2', pod(), false],
   ['istiod-1-26-0', pod(), true],
   ['istiod', pod(), true],
   ['istiod-1-25-2', unlabelled, true],
   ['gateway', pod(), false],
 ] as const)
-  test(`the Service ${service} in --mesh-config is ${warns ? 'a' : 'no'} warning for ${stdin === unlabelled ? 'default' : '1-25-2'}`, async () => {
-    const mesh = put('service.yml', `defaultConfig: {discoveryAddress: "${service}.istio-system.svc:15012"}`);
+  test(`the Service ${name} in --mesh-config is ${warns ? 'a' : 'no'} warning for ${stdin === unlabelled ? 'default' : '1-25-2'}`, async () => {
+    const mesh = put('service.yml', `defaultConfig: {discoveryAddress: "${name}.istio-system.svc:15012"}`);
     const { stderr } = await capture(['inject', ...image, '--mesh-config', mesh, '-'], { stdin, cwd: folder });
     assert.equal(/warning: .* the control plane of another revision/.test(stderr), warns, stderr);
   });

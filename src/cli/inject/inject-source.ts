@@ -112,11 +112,7 @@ function injectObject(object: JsonObject, place: Place): JsonObject {
     result.warnings.forEach(warn);
     if (result.kind === 'skipped' || isRefused(object, place)) return object;
     state.counts.injected++;
-    [
-      ...otherLabel(object, state),
-      ...otherControlPlane(object, state),
-      ...refusalsOf(object, result.object, state),
-    ].forEach(warn);
+    [...revisionWarnings(object, state), ...refusalsOf(object, result.object, state)].forEach(warn);
     return result.object;
   } catch (error) {
     if (!(error instanceof InjectError)) throw error;
@@ -160,6 +156,10 @@ function otherValues(revision: string, state: InjectState): Pick<Problem, 'code'
     message: `the injector’s values are those of revision ${own}, not of ${revisionName(revision)}`,
     hint: `give the files of that revision; if it is a revision tag for ${own}, give --revision ${own}`,
   };
+}
+
+function revisionWarnings(object: JsonObject, state: InjectState): readonly string[] {
+  return [...otherLabel(object, state), ...otherControlPlane(object, state)];
 }
 
 function otherControlPlane(object: JsonObject, state: InjectState): readonly string[] {

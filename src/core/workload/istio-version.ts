@@ -2,8 +2,6 @@
 
 /** Such as `1.26.0`. Undefined for tags of other products, which have other versions: 2.6 of OpenShift contains Istio 1.20. */
 export function versionOfImage(image: string): string | undefined {
-  // Registries accept no longer names. The owner of a pod can write any text.
-  if (image.length > 512) return undefined;
   const [reference = ''] = image.split('@');
   const name = reference.slice(reference.lastIndexOf('/') + 1);
   const [, minor, patch = '0'] = /:v?1\.(\d+)(?!\d|-alpha)(?:\.(\d+))?/.exec(name) ?? [];

@@ -5,6 +5,7 @@ import type { Fleet } from './fleet.ts';
 
 /** For each namespace, because its owner can write any number of patterns, and each takes about 1 ms to compile. */
 const maxPatterns = 100;
+const maxTagLength = 128;
 
 /**
  * The version of a revision comes from the image of its control plane, from its image in fairway.yml, or else from its name.
@@ -15,20 +16,27 @@ export function proxyVersions(
   fleet: Pick<Fleet, 'revisions'> | undefined,
   images: ReadonlyMap<string, string> = new Map(),
 ): ProxyVersions {
+  // Each patch asks for a version, and the owner of a pod can write an image of any length.
+  const known = new Map<string, string | undefined>();
+  const find = (revision: string): string | undefined =>
+    versionOfImage(images.get(revision) ?? fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
+    versionOfRevision(revision);
+  return {
+    versionOf: (revision) => (known.has(revision) ? known : known.set(revision, find(revision))).get(revision),
+    matches: limitedMatcher(),
+  };
+}
+
+function limitedMatcher(): ProxyVersions['matches'] {
   const known = new Map<string, boolean | undefined>();
   const byNamespace = new Map<string | undefined, Set<string>>();
-  return {
-    versionOf: (revision) =>
-      versionOfImage(images.get(revision) ?? fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
-      versionOfRevision(revision),
-    matches: (pattern, version, namespace) => {
-      const patterns = byNamespace.get(namespace) ?? new Set();
-      if (patterns.size >= maxPatterns && !patterns.has(pattern)) return undefined;
-      byNamespace.set(namespace, patterns.add(pattern));
-      const key = `${version} ${pattern}`;
-      const found = known.get(key) ?? containsMatch(pattern, version);
-      known.set(key, found);
-      return found;
-    },
+  return (pattern, version, namespace) => {
+    const patterns = byNamespace.get(namespace) ?? new Set();
+    if (version.length > maxTagLength || (patterns.size >= maxPatterns && !patterns.has(pattern))) return undefined;
+    byNamespace.set(namespace, patterns.add(pattern));
+    const key = `${version} ${pattern}`;
+    const found = known.get(key) ?? containsMatch(pattern, version);
+    known.set(key, found);
+    return found;
   };
 }
