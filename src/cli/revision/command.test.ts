@@ -154,6 +154,42 @@ for (const kind of ['MutatingWebhookConfiguration', 'ValidatingWebhookConfigurat
     assert.equal((await check('1-25-2', ...unused, foreign)).code, 0);
   });
 
+for (const [tagRelease, valuesIn, code] of [
+  ['istiod-1-25-2', 'shop', 1],
+  ['istiod-1-26-0', 'istio-system', 1],
+  ['istiod-1-26-0', 'shop', 0],
+  [undefined, 'shop', 0],
+] as const)
+  test(`revision check exits with ${code} if a moved tag has the Helm release ${tagRelease}, with old values in ${valuesIn}`, async () => {
+    const installed = (name: string, labels: object, release: string | undefined): object => {
+      const annotations = { 'meta.helm.sh/release-name': release, 'meta.helm.sh/release-namespace': 'istio-system' };
+      return { ...injectors[0], metadata: { name, labels, annotations } };
+    };
+    const result = await check(
+      '1-25-2',
+      ...unused.slice(1),
+      {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: {
+          name: 'values-1-25-2',
+          namespace: valuesIn,
+          labels: { 'istio.io/rev': '1-25-2' },
+          annotations: { 'meta.helm.sh/release-name': 'istiod-1-25-2' },
+        },
+        data: { 'merged-values': '{"revisionTags":["a"]}' },
+      },
+      installed('istio-sidecar-injector-1-25-2', { 'istio.io/rev': '1-25-2' }, 'istiod-1-25-2'),
+      { ...installed('istio-sidecar-injector-1-26-0', { 'istio.io/rev': '1-26-0' }, 'istiod-1-26-0'), webhooks: [] },
+      {
+        ...installed('istio-revision-tag-a', { 'istio.io/rev': '1-26-0', 'istio.io/tag': 'a' }, tagRelease),
+        webhooks: [],
+      },
+    );
+    assert.equal(result.code, code, result.stdout + result.stderr);
+    assert.equal(/^revision tag a +`helm uninstall istiod-1-25-2` deletes it/m.test(result.stdout), code === 1);
+  });
+
 function retiring() {
   const cwd = mkdtempSync(join(folder, 'retire-'));
   writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');

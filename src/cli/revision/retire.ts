@@ -62,7 +62,7 @@ function stepsOf(revision: string, clusters: readonly ClusterState[], flags: Sta
     ['Check that no pod got the revision meanwhile:', ...each(`fairway revision check ${revision}${rules}`)],
     ...(injecting.length > 0 ? [withoutInjector] : []),
     [
-      'Uninstall the control plane. If Helm installed it, use `helm uninstall` instead:',
+      'Uninstall the control plane. If Helm installed it, use `helm uninstall` instead, but only if `helm get values` shows no revisionTags:',
       ...each(`istioctl uninstall --revision ${revision}`),
     ],
     ['Check that new pods get their sidecars:', ...each(`fairway doctor${rules}`)],

@@ -9,6 +9,7 @@ import type { Io } from '../shared/io.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { type ClusterStates, readClusterStates, type StatesFlags } from '../status/read-clusters.ts';
+import { readReleaseTags } from './release-tags.ts';
 
 export interface CheckFlags extends StatesFlags {
   readonly output: 'table' | 'json' | 'yaml';
@@ -69,20 +70,20 @@ export async function reportUses(
 export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
-    return await readWebhooks(cluster);
+    return { ...(await readWebhooks(cluster)), releaseTags: await readReleaseTags(cluster) };
   };
   return await readClusterStates(flags, io, { readMore });
 }
 
-async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'webhooks'>> {
-  const configurations = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
-  const calls = configurations.flat().flatMap(({ metadata, webhooks = [] }) =>
+async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'webhooks' | 'configurations'>> {
+  const [mutating, validating] = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
+  const calls = [...mutating, ...validating].flatMap(({ metadata, webhooks = [] }) =>
     webhooks.flatMap(({ clientConfig }) => {
       const { name: service, namespace = '' } = clientConfig?.service ?? {};
       return service === undefined ? [] : { configuration: metadata.name, service, namespace };
     }),
   );
-  return { webhooks: calls };
+  return { webhooks: calls, configurations: mutating.map(({ metadata }) => metadata) };
 }
 
 function rowsOf(uses: readonly Use[]): readonly (readonly string[])[] {

@@ -21,6 +21,10 @@ export interface ClusterState {
   readonly fleet: Fleet;
   /** The Service that each mutating or validating webhook calls. */
   readonly webhooks?: readonly Readonly<Record<'configuration' | 'service' | 'namespace', string>>[];
+  /** The metadata of each MutatingWebhookConfiguration. */
+  readonly configurations?: readonly { readonly labels?: Labels; readonly annotations?: Labels }[];
+  /** The value `revisionTags` of each Helm release of istiod that records its values. */
+  readonly releaseTags?: readonly Readonly<Record<'namespace' | 'name' | 'tag', string>>[];
   readonly selections?: readonly NamespaceSelection[];
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];
