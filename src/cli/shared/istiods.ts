@@ -1,4 +1,4 @@
-// Reads what decides whether new pods get native sidecars: the versions of kubelets, and the settings of each istiod.
+// Reads what decides which sidecars new pods get: the versions of kubelets, and the settings of each istiod.
 import {
   type Configuration,
   injectorsOf,
@@ -38,6 +38,7 @@ interface Container {
 interface Variable {
   readonly name: string;
   readonly value?: string;
+  readonly valueFrom?: object;
 }
 
 export async function readIstiods(cluster: ApiServer): Promise<readonly Istiod[]> {
@@ -80,10 +81,21 @@ export function settingsOfRevision(istiods: readonly Istiod[], revision: string)
   return istiods.filter((each) => revisionOf(each) === revision).map(settingOf);
 }
 
+/** Whether an istiod of the revision has the variable, with a value or a reference to one. */
+export function hasVariable(istiods: readonly Istiod[], revision: string, variable: string): boolean {
+  const variables = istiods.filter((each) => revisionOf(each) === revision).flatMap(variablesOf);
+  return variables.some(
+    ({ name, value = '', valueFrom }) => name === variable && (value !== '' || valueFrom !== undefined),
+  );
+}
+
+function variablesOf({ spec }: Istiod): readonly Variable[] {
+  return (spec?.template?.spec?.containers ?? []).flatMap(({ env = [] }) => env);
+}
+
 function settingOf(istiod: Istiod): NativeSidecarSetting {
-  const { metadata, spec } = istiod;
-  const variables = (spec?.template?.spec?.containers ?? []).flatMap(({ env = [] }) => env);
-  const value = variables.find(({ name }) => name === 'ENABLE_NATIVE_SIDECARS')?.value;
+  const { metadata } = istiod;
+  const value = variablesOf(istiod).find(({ name }) => name === 'ENABLE_NATIVE_SIDECARS')?.value;
   return {
     injector: `${metadata.namespace}/Deployment/${metadata.name}`,
     mode: nativeSidecarMode(value, imageOf(istiod)),

@@ -10,7 +10,7 @@ export function buildTakeOver(io: Io): Command {
     .description(
       "Switch off istiod's injector of a revision, so that only Fairway injects its pods. The command fails if Fairway does not serve all of these pods, or would give them other sidecars.",
     )
-    .option('--force', 'also on OpenShift, or if pods may get another kind of sidecar')
+    .option('--force', 'also on OpenShift, or if pods may get other sidecars than from istiod')
     .addHelpText('after', examples({ 'Let Fairway inject the pods of 1-25-2': 'fairway admission take-over 1-25-2' }));
 }
 

@@ -3,10 +3,17 @@ import { test } from 'node:test';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { requireSameSidecars } from './same-sidecars.ts';
 
-const usual = { istio: '1.27.0', kubelet: 'v1.33.0', setting: '', revision: 'a', isOpenShift: false };
+const usual = {
+  istio: '1.27.0',
+  kubelet: 'v1.33.0',
+  setting: '',
+  revision: 'a',
+  isOpenShift: false,
+  more: [] as readonly object[],
+};
 
-function clusterOf({ istio, kubelet, setting, revision, isOpenShift }: typeof usual): ApiServer {
-  const env = setting === '' ? [] : [{ name: 'ENABLE_NATIVE_SIDECARS', value: setting }];
+function clusterOf({ istio, kubelet, setting, revision, isOpenShift, more }: typeof usual): ApiServer {
+  const env = setting === '' ? more : [{ name: 'ENABLE_NATIVE_SIDECARS', value: setting }];
   const template = { spec: { containers: [{ name: 'discovery', image: `pilot:${istio}`, env }] } };
   const istiod = { metadata: { name: 'istiod', labels: { 'istio.io/rev': revision } }, spec: { template } };
   const node = { metadata: { name: 'node' }, status: { nodeInfo: { kubeletVersion: kubelet } } };
@@ -28,6 +35,14 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
   [{ setting: 'false', kubelet: 'v1.32.0' }, /never injects .* ENABLE_NATIVE_SIDECARS/],
   [{ setting: 'true', kubelet: 'v1.32.0' }, /always injects/],
   [{ isOpenShift: true }, /OpenShift/],
+  [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }] }, /has COMPLIANCE_POLICY/],
+  [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }], revision: 'b' }, undefined],
+  [{ more: [{ name: 'COMPLIANCE_POLICY', value: '' }] }, undefined],
+  [{ more: [{ name: 'SHARED_MESH_CONFIG', valueFrom: {} }] }, /has SHARED_MESH_CONFIG/],
+  [
+    { more: [{ name: 'COMPLIANCE_POLICY', value: 'a' }], isOpenShift: true, istio: '1.26.0' },
+    /OpenShift.*never.*COMPL/,
+  ],
 ];
 for (const [facts, error] of cases)
   test(`take-over ${error === undefined ? 'continues' : 'fails'} with ${JSON.stringify(facts)}`, async () => {

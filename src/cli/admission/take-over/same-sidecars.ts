@@ -1,31 +1,58 @@
-// Checks two settings that only istiod's injector follows: the user ids of OpenShift, and a fixed kind of sidecar.
-import { differsFromAuto } from '../../../core/admission/injectors/index.ts';
+// Checks the settings that only istiod's injector follows: the user ids of OpenShift, a fixed kind of sidecar, and two variables of istiod.
+import { differsFromAuto, type NativeSidecarSetting } from '../../../core/admission/injectors/index.ts';
 import { injectConfigurationName } from '../../../core/admission/install/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { readIstiods, readNodes, settingsOfRevision } from '../../shared/istiods.ts';
+import { hasVariable, readIstiods, readNodes, settingsOfRevision } from '../../shared/istiods.ts';
 import { failedRead } from '../../shared/list-objects.ts';
 import { sendRequest } from '../../shared/send-request.ts';
 
-/** @throws UsageError if new pods of the revision would get other sidecars than from istiod */
+interface Difference {
+  readonly message: string;
+  /** What makes it harmless. */
+  readonly remedy: string;
+}
+
+const openShift: Difference = {
+  message:
+    "the cluster is OpenShift, and Fairway's injector does not give proxies a user id from the range of their namespace",
+  remedy: 'check that all pods may run as user 1337',
+};
+
+/** Variables of istiod that change sidecars, and how to get the same result without them. */
+const unreadVariables = {
+  COMPLIANCE_POLICY: 'set COMPLIANCE_POLICY in defaultConfig.proxyMetadata of the mesh configuration',
+  SHARED_MESH_CONFIG: "copy the shared settings into the revision's own mesh configuration",
+};
+
+/**
+ * Reports all differences at once, because `--force` skips all of them.
+ * @throws UsageError if new pods of the revision would get other sidecars than from istiod
+ */
 export async function requireSameSidecars(cluster: ApiServer, revision: string): Promise<void> {
-  const keep = `keep istiod's injector: delete the MutatingWebhookConfiguration ${injectConfigurationName(revision)}, then install Fairway without --inject ${revision}`;
-  if (await isOpenShift(cluster))
-    throw new UsageError(
-      "the cluster is OpenShift, and Fairway's injector does not give proxies a user id from the range of their namespace",
-      { hint: `add --force if all pods may run as user 1337. Otherwise ${keep}` },
-    );
   const [istiods, nodes] = await Promise.all([readIstiods(cluster), readNodes(cluster)]);
   const fixed = settingsOfRevision(istiods, revision).find((setting) => differsFromAuto(setting, nodes));
-  if (fixed === undefined) return;
-  const cause = fixed.isExplicit === true ? 'ENABLE_NATIVE_SIDECARS' : 'its version';
-  throw new UsageError(
-    `${fixed.injector} ${fixed.mode} injects native sidecars because of ${cause}, but Fairway's injector does so when all nodes have 1.${stableNativeSidecarMinor} or later`,
-    {
-      hint: `annotate the pods that must not change with ${nativeSidecarKey}: "${fixed.mode === 'always'}", and add --force. Or ${keep}`,
-    },
-  );
+  const differences = [
+    ...((await isOpenShift(cluster)) ? [openShift] : []),
+    ...(fixed === undefined ? [] : [nativeDifference(fixed)]),
+    ...Object.entries(unreadVariables)
+      .filter(([name]) => hasVariable(istiods, revision, name))
+      .map(([name, remedy]) => ({ message: `istiod has ${name}, which Fairway's injector does not read`, remedy })),
+  ];
+  if (differences.length === 0) return;
+  const keep = `keep istiod's injector: delete the MutatingWebhookConfiguration ${injectConfigurationName(revision)}, then install Fairway without --inject ${revision}`;
+  throw new UsageError(differences.map(({ message }) => message).join('; '), {
+    hint: `${differences.map(({ remedy }) => remedy).join(', ')}, and add --force. Or ${keep}`,
+  });
+}
+
+function nativeDifference({ injector, mode, isExplicit }: NativeSidecarSetting): Difference {
+  const cause = isExplicit === true ? 'ENABLE_NATIVE_SIDECARS' : 'its version';
+  return {
+    message: `${injector} ${mode} injects native sidecars because of ${cause}, but Fairway's injector does so when all nodes have 1.${stableNativeSidecarMinor} or later`,
+    remedy: `annotate the pods that must not change with ${nativeSidecarKey}: "${mode === 'always'}"`,
+  };
 }
 
 async function isOpenShift(cluster: ApiServer): Promise<boolean> {
