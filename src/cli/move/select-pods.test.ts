@@ -20,6 +20,15 @@ test('pods that have ended or are ending are chosen only by their name', async (
   assert.deepEqual(await chosen('pod/ending'), ['ending']);
 });
 
+test('a namespace whose pods are all ending is an error, except with --all-namespaces', async () => {
+  const items = [injectedPod('a', { metadata: { name: 'ending', deletionTimestamp: '2026-01-01T00:00:00Z' } })];
+  const send = () => Promise.resolve({ status: 200, body: { metadata: {}, items } });
+  const cluster = { send, follow: () => assert.fail() };
+  const choice = { namespace: 'shop', workloads: [], selector: undefined };
+  await assert.rejects(selectPods(cluster, choice), /no pod with a proxy/);
+  assert.deepEqual(await selectPods(cluster, { ...choice, allNamespaces: true }), []);
+});
+
 test('--all-namespaces chooses the namespaces with proxies', async () => {
   const inNamespace = (namespace: string) => {
     const pod = injectedPod('a');

@@ -23,6 +23,8 @@ interface Choice {
   /** `KIND/NAME`; empty: every pod. */
   readonly workloads: readonly string[];
   readonly selector: string | undefined;
+  /** The command has not named the namespace, so it is no error if all its pods have ended. */
+  readonly allNamespaces?: boolean | undefined;
 }
 
 /**
@@ -31,7 +33,7 @@ interface Choice {
  */
 export async function selectPods(
   cluster: Cluster,
-  { namespace, workloads, selector }: Choice,
+  { namespace, workloads, selector, allNamespaces }: Choice,
 ): Promise<readonly Pod[]> {
   const query = selector === undefined ? '' : `?labelSelector=${encodeURIComponent(selector)}`;
   const pods = await list<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`);
@@ -39,7 +41,7 @@ export async function selectPods(
   const meshed = pods.filter(
     (pod) => proxyOf(pod) !== undefined && (!isOver(pod) || named.has(`pod/${pod.metadata.name}`)),
   );
-  if (meshed.length === 0)
+  if (meshed.length === 0 && allNamespaces !== true)
     throw new UsageError(`no pod with a proxy was found in namespace ${namespace}`, {
       hint: `kubectl -n ${namespace} get pods`,
     });
