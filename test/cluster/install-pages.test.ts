@@ -95,10 +95,17 @@ async function runHelm(version: HelmVersion, ...lines: readonly string[]): Promi
   return runLines(lines.map((line) => withHelm(version, line)));
 }
 
-test('the commands of install-with-helm.md work, and an injector has no webhooks before its server answers', async () => {
+test('the commands of install-with-helm.md work, and an injector has no webhooks before its server answers', async (t) => {
   const [install = [], edit = [], inject = [], back = [], remove = []] = commandBlocks('install-with-helm.md');
   const selectors = istiodSelectors();
-  await runHelm('Helm 4', ...install, ...edit);
+  await runHelm('Helm 4', ...install);
+  // The other tests have only rollouts.yml.
+  t.after(() => run('rm -f fairway.yml rollouts.lock'));
+  writeFileSync(file('fairway.yml'), 'maxNodeLifetime: 14d\n');
+  await run('echo shop | fairway plan --from none --namespaces - --write-lock');
+  await runHelm('Helm 4', ...edit);
+  const config = kubectl(['-n', 'fairway-system', 'get', 'configmap', 'fairway-config', '-o', 'jsonpath={.data}']);
+  assert.deepEqual(Object.keys(JSON.parse(config) as object), ['fairway.yml', 'rollouts.lock', 'rollouts.yml']);
   const [upgrade = '', wait = '', take = ''] = inject;
   await runHelm('Helm 4', upgrade);
   assert.equal(injectors(), `fairway-2-inject-${revision}:`);
