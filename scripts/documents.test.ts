@@ -2,6 +2,7 @@
 // omitted lines. UPDATE_DOCUMENTS=1 writes the real output into blocks that omit nothing.
 import assert from 'node:assert/strict';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { matchesGlob } from 'node:path';
 import { test } from 'node:test';
 import { compare } from '../bench/alternatives.ts';
 import { namespaces } from '../bench/fleet.ts';
@@ -55,4 +56,25 @@ test('docs/explanation/slots.md: the alternatives move namespaces needlessly', (
   const [locked, ranges, rendezvous] = compare(namespaces(500), 40);
   assert.equal(locked?.needless, 0);
   assert.ok((ranges?.needless ?? 0) > 0.03 && (rendezvous?.needless ?? 0) > 0.01);
+});
+
+test('only the output of --label-commands goes to a shell, because other output has text that tenants write', () => {
+  const lines = ['README.md', ...globSync('{docs,examples}/**/*.md')].flatMap((file) =>
+    readFileSync(file, 'utf8').split('\n'),
+  );
+  const executed = lines.filter((line) => /\bfairway .*(?:\| *(?:sh|bash|xargs)\b|> *\S+\.sh\b)/.test(line));
+  assert.deepEqual(
+    executed.filter((line) => !line.includes('fairway status --label-commands ')),
+    [],
+  );
+});
+
+test('docs/how-to/roll-back.md restores the files of clusters with their own rules', () => {
+  const page = readFileSync('docs/how-to/roll-back.md', 'utf8');
+  const patterns = Array.from(page.matchAll(/^git checkout COMMIT -- '(.*)'$/gm), ([, pattern = '']) => pattern);
+  const files = ['rollouts.yml', 'rollouts.lock', 'rollouts-eu.yml', 'rollouts-eu.lock'];
+  assert.deepEqual(
+    patterns.map((pattern) => files.filter((file) => matchesGlob(file, pattern))),
+    [files, files],
+  );
 });

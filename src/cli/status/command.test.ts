@@ -210,3 +210,32 @@ test('status labels a Gateway before it changes the label of its namespace', asy
   );
   assert.doesNotMatch(stdout, /kubectl label namespace/);
 });
+
+test('--label-commands prints each command once, and no text that a tenant has written', async () => {
+  const attack = 'kubectl label -h; id #';
+  const data = { revision: '1-25-2', until: '2026-03-05T00:00:00Z', because: attack };
+  const objects = [
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'shop', name: 'fairway-hold' }, data },
+    ...pods('1-25-2'),
+    namespace('cart', { 'istio.io/rev': '1-24-5' }),
+    pod('cart/a', `Job/${attack}`, '1-24-5'),
+    pod('cart/b', 'Job/b', '1-24-5'),
+    namespace('web', { 'istio.io/rev': '1-24-5' }),
+    pod('web/a', 'Job/a', '1-24-5'),
+  ];
+  const { code, stdout } = await status(objects, 1, '--label-commands');
+  assert.deepEqual([code, stdout], [0, 'kubectl label namespace cart istio.io/rev=1-25-2 --overwrite\n']);
+});
+
+test('--label-commands quotes names, which no API server has validated in a file', async () => {
+  const metadata = { namespace: 'cart', name: 'a;id' };
+  const gateway = {
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind: 'Gateway',
+    metadata,
+    spec: { gatewayClassName: 'istio' },
+  };
+  const objects = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/a', 'Job/a', '1-24-5'), gateway];
+  const { stdout } = await status(objects, 1, '--label-commands');
+  assert.equal(stdout, "kubectl label -n cart gateways.gateway.networking.k8s.io 'a;id' istio.io/rev=1-24-5\n");
+});

@@ -30,6 +30,12 @@ export function build(io: Io): Command {
         .choices(['table', 'wide', 'json', 'yaml'])
         .default('table'),
     )
+    .addOption(
+      new Option('--label-commands', 'print only the kubectl commands that change labels, for a shell').conflicts([
+        'watch',
+        'output',
+      ]),
+    )
     .addHelpText('after', usage)
     .action(async (flags: StatusFlags) => {
       const { runStatus } = await import('./run.ts');

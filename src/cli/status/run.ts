@@ -1,9 +1,10 @@
 // Reads clusters and rollouts.yml, and prints how far the upgrade is.
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lostPodProblems, type Progress, progressOf } from '../../core/progress/index.ts';
+import { labelCommands, lostPodProblems, type Progress, progressOf } from '../../core/progress/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
+import { shellFlag } from '../../core/std/shell-flag.ts';
 import { selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { namespacesOf } from '../shared/cluster-objects.ts';
@@ -18,6 +19,7 @@ import { readClusterStates, type StatesFlags } from './read-clusters.ts';
 export interface StatusFlags extends StatesFlags {
   readonly edited?: string;
   readonly watch?: boolean;
+  readonly labelCommands?: boolean;
   readonly output: 'table' | 'wide' | 'json' | 'yaml';
 }
 
@@ -26,6 +28,7 @@ const watchMs = 10_000;
 const exitCodes = { finished: 0, 'on-time': 0, late: 1, unknown: 69 } as const;
 
 export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
+  if (flags.labelCommands === true) return await printLabelCommands(flags, io);
   for (;;) {
     const progress = await readProgress(flags, io);
     if (flags.output === 'json' || flags.output === 'yaml') await printData(io, flags.output, progress);
@@ -39,6 +42,13 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
     if (await Promise.race([sleep(watchMs, false), isReaderGone])) return;
     io.stdout.write('\n');
   }
+}
+
+async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
+  const { stragglers, unreachable } = await readProgress(flags, io);
+  for (const command of labelCommands(stragglers))
+    writeLine(io.stdout, command + shellFlag('kubeconfig', flags.kubeconfig));
+  if (unreachable.length > 0) io.exitCode = exitCodes.unknown;
 }
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {

@@ -14,4 +14,5 @@ export {
 } from './mover-state.ts';
 export { missesDate, type ProgressInput, progressOf, shownRevisions } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';
+export { labelCommands } from './stragglers.ts';
 export { type Use, usesOf } from './uses.ts';

@@ -48,6 +48,15 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
   };
 }
 
+/**
+ * The commands among the remedies of `namespace-label`, each once and sorted. A shell may run them, because `labelRemedy` builds
+ * them from quoted names. All other texts of a straggler can contain what a tenant has written.
+ */
+export function labelCommands(stragglers: readonly Straggler[]): readonly string[] {
+  const remedies = stragglers.flatMap(({ because, remedy }) => (because === 'namespace-label' ? remedy : []));
+  return [...new Set(remedies)].filter((remedy) => remedy.startsWith('kubectl label ')).sort();
+}
+
 /** For pods that are behind. A stopped revision stops neither holds nor rollbacks. */
 function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning: boolean) {
   const { mover } = cluster.fleet;

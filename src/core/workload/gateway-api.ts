@@ -1,6 +1,7 @@
 // Gateways of the Kubernetes Gateway API, to which waypoints belong. Their pods are not injected: istiod creates them. The Gateway's own label
 // `istio.io/rev` decides which istiod that is, or else the label of its namespace or the tag `default` (istio/istio pkg/revisions/tag_watcher.go).
 import { asObject, type JsonObject, textAt } from '../std/json.ts';
+import { shellWord } from '../std/shell-flag.ts';
 
 /** Label of the pods that istiod creates for a Gateway: its name. */
 export const gatewayNameKey = 'gateway.networking.k8s.io/gateway-name';
@@ -16,5 +17,5 @@ export function isIstioGateway(object: JsonObject): boolean {
 /** Gives Gateways of one namespace their own label, so that they no longer follow the namespace. `gateways` are namespace/Gateway/name. */
 export function labelGatewaysArguments(namespace: string, gateways: readonly string[], label: string): string {
   const names = gateways.map((key) => key.slice(`${namespace}/Gateway/`.length));
-  return `label -n ${namespace} gateways.gateway.networking.k8s.io ${names.join(' ')} ${label}`;
+  return ['label', '-n', namespace, 'gateways.gateway.networking.k8s.io', ...names, label].map(shellWord).join(' ');
 }

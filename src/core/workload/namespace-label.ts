@@ -1,4 +1,5 @@
 // The label of a namespace that decides about the sidecars of its pods, regardless of their own labels.
+import { shellWord } from '../std/shell-flag.ts';
 import { defaultRevision, injectionKey, type Labels, namespaceNameKey, revisionKey } from './labels.ts';
 
 export interface OverridingLabel {
@@ -42,12 +43,12 @@ export const overridingLabelHint = `${adoptHint}. Do not remove this label befor
  */
 export function relabelCommand(namespace: string, revision: string, labels: Labels | undefined): string {
   const removal = labels === undefined || injectionKey in labels ? ` ${injectionKey}-` : '';
-  return `kubectl label namespace ${namespace}${removal} ${revisionKey}=${revision} --overwrite`;
+  return `kubectl label namespace ${shellWord(namespace)}${removal} ${revisionKey}=${shellWord(revision)} --overwrite`;
 }
 
 /**
  * `relabelCommand` with what to check first, for programs whose user may not read the objects that depend on the label.
- * That part is a comment, because users pass the rest of the line to a shell.
+ * That part is a comment, because users paste the rest of the line into a shell.
  */
 export function relabelHint(namespace: string, revision: string, labels: Labels | undefined): string {
   const condition = 'unless discoverySelectors, NetworkPolicies or Gateways use the old label';

@@ -7,6 +7,7 @@ import { parseDeployment } from '../../../core/pod/deployment/index.ts';
 import { type ApiServer, dropGatedFields, type Manifest, specProblems } from '../../../core/pod/lifecycle/index.ts';
 import { formatProblem, type Problem, SpecError, UsageError } from '../../../core/std/errors.ts';
 import { isObject } from '../../../core/std/json.ts';
+import { shellWord } from '../../../core/std/shell-flag.ts';
 import type { Io } from '../../shared/io.ts';
 import { type Fields, fields, type ManifestSource, placed, readManifests } from './manifest-yaml.ts';
 import { nameProblems } from './name-problems.ts';
@@ -111,7 +112,7 @@ function commandProblems(path: string, spec: Fields, images: ManifestOptions['im
     list(spec[group]).flatMap((container, index) => {
       const hasArguments = list(container['command']).length + list(container['args']).length > 0;
       if (list(container['command']).length > 0 || (hasArguments && images.has(String(container['image'])))) return [];
-      const hint = `give it a command${images.has(String(container['image'])) ? '' : `, and --image ${container['image']}=FOLDER if it needs other files than this machine's`}`;
+      const hint = `give it a command${images.has(String(container['image'])) ? '' : `, and --image ${shellWord(String(container['image']))}=FOLDER if it needs other files than this machine's`}`;
       return [
         {
           ...invalid(`${path}.${group}[${index}].command`, 'Required value: an image alone cannot run on this machine'),

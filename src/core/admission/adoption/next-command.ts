@@ -1,5 +1,6 @@
 // The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
 import { listNames } from '../../std/list-names.ts';
+import { shellFlag, shellWord } from '../../std/shell-flag.ts';
 import { dataplaneModeKey, labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
 import type { Adoption, Step } from './adopt.ts';
 
@@ -8,7 +9,7 @@ export function nextCommand(adoption: Adoption, context: string | undefined): st
   const { namespace, namespaceLabels, step, coverage } = adoption;
   const names = adoption.affected.map((key) => key.slice(namespace.length + 1));
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
-  const chosen = context === undefined ? '' : ` --context ${context}`;
+  const chosen = shellFlag('context', context);
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
   const texts: Readonly<Record<Step, string>> = {
     ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}, or ${namespaceLabels.join(' and ')}`,
@@ -17,7 +18,7 @@ export function nextCommand(adoption: Adoption, context: string | undefined): st
     gateway: `kubectl${chosen} ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
-    remove: `kubectl${chosen} label namespace ${namespace} ${keys}`,
+    remove: `kubectl${chosen} label namespace ${shellWord(namespace)} ${keys}`,
     done: 'done',
   };
   return texts[step];
