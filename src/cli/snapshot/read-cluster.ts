@@ -18,7 +18,10 @@ import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   dataplaneModeKey,
+  gatewayNameKey,
+  injectKey,
   type Labels,
+  managedGatewayKey,
   overridingKeys,
   ownerOf,
   revisionKey,
@@ -81,12 +84,20 @@ async function readKnown(
   const summaries = workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
-    const summary = summaryOf(workload, { facts: of, injected, ownerLabel });
+    const own = summaryOf(workload, { facts: of, injected, ownerLabel });
+    const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     if (summary.outsideMesh) return summary;
     const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, injected }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });
   return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };
+}
+
+/** Whether only the ambient mode keeps `fairway mutate` from changing it. Injectors ignore that mode. */
+function isAmbient(facts: WorkloadFacts, namespaces: ReadonlyMap<string, Labels>): boolean {
+  const { namespace, podLabels = {}, isOutside } = facts;
+  if (podLabels[dataplaneModeKey] === 'ambient') return podLabels[injectKey] !== 'false';
+  return isOutside !== true && namespaces.get(namespace)?.[dataplaneModeKey] === 'ambient';
 }
 
 async function readNodes(cluster: ApiServer): Promise<Pick<ClusterInventory, 'oldestNode' | 'nodesCreatedMs'>> {
@@ -135,13 +146,14 @@ function installedWith(labels: Labels = {}): string | undefined {
   return prunedComponents.includes(labels['operator.istio.io/component'] ?? '') ? labels[revisionKey] : undefined;
 }
 
-/** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. */
+/** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. Its owner reference is not that of a controller. */
 function identityOf(workload: Workload): { readonly kind: string; readonly name: string } {
   const owner = ownerOf(workload);
-  const { kind, metadata } = workload;
-  return owner?.kind === 'Gateway'
-    ? { kind: 'Gateway', name: owner.name || metadata.name }
-    : { kind, name: metadata.name };
+  const { name, labels = {} } = workload.metadata;
+  const isGateway = owner?.kind === 'Gateway' || (labels[managedGatewayKey] !== undefined && gatewayNameKey in labels);
+  return isGateway
+    ? { kind: 'Gateway', name: labels[gatewayNameKey] || owner?.name || name }
+    : { kind: workload.kind, name };
 }
 
 /** Labels that decide about injection, and the one that names the owner. */

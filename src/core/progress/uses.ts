@@ -180,6 +180,8 @@ function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, '
       how: 'its template contains the proxy',
       remedy: outsideMesh ? remedyFor(workload) : 'inject it again with another revision, and deploy it',
     };
+  if (workload.hasAmbientProxy === true && workload.revision === revision)
+    return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
   return workload.injected === revision

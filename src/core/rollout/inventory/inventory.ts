@@ -41,6 +41,8 @@ export interface InventoryWorkload {
   readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */
   readonly outsideMesh: boolean;
+  /** It has the ambient mode, and an injector still selects its pods. Snapshots do not have this field. */
+  readonly hasAmbientProxy?: boolean;
   /** terminationGracePeriodSeconds of its pods. */
   readonly graceSeconds?: number;
 }

@@ -5,7 +5,7 @@ import { proxyRevision } from '../../workload/index.ts';
 import { bridgeFor, bridgePorts, startKey, startVariable } from './bridge.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
 import { controlPlaneOf, readTraffic } from './envoy-facts.ts';
-import type { Container, Pod } from './pod.ts';
+import { type Container, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
 import { podRefusal } from './refusal.ts';
 import { publishedForKey, restartObstacle, restartPermission, type Service } from './restart.ts';
@@ -44,6 +44,23 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
   assert.deepEqual(
     volumeMounts?.map((mount) => mount.name),
     ['istio-data', 'istio-data', 'istio-token'],
+  );
+});
+
+test('a bridge does not share its sockets with a bridge that still runs', () => {
+  const own = proxyOf(old) ?? assert.fail();
+  const certificates = { name: 'workload-certs', mountPath: '/var/run/secrets/workload-spiffe-credentials' };
+  const proxy = { ...own, volumeMounts: [...(own.volumeMounts ?? []), certificates] };
+  const spec = { containers: [proxy], volumes: [{ name: certificates.name, emptyDir: {} }] };
+  const beside = (bridge: Container, state: object): Container => {
+    const status = { ephemeralContainerStatuses: [{ name: bridge.name, state }] };
+    return bridgeFor({ ...old, spec: { ...spec, ephemeralContainers: [bridge] }, status }, next);
+  };
+  const first = bridgeFor({ ...old, spec }, next);
+  const second = beside(first, { running: {} });
+  assert.deepEqual(
+    [first, second, beside(second, { running: {} }), beside(first, {})].map((each) => each.volumeMounts?.[0]?.name),
+    ['istio-data', 'workload-certs', 'istio-data', 'istio-data'],
   );
 });
 
@@ -285,6 +302,18 @@ test('a proxy does not restart if that would restart the application, stop its D
   assert.equal(restartObstacle(restarted, 700_000), undefined);
   assert.match(restartObstacle(restarted, -1000) ?? '', /in 10 minutes/);
 });
+
+for (const [list, livenessProbe, isObstacle] of [
+  ['containers', { periodSeconds: 1, failureThreshold: 2 }, true],
+  ['containers', { periodSeconds: 2 }, true],
+  ['containers', { periodSeconds: 5, failureThreshold: 2 }, false],
+  ['containers', {}, false],
+  ['initContainers', { failureThreshold: 1 }, true],
+] as const)
+  test(`the liveness probe ${JSON.stringify(livenessProbe)} in ${list} ${isObstacle ? 'prevents' : 'allows'} a restart`, () => {
+    const spec = { ...old.spec, [list]: [...(old.spec[list] ?? []), { name: 'db', livenessProbe }] };
+    assert.equal(restartObstacle({ ...old, spec }, 0)?.includes('liveness probe of db'), isObstacle || undefined);
+  });
 
 test('the classic sidecar of a Job restarts only with another image', () => {
   const [, proxy] = old.spec.initContainers ?? [];
