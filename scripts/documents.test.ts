@@ -71,10 +71,10 @@ test('only the output of --label-commands goes to a shell, because other output 
 
 test('docs/how-to/roll-back.md restores the files of clusters with their own rules', () => {
   const page = readFileSync('docs/how-to/roll-back.md', 'utf8');
-  const patterns = Array.from(page.matchAll(/^git checkout COMMIT -- '(.*)'$/gm), ([, pattern = '']) => pattern);
+  const patterns = Array.from(page.matchAll(/^git checkout COMMIT -- '(.*)'$/gm), ([, glob = '']) => glob);
   const files = ['rollouts.yml', 'rollouts.lock', 'rollouts-eu.yml', 'rollouts-eu.lock'];
   assert.deepEqual(
-    patterns.map((pattern) => files.filter((file) => matchesGlob(file, pattern))),
+    patterns.map((glob) => files.filter((file) => matchesGlob(file, glob))),
     [files, files],
   );
 });

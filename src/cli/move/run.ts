@@ -91,8 +91,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const revision = flags.to ?? usual;
   const gate = new RestartGate(connection, namespace, io.nowMs);
   if (flags.dryRun !== true) await gate.restoreAll();
-  const { selector, allNamespaces } = flags;
-  const pods = await selectPods(connection, { namespace, workloads, selector, allNamespaces });
+  const pods = await selectPods(connection, { ...flags, namespace, workloads, selector: flags.selector });
   const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(connection, namespace);
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };

@@ -23,7 +23,7 @@ interface Choice {
   /** `KIND/NAME`; empty: every pod. */
   readonly workloads: readonly string[];
   readonly selector: string | undefined;
-  /** The command has not named the namespace, so it is no error if all its pods have ended. */
+  /** The command has not named the namespace, so it is not an error if all its pods have ended. */
   readonly allNamespaces?: boolean | undefined;
 }
 

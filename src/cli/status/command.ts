@@ -13,6 +13,8 @@ const usage = examples({
   'Fail if an upgrade is late, for example in a nightly job': 'fairway status --all-contexts --config fleet',
 });
 
+const labelCommandsHelp = 'print only the kubectl commands that change labels, for a shell';
+
 export function build(io: Io): Command {
   return withClusters(new Command('status'))
     .description(
@@ -30,12 +32,7 @@ export function build(io: Io): Command {
         .choices(['table', 'wide', 'json', 'yaml'])
         .default('table'),
     )
-    .addOption(
-      new Option('--label-commands', 'print only the kubectl commands that change labels, for a shell').conflicts([
-        'watch',
-        'output',
-      ]),
-    )
+    .addOption(new Option('--label-commands', labelCommandsHelp).conflicts(['watch', 'output']))
     .addHelpText('after', usage)
     .action(async (flags: StatusFlags) => {
       const { runStatus } = await import('./run.ts');

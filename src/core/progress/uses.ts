@@ -10,8 +10,9 @@ import {
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, defaultRevision, overridingLabel, revisionKey, revisionTagKey } from '../workload/index.ts';
+import { adoptHint, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
+import { movedTagUses } from './moved-tags.ts';
 import { replaceHint } from './replace-hint.ts';
 
 export interface Use {
@@ -80,33 +81,6 @@ function holdUses(revision: string, cluster: ClusterState): readonly Use[] {
       by: `hold of ${hold.namespace}`,
       how: `until ${untilText(hold)}`,
       remedy: `wait, or ask its owner to run: ${releaseCommand(hold.namespace)}`,
-    }));
-}
-
-/** A tag from the value `revisionTags` of istiod's chart stays in that Helm release after `istioctl tag set` has moved it. */
-function movedTagUses(revision: string, { configurations = [], releaseTags = [] }: ClusterState): readonly Use[] {
-  const installed = configurations.flatMap(({ labels = {}, annotations = {} }) => {
-    const [name, namespace] = [annotations['meta.helm.sh/release-name'], annotations['meta.helm.sh/release-namespace']];
-    if (name === undefined) return [];
-    return { name, release: `${namespace}/${name}`, tag: labels[revisionTagKey], target: labels[revisionKey] };
-  });
-  const installs = (release: string, wanted: string | undefined): boolean =>
-    installed.some((each) => each.tag === undefined && each.release === release && each.target === wanted);
-  // istioctl copies the annotations of the new revision's injector. So those of a tag name the old release only if that injector has none.
-  const listed = releaseTags.flatMap(({ namespace, name, tag }) =>
-    configurations
-      .filter(({ labels }) => labels?.[revisionTagKey] === tag)
-      .map(({ labels }) => ({ name, release: `${namespace}/${name}`, tag, target: labels?.[revisionKey] })),
-  );
-  const tags = new Map([...installed, ...listed].map((each) => [`${each.release} ${each.tag}`, each]));
-  return [...tags.values()]
-    .filter(
-      ({ tag, release, target }) => tag !== undefined && installs(release, revision) && !installs(release, target),
-    )
-    .map(({ tag, name }) => ({
-      by: `revision tag ${tag}`,
-      how: `\`helm uninstall ${name}\` deletes it`,
-      remedy: 'take it out of that release, as docs/how-to/retire-a-revision.md shows',
     }));
 }
 
