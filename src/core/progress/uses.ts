@@ -12,6 +12,7 @@ import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
+import { movedTagUses } from './moved-tags.ts';
 import { replaceHint } from './replace-hint.ts';
 
 export interface Use {
@@ -55,6 +56,7 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   const uses = [
     ...holdUses(revision, cluster),
     ...tags,
+    ...movedTagUses(revision, cluster),
     ...webhookUses(revision, cluster),
     ...labelsOf(revision, inventory),
     ...workloads,
