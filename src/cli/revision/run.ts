@@ -46,13 +46,7 @@ export async function reportUses(
   output: CheckFlags['output'],
   io: Io,
 ): Promise<boolean> {
-  const isKnown = clusters.some(
-    ({ inventory, fleet, webhooks = [] }) =>
-      inventory.revisions.has(revision) ||
-      fleet.revisions?.has(revision) === true ||
-      // istioctl switches the injector of the revision `default` off when it moves the tag `default`.
-      webhooks.some(({ service }) => service === (revision === 'default' ? 'istiod' : `istiod-${revision}`)),
-  );
+  const isKnown = clusters.some((cluster) => hasRevision(cluster, revision));
   const uses = usesOf(revision, clusters);
   if (!isKnown && uses.length === 0 && unreachable.length === 0)
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
@@ -68,6 +62,12 @@ export async function reportUses(
       hint: 'use an account that can list the ConfigMaps fairway-hold of all namespaces',
     });
   return uses.length > 0;
+}
+
+function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision: string): boolean {
+  if (inventory.revisions.has(revision) || fleet.revisions?.has(revision) === true) return true;
+  // istioctl switches the injector of the revision `default` off when it moves the tag `default`.
+  return webhooks.some(({ service }) => service === (revision === 'default' ? 'istiod' : `istiod-${revision}`));
 }
 
 /** The clusters, with everything that can use a revision. */
