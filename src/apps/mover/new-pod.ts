@@ -1,7 +1,14 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
 import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { injectedRevision, type Labels, relabelHint, revisionKey, revisionName } from '../../core/workload/index.ts';
+import {
+  injectedRevision,
+  type Labels,
+  relabelHint,
+  revisionKey,
+  revisionName,
+  revisionTagKey,
+} from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-pod.ts';
 import { sendTo } from './pod-client.ts';
@@ -49,6 +56,15 @@ export async function isTag(
   if (injected.metadata.labels?.[revisionKey] !== revision) return false;
   const other = await newPod(cluster, pod, { namespace, revision: noInjector });
   return other === undefined || destinationOf(other) === undefined;
+}
+
+/** The revision that a tag stands for. Undefined if there is no such tag, or the user may not list webhook configurations. */
+export async function readTaggedRevision(cluster: Cluster, tag: string): Promise<string | undefined> {
+  const selector = encodeURIComponent(`${revisionTagKey}=${tag}`);
+  const path = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector=${selector}`;
+  const { status, body } = await cluster.send({ method: 'GET', path });
+  if (status !== 200) return undefined;
+  return (body as { readonly items?: readonly Pick<Pod, 'metadata'>[] }).items?.[0]?.metadata.labels?.[revisionKey];
 }
 
 /** Why a new pod does not get the requested revision. Nothing shows here whether an injector serves that one. */

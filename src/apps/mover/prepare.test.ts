@@ -24,6 +24,7 @@ interface Wanted {
   readonly to?: string;
   readonly hold?: Hold;
   readonly isBack: boolean;
+  readonly isUrgent?: boolean;
   readonly selecting?: readonly Selecting[];
   readonly isRetired?: (revision: string) => boolean;
   /** The only label that an injector serves. Without it, the namespace has a label, so that all new pods get `revision`. */
@@ -36,6 +37,10 @@ async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, ...wa
   const send = ({ method, path, body }: ClusterRequest) => {
     if (path === '/api/v1/namespaces/shop')
       return Promise.resolve({ status: namespaceLabels ? 200 : 403, body: { metadata: { labels: namespaceLabels } } });
+    if (path.endsWith(`/mutatingwebhookconfigurations?labelSelector=istio.io%2Ftag%3D${tag}`)) {
+      const items = [{ metadata: { labels: { 'istio.io/rev': revision } } }];
+      return Promise.resolve({ status: 200, body: { items } });
+    }
     if (method !== 'POST') return Promise.resolve({ status: 200, body: {} });
     const { labels: asked } = (body as Pod).metadata;
     if (tag !== undefined && asked?.['istio.io/rev'] !== tag) return Promise.resolve({ status: 200, body });
@@ -175,6 +180,17 @@ test('the pod of a Gateway is refused, unless it has the revision', async () => 
   const other = await prepare(pod, 'b-2', { to: 'b-2', isBack: false, tag: 'none' });
   assert.match(other.kind === 'refused' ? other.refusal.because : '', /belongs to a Gateway/);
   assert.equal((await prepare(pod, 'a-1', { to: 'a-1', isBack: false, tag: 'none' })).kind, 'current');
+  assert.equal((await prepare(pod, 'a-1', { isBack: false })).kind, 'current');
+  assert.equal((await prepare(pod, 'a-1', { to: 'prod', isBack: false, tag: 'prod' })).kind, 'current');
+  assert.equal((await prepare(pod, 'b-2', { to: 'prod', isBack: false, tag: 'prod' })).kind, 'refused');
+});
+
+test('the pod of a Job is refused only if it has to move', async () => {
+  const metadata = { ...old.metadata, ownerReferences: [{ kind: 'Job', name: 'a', controller: true }] };
+  const pod = { ...old, metadata, spec: { ...old.spec, restartPolicy: 'OnFailure' } };
+  assert.equal((await prepare(pod, 'a-1', { isBack: false })).kind, 'current');
+  for (const isUrgent of [false, true])
+    assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent })), /refused.*backoffLimit/);
 });
 
 const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'true' }] };

@@ -5,6 +5,7 @@ import { pinnedProblems, unreachedHint } from '../../core/rollout/reach/index.ts
 import {
   asCreated,
   bridgeFor,
+  bridgeRefusal,
   type Destination,
   destinationOf,
   hasRunningBridge,
@@ -32,7 +33,7 @@ import {
 import type { Cluster } from '../../ports/cluster.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-pod.ts';
-import { isTag, newPod, overridden, undoneByRestart } from './new-pod.ts';
+import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
 import { patchAt } from './pod-client.ts';
 
 export type Prepared =
@@ -70,14 +71,9 @@ export interface Wanted {
 export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
-  if (pod.metadata.labels?.[managedGatewayKey] !== undefined)
-    return revision !== undefined && proxyRevision(pod.metadata) === revision
-      ? { kind: 'current' }
-      : refused(ofGateway);
+  if (pod.metadata.labels?.[managedGatewayKey] !== undefined) return await prepareGateway(cluster, pod, revision);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
-  const refusal =
-    (wanted.isMover === true ? undefined : moverRefusal(pod)) ??
-    podRefusal(pod, wanted.metrics.get(pod.metadata.name), isRescue(wanted), revision);
+  const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(wanted));
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {
@@ -86,6 +82,14 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
     if (!(error instanceof UsageError)) throw error;
     return refused(withWayOut(error.message));
   }
+}
+
+/** istiod creates these pods without an injector, so a dry run does not show their revision. */
+async function prepareGateway(cluster: Cluster, pod: Pod, revision: string | undefined): Promise<Prepared> {
+  const own = proxyRevision(pod.metadata);
+  if (revision === undefined || revision === own) return { kind: 'current' };
+  const tagged = await readTaggedRevision(cluster, revision);
+  return tagged !== undefined && tagged === own ? { kind: 'current' } : refused(ofGateway);
 }
 
 function isRescue({ isBack, isUrgent, hold }: Wanted): boolean {
@@ -124,7 +128,9 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const stopping = isRescue(wanted)
     ? lostObjects(pod, destination, { namespace, selecting: withoutForeign(selecting, namespace) })
     : lost;
-  const refusal = selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
+  const refusal =
+    bridgeRefusal(pod, wanted.metrics.get(name), revision) ??
+    selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const because = incompatibility(pod, injected);
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });

@@ -7,7 +7,7 @@ import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from '
 import { controlPlaneOf, readTraffic } from './envoy-facts.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
-import { podRefusal } from './refusal.ts';
+import { bridgeRefusal, podRefusal } from './refusal.ts';
 import { publishedForKey, restartObstacle, restartPermission, type Service } from './restart.ts';
 import { injectedPod } from './testing/pod.ts';
 
@@ -153,7 +153,8 @@ test('pods that start, end, are static or have too little memory do not move', (
     [{ spec: { ...small, initContainers: [] } }, /200 MiB/],
   ];
   for (const [change, because] of cases) {
-    const refusal = podRefusal(injectedPod('1-25-2', change));
+    const pod = injectedPod('1-25-2', change);
+    const refusal = podRefusal(pod) ?? bridgeRefusal(pod);
     if (because === undefined) assert.equal(refusal, undefined);
     else assert.match(refusal?.because ?? '', because);
   }
@@ -170,7 +171,7 @@ test('measured memory decides about the room for a second proxy, if the cluster 
       ],
     };
     const pod = injectedPod('1-25-2', { spec: { containers: limited, initContainers: [] } });
-    return podRefusal(pod, metrics)?.because;
+    return bridgeRefusal(pod, metrics)?.because;
   };
   assert.equal(refusal('50Mi', '60Mi', '200Mi'), undefined);
   assert.match(refusal('390Mi', '300Mi') ?? '', /uses 690 of 800 MiB, .* needs 300 MiB/);
@@ -283,8 +284,8 @@ test('without an injector, a dry run returns the old proxy, which is not a desti
 
 test('a memory limit of the whole pod needs room for two proxies and the application', () => {
   const spec = (memory: string) => ({ ...old.spec, resources: { limits: { memory } } });
-  assert.match(podRefusal(injectedPod('1-25-2', { spec: spec('256Mi') }))?.because ?? '', /limit of 256 MiB/);
-  assert.equal(podRefusal(injectedPod('1-25-2', { spec: spec('1Gi') })), undefined);
+  assert.match(bridgeRefusal(injectedPod('1-25-2', { spec: spec('256Mi') }))?.because ?? '', /limit of 256 MiB/);
+  assert.equal(bridgeRefusal(injectedPod('1-25-2', { spec: spec('1Gi') })), undefined);
 });
 
 test('a proxy does not restart if that would restart the application, stop its DNS, or run into the back-off', () => {
@@ -308,6 +309,7 @@ for (const [list, livenessProbe, isObstacle] of [
   ['containers', { periodSeconds: 2 }, true],
   ['containers', { periodSeconds: 5, failureThreshold: 2 }, false],
   ['containers', {}, false],
+  ['containers', { exec: {}, failureThreshold: 1 }, false],
   ['initContainers', { failureThreshold: 1 }, true],
 ] as const)
   test(`the liveness probe ${JSON.stringify(livenessProbe)} in ${list} ${isObstacle ? 'prevents' : 'allows'} a restart`, () => {

@@ -52,7 +52,7 @@ export {
   recordKey,
   recordOf,
 } from './record.ts';
-export { busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
+export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
 export {
   publishedForKey,
   type RestartPermission,

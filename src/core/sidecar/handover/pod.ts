@@ -67,7 +67,11 @@ export interface Container {
   readonly restartPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
-  readonly livenessProbe?: { readonly failureThreshold?: number; readonly periodSeconds?: number };
+  readonly livenessProbe?: {
+    readonly exec?: object;
+    readonly failureThreshold?: number;
+    readonly periodSeconds?: number;
+  };
 }
 
 export interface Variable {
@@ -132,11 +136,12 @@ export function bridgesOf(pod: Pod): readonly Container[] {
   );
 }
 
-/** Whether a move of the pod has begun and not ended. A bridge whose image cannot be pulled stays listed without an effect. */
+/** A bridge whose image cannot be pulled stays listed without an effect. */
 export function runningBridges(pod: Pod): readonly Container[] {
   return bridgesOf(pod).filter(({ name }) => bridgeStatusOf(pod, name)?.state?.running !== undefined);
 }
 
+/** Whether a move of the pod has begun and not ended. */
 export function hasRunningBridge(pod: Pod): boolean {
   return runningBridges(pod).length > 0;
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { moverKey, revisionKey } from '../../workload/index.ts';
 import { bridgePrefix, type Pod, proxyName } from './pod.ts';
 import { presentMetadata, recordKey } from './record.ts';
-import { busyBecause, moverRefusal, podRefusal } from './refusal.ts';
+import { bridgeRefusal, busyBecause, moverRefusal, podRefusal } from './refusal.ts';
 import { injectedPod } from './testing/pod.ts';
 
 const time = '2027-01-04T00:00:00Z';
@@ -40,8 +40,8 @@ for (const [title, pod, minutes, isUrgent, waits] of [
 test('a pod that is not ready moves only back, and only if it runs', () => {
   const refusals = [
     podRefusal(unready),
-    podRefusal(unready, undefined, true),
-    podRefusal({ ...unready, status: { phase: 'Pending' } }, undefined, true),
+    podRefusal(unready, true),
+    podRefusal({ ...unready, status: { phase: 'Pending' } }, true),
   ];
   assert.deepEqual(
     refusals.map((each) => each?.because),
@@ -69,7 +69,7 @@ test('a move that continues needs no memory for a third proxy', () => {
   const spec = { ...bridged.spec, resources: { limits: { memory: '512Mi' } } };
   const pod = annotated({ ...bridged, spec }, recordKey, JSON.stringify(record));
   const metrics = { metadata: pod.metadata, containers: [{ name: 'app', usage: { memory: '400Mi' } }] };
-  const isRefused = (revision?: string): boolean => podRefusal(pod, metrics, false, revision) !== undefined;
+  const isRefused = (revision?: string): boolean => bridgeRefusal(pod, metrics, revision) !== undefined;
   assert.deepEqual([isRefused(), isRefused('new'), isRefused('other')], [false, false, true]);
 });
 
@@ -89,8 +89,8 @@ for (const [what, mountPath, volume, isShared, isRefused] of [
       initContainers: [{ name: proxyName, volumeMounts }],
       volumes: [{ name: 'v', ...volume }],
     };
-    assert.equal(podRefusal({ ...ready, spec })?.because.includes(mountPath), isRefused || undefined);
-    assert.equal(podRefusal({ ...bridged, spec: { ...bridged.spec, ...spec } }), undefined);
+    assert.equal(bridgeRefusal({ ...ready, spec })?.because.includes(mountPath), isRefused || undefined);
+    assert.equal(bridgeRefusal({ ...bridged, spec: { ...bridged.spec, ...spec } }), undefined);
   });
 
 for (const [kind, restartPolicy, isRefused] of [
@@ -102,11 +102,10 @@ for (const [kind, restartPolicy, isRefused] of [
   test(`a pod of a ${kind} with restartPolicy ${restartPolicy} ${isRefused ? 'does not move' : 'moves'}`, () => {
     const metadata = { name: 'a', ownerReferences: [{ kind, name: 'a', controller: true }] };
     const pod = { ...ready, metadata, spec: { ...ready.spec, restartPolicy } };
-    for (const isRescue of [false, true])
-      assert.equal(podRefusal(pod, undefined, isRescue)?.because.includes('backoffLimit'), isRefused || undefined);
+    assert.equal(bridgeRefusal(pod)?.because.includes('backoffLimit'), isRefused || undefined);
   });
 
 test('a pod does not move if an annotation gives its proxy another status port', () => {
-  const because = (port: string) => podRefusal(annotated(ready, 'status.sidecar.istio.io/port', port))?.because;
+  const because = (port: string) => bridgeRefusal(annotated(ready, 'status.sidecar.istio.io/port', port))?.because;
   assert.deepEqual(['15020', '15025'].map(because), [undefined, 'its proxy has another statusPort than 15020']);
 });

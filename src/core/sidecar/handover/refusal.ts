@@ -21,12 +21,10 @@ import { isDrained, recordOf } from './record.ts';
 const mirrorKey = 'kubernetes.io/config.mirror';
 
 /**
- * Undefined if the pod itself can move.
- * @param metrics what it uses, if the cluster measures it
+ * Undefined if the state of the pod allows a move.
  * @param isRescue it leaves a revision that may be the reason why it is not ready
- * @param revision where it moves; undefined: where it has begun to move, if it has
  */
-export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false, revision?: string): Refusal | undefined {
+export function podRefusal(pod: Pod, isRescue = false): Refusal | undefined {
   const { metadata } = pod;
   if (metadata.annotations?.[mirrorKey] !== undefined)
     return { because: 'it is a static pod, which the API server cannot change', hint: 'edit its manifest on the node' };
@@ -37,6 +35,15 @@ export function podRefusal(pod: Pod, metrics?: PodMetrics, isRescue = false, rev
   const mayBegin = isPodReady(pod) || (isRescue && pod.status?.phase === 'Running');
   if (!mayBegin && !isDrained(pod) && !hasRunningBridge(pod))
     return { because: 'it is not ready', hint: 'wait until it is, or replace the pod' };
+  return undefined;
+}
+
+/**
+ * Undefined if the pod can run a bridge and restart its proxy. This matters only for a pod that has to move.
+ * @param metrics what it uses, if the cluster measures it
+ * @param revision where it moves; undefined: where it has begun to move, if it has
+ */
+export function bridgeRefusal(pod: Pod, metrics?: PodMetrics, revision?: string): Refusal | undefined {
   const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, metrics);
   return jobRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
 }

@@ -173,10 +173,10 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
 /** How long a proxy usually does not answer probes during its restart. */
 const restartSeconds = 5;
 
-/** The first of the failed probes can come at once. */
+/** The first of the failed probes can come at once. An `exec` probe runs in the container, and does not pass through the proxy. */
 function hasStrictProbe({ name, livenessProbe }: Container): boolean {
-  const { failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
-  return name !== proxyName && (failureThreshold - 1) * periodSeconds < restartSeconds;
+  const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
+  return name !== proxyName && exec === undefined && (failureThreshold - 1) * periodSeconds < restartSeconds;
 }
 
 /** Reads the kubelet's status, because the record of a move lacks crashes and is deleted when the pod goes back. */
