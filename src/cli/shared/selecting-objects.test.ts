@@ -48,3 +48,29 @@ for (const [plural, namespace, spec, count] of [
     for (const objects of [await readSelectingFor(cluster, 'shop', []), await readSelecting(cluster)])
       assert.equal(lostSelections(objects.flatMap(selectingOf), pods, versions).length, count);
   });
+
+/** RBAC answers before the API server looks for the type. */
+function forbidding(discovery: { readonly status: number; readonly body: object }): ApiServer {
+  const { send } = clusterWith('envoyfilters', 'shop', {});
+  return {
+    send: async (request) => {
+      if (request.path === '/apis/extensions.istio.io/v1alpha1') return discovery;
+      return request.path.includes('/trafficextensions') ? { status: 403, body: {} } : await send(request);
+    },
+  };
+}
+
+const serving = (name: string) => ({ status: 200, body: { resources: [{ name }] } });
+
+test('an account needs no right for a type that the cluster does not serve', async () => {
+  for (const discovery of [{ status: 404, body: {} }, serving('wasmplugins')])
+    assert.equal((await readSelectingFor(forbidding(discovery), 'shop', [])).length, 1);
+  for (const discovery of [{ status: 403, body: {} }, serving('trafficextensions')])
+    await assert.rejects(readSelectingFor(forbidding(discovery), 'shop', []), /HTTP 403/);
+});
+
+test('a forbidden type does not hide the objects of other types', async () => {
+  const skipped: string[] = [];
+  const objects = await readSelecting(forbidding(serving('trafficextensions')), ([, kind]) => skipped.push(kind));
+  assert.deepEqual([objects.map(({ kind }) => kind), skipped], [['EnvoyFilter'], ['TrafficExtension']]);
+});

@@ -1,6 +1,7 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
 import { type SelectingObject, selectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
+import { asObject } from '../../core/std/json.ts';
 import {
   configuringTypes,
   controlPlaneNamespace,
@@ -12,6 +13,7 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf } from './cluster-objects.ts';
 import { isForbidden, listIfServed } from './list-objects.ts';
+import { sendRequest } from './send-request.ts';
 
 /** Types whose own label limits them to a revision. Only objects with this label are read. */
 const bound: readonly ObjectType[] = [
@@ -45,12 +47,18 @@ export function configurationRules(): Role['rules'] {
   ];
 }
 
+/** Gets each type that the cluster serves and the account may not list. Without it, such a type is an error. */
+type OnForbidden = (type: ObjectType) => void;
+
 /** In all namespaces. */
-export async function readSelecting(cluster: ApiServer): Promise<readonly SelectingObject[]> {
+export async function readSelecting(
+  cluster: ApiServer,
+  onForbidden?: OnForbidden,
+): Promise<readonly SelectingObject[]> {
   const [roots, ...lists] = await Promise.all([
     readRoots(cluster),
-    readTypes(cluster, selectingTypes),
-    readConfiguration(cluster),
+    readTypes(cluster, selectingTypes, { onForbidden }),
+    readConfiguration(cluster, { onForbidden }),
   ]);
   return withRoots(unique(lists.flat()), roots);
 }
@@ -68,7 +76,7 @@ export async function readSelectingFor(
   const [shared, ...own] = await Promise.all([
     readShared(),
     readTypes(cluster, [...selectingTypes, ...controllers], { namespace }),
-    readConfiguration(cluster, namespace),
+    readConfiguration(cluster, { namespace }),
   ]);
   return unique([...own.flat(), ...shared.filter(({ metadata }) => metadata.namespace !== namespace)]);
 }
@@ -76,12 +84,14 @@ export async function readSelectingFor(
 /** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
 export async function readMeshWide(cluster: ApiServer): Promise<readonly SelectingObject[]> {
   const roots = await readRoots(cluster);
+  // After any other error, a pod could lose a policy of the whole mesh unnoticed.
+  const onForbidden = (): void => {};
   const lists = [
-    ...[...bound, ...typesOf('DestinationRule')].map((type) => readTypes(cluster, [type], { query: labelled })),
-    ...typesOf('NetworkPolicy', 'Gateway').map((type) => readTypes(cluster, [type])),
-    ...roots.map((root) => readConfiguration(cluster, root)),
+    readTypes(cluster, [...bound, ...typesOf('DestinationRule')], { query: labelled, onForbidden }),
+    readTypes(cluster, typesOf('NetworkPolicy', 'Gateway'), { onForbidden }),
+    ...roots.map((namespace) => readConfiguration(cluster, { namespace, onForbidden })),
   ];
-  return withRoots((await Promise.all(lists.map((each) => each.catch(noneIfForbidden)))).flat(), roots);
+  return withRoots((await Promise.all(lists)).flat(), roots);
 }
 
 /** Istio's root namespace is by default that of the control plane. Its webhooks show that namespace, and tenants cannot create webhooks. */
@@ -102,16 +112,21 @@ function unique(objects: readonly SelectingObject[]): readonly SelectingObject[]
   return [...new Map(objects.map((object) => [keyOf(object), object])).values()];
 }
 
-/** After any other error, a pod could lose a policy of the whole mesh unnoticed. */
 function noneIfForbidden(error: unknown): readonly never[] {
   if (isForbidden(error)) return [];
   throw error;
 }
 
-async function readConfiguration(cluster: ApiServer, namespace?: string): Promise<readonly SelectingObject[]> {
+interface ListOptions {
+  readonly namespace?: string;
+  readonly query?: string;
+  readonly onForbidden?: OnForbidden | undefined;
+}
+
+async function readConfiguration(cluster: ApiServer, options: ListOptions): Promise<readonly SelectingObject[]> {
   const lists = [
-    readTypes(cluster, configuringTypes, { namespace }),
-    readTypes(cluster, bound, { namespace, query: labelled }),
+    readTypes(cluster, configuringTypes, options),
+    readTypes(cluster, bound, { ...options, query: labelled }),
   ];
   return (await Promise.all(lists)).flat();
 }
@@ -120,7 +135,7 @@ async function readConfiguration(cluster: ApiServer, namespace?: string): Promis
 async function readTypes(
   cluster: ApiServer,
   types: readonly ObjectType[],
-  { namespace, query = '' }: { readonly namespace?: string | undefined; readonly query?: string } = {},
+  { namespace, query = '', onForbidden }: ListOptions,
 ): Promise<readonly SelectingObject[]> {
   const lists = types.map(async (type) => {
     const [apiVersion, kind] = type;
@@ -129,7 +144,25 @@ async function readTypes(
       const object = { ...(item as SelectingObject), apiVersion, kind };
       return selectingOf(object).length === 0 ? [] : [object];
     };
-    return ((await listIfServed(cluster, path, undefined, keep)) ?? []).flat();
+    try {
+      return ((await listIfServed(cluster, path, undefined, keep)) ?? []).flat();
+    } catch (error) {
+      if (!isForbidden(error)) throw error;
+      if (await isUnserved(cluster, type)) return [];
+      if (onForbidden === undefined) throw error;
+      onForbidden(type);
+      return [];
+    }
   });
   return (await Promise.all(lists)).flat();
+}
+
+/** RBAC also forbids types that the cluster does not serve. By default, every account may read which ones it serves. */
+async function isUnserved(cluster: ApiServer, type: ObjectType): Promise<boolean> {
+  const [, , plural] = type;
+  const path = listPath(type).slice(0, -`/${plural}`.length);
+  const { status, body } = await sendRequest(cluster, { method: 'GET', path });
+  if (status !== 200) return status === 404;
+  const { resources } = asObject(body);
+  return Array.isArray(resources) && !resources.some((each) => asObject(each)['name'] === plural);
 }

@@ -10,7 +10,6 @@ import {
   type Selecting,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { isForbidden } from '../shared/list-objects.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
 
 /** The pods of a workload. `injected` is the revision whose proxy they get now. */
@@ -29,11 +28,11 @@ export async function readLostFinder(
   warn: (message: string) => void,
   planned: readonly string[] = [],
 ): Promise<FindLost> {
-  const objects = await readSelecting(cluster).catch((error: unknown) => {
-    if (!isForbidden(error)) throw error;
-    warn(`the objects that select pods by revision are not checked: ${error.message}`);
-    return [];
-  });
+  const skipped = new Set<string>();
+  const objects = await readSelecting(cluster, ([, kind]) => skipped.add(kind));
+  const kinds = [...skipped].sort().join(', ');
+  if (kinds !== '')
+    warn(`the account may not list these kinds, so they are not checked for selectors by revision: ${kinds}`);
   return lostFinder(objects.flatMap(selectingOf), versions, planned);
 }
 
