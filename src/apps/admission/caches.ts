@@ -104,7 +104,7 @@ export function startCaches(options: Options): Caches {
         : unknownOwners(controller);
     },
     holds,
-    selectors: { owners: index.selecting, servicesIn: services.inNamespace },
+    selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: syncedKinds },
     namespaceLabels: (namespace) => labels.get(namespace),
     injects: (namespace, pod) => {
       const of = labels.get(namespace);

@@ -146,6 +146,7 @@ const cloneSet = ownedBy('unwatched', 'apps.kruise.io/CloneSet');
 const job = { owners: (): OwnerFacts => ({ chain: [cached('batch', 'Job')], end: { kind: 'top' } }) };
 const rollout = { group: 'argoproj.io', kind: 'Rollout', name: 'canary', uid: 'r' };
 const selectors: Selectors = {
+  kinds: () => ['apps.kruise.io/StatefulSet'],
   owners: () => [
     { ...cached('apps', 'Deployment'), name: 'picky' },
     { ...cached('apps', 'ReplicaSet'), name: 'canary-1a', controller: rollout },
@@ -168,6 +169,16 @@ const selections: readonly Row[] = [
   ['a Job with manualSelector', job, 'leave owner-unknown !'],
   ['a Job that selects by its uid', { ...job, labels: { 'controller-uid': 'u' } }, 'label forced 1-24-5'],
   ['a new ReplicaSet without a workload', ownedBy('missing', 'apps/ReplicaSet'), 'leave owner-unknown !'],
+  [
+    'a new owner of a kind in fairway.yml, retired',
+    { ...ownedBy('missing', 'apps.kruise.io/StatefulSet'), label: '1-20-0' },
+    'label retired 1-24-5 !',
+  ],
+  [
+    'an owner of a kind that could not be listed, retired',
+    { ...ownedBy('missing', 'apps.kruise.io/DaemonSet'), label: '1-20-0' },
+    'leave owner-unknown !',
+  ],
   [
     'a new StatefulSet, retired',
     { ...ownedBy('missing', 'apps/StatefulSet'), label: '1-20-0' },

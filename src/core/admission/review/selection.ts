@@ -16,6 +16,8 @@ export interface SelectingService {
 export interface Selectors {
   readonly owners: () => Iterable<OwnerRecord>;
   readonly servicesIn: (namespace: string) => Iterable<SelectingService>;
+  /** The custom kinds whose objects have been listed, as group/Kind. The server may lack the rights for others of fairway.yml. */
+  readonly kinds?: () => readonly string[];
 }
 
 export interface SelectedPod {
@@ -47,8 +49,10 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
   if (chain.length > 0) return undefined;
-  if (owner.group !== 'apps' && owner.group !== '') return { kind: 'unread', by: owner };
-  // The other kinds of these groups, such as Node and Pod, have no selector.
+  const isBuiltIn = owner.group === 'apps' || owner.group === '';
+  if (!isBuiltIn && selectors?.kinds?.().includes(`${owner.group}/${owner.kind}`) !== true)
+    return { kind: 'unread', by: owner };
+  // The other built-in kinds, such as Node and Pod, have no selector.
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
 }
 
