@@ -15,6 +15,7 @@ import { printData, writeLine, writeProblems } from '../shared/print.ts';
 import type { RolloutFiles } from '../shared/rollout-files.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags } from './read-clusters.ts';
+import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
   readonly edited?: string;
@@ -29,8 +30,9 @@ const exitCodes = { finished: 0, 'on-time': 0, late: 1, unknown: 69 } as const;
 
 export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
   if (flags.labelCommands === true) return await printLabelCommands(flags, io);
+  const nextStderr = withoutRepeats(io.stderr);
   for (;;) {
-    const progress = await readProgress(flags, io);
+    const progress = await readProgress(flags, { ...io, stderr: nextStderr() });
     if (flags.output === 'json' || flags.output === 'yaml') await printData(io, flags.output, progress);
     else
       io.stdout.write(
