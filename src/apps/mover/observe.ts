@@ -28,7 +28,7 @@ export type PodPorts = PodClient['request'];
 
 const adminPort = 15000;
 
-/** In a large mesh, the list of a proxy's traffic keeps Envoy and the API server busy. After one that took longer, they get twice its time. */
+/** In a large mesh, the list of a proxy's traffic keeps Envoy and the API server busy. If a request takes longer than this, the next one waits twice as long as it took. */
 const slowMs = 1000;
 
 /** A proxy whose traffic is not known may have connections, so it gets all the time that these would get. */

@@ -1,12 +1,12 @@
 // Checks the settings that only istiod's injector follows: the user ids of OpenShift, a fixed kind of sidecar, and two variables of istiod.
 import { differsFromAuto, type NativeSidecarSetting } from '../../../core/admission/injectors/index.ts';
-import { injectConfigurationName } from '../../../core/admission/install/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { hasVariable, readIstiods, readNodes, settingsOfRevision } from '../../shared/istiods.ts';
 import { failedRead } from '../../shared/list-objects.ts';
 import { sendRequest } from '../../shared/send-request.ts';
+import { keepIstiod } from './templates.ts';
 
 interface Difference {
   readonly message: string;
@@ -41,9 +41,8 @@ export async function requireSameSidecars(cluster: ApiServer, revision: string):
       .map(([name, remedy]) => ({ message: `istiod has ${name}, which Fairway's injector does not read`, remedy })),
   ];
   if (differences.length === 0) return;
-  const keep = `keep istiod's injector: delete the MutatingWebhookConfiguration ${injectConfigurationName(revision)}, then install Fairway without --inject ${revision}`;
   throw new UsageError(differences.map(({ message }) => message).join('; '), {
-    hint: `${differences.map(({ remedy }) => remedy).join(', ')}, and add --force. Or ${keep}`,
+    hint: `${differences.map(({ remedy }) => remedy).join(', ')}, and add --force. Or ${keepIstiod(revision)}`,
   });
 }
 

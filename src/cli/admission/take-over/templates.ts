@@ -34,6 +34,7 @@ async function readData(cluster: ApiServer, name: string, revision: string): Pro
   );
 }
 
-function keepIstiod(revision: string): string {
+/** The way out if Fairway's injector cannot take over. */
+export function keepIstiod(revision: string): string {
   return `keep istiod's injector: delete the MutatingWebhookConfiguration ${injectConfigurationName(revision)} if it exists, and install Fairway without --inject ${revision}`;
 }

@@ -10,7 +10,7 @@ export {
   type InventoryWorkload,
   joinInventories,
   labelledRevision,
-  lostObjects,
+  lostObjectKeys,
   resolveTag,
   withOwners,
 } from './inventory.ts';

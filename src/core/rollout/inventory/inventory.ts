@@ -87,7 +87,7 @@ export interface Activity {
 }
 
 /** The objects that lose the pods of a workload if these get this revision or tag as their label. */
-export function lostObjects({ lostWith }: InventoryWorkload, label: string | undefined): readonly string[] {
+export function lostObjectKeys({ lostWith }: InventoryWorkload, label: string | undefined): readonly string[] {
   return lostWith !== undefined && label !== undefined && Object.hasOwn(lostWith, label) ? (lostWith[label] ?? []) : [];
 }
 

@@ -14,7 +14,7 @@ import { type Fleet, type FleetKind, type FleetMover, proxyVersions, unlabelledA
 import {
   type Inventory,
   type InventoryWorkload,
-  lostObjects,
+  lostObjectKeys,
   type Namespace,
   resolveTag,
   workloadKey,
@@ -109,7 +109,7 @@ function skippedBecause(
     return undefined;
   if (because === 'ambient') return (revision ?? proxy) === undefined ? 'injection-off' : because;
   if (revision !== undefined)
-    return lostObjects(workload, labelIn(namespace)).some((key) => key.startsWith(`${namespace}/Service/`))
+    return lostObjectKeys(workload, labelIn(namespace)).some((key) => key.startsWith(`${namespace}/Service/`))
       ? 'service'
       : undefined;
   return proxy !== undefined && unlabelled(namespace) === 'leave' ? 'unlabelled' : undefined;

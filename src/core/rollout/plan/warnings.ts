@@ -6,7 +6,7 @@ import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, lostObjects, workloadKey } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, lostObjectKeys, workloadKey } from '../inventory/index.ts';
 import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import type { Move } from './moves.ts';
@@ -119,7 +119,7 @@ export function lostPodWarnings(
   const lost = workloads.flatMap((workload) => {
     const assignment = workload.lostWith && resolve(workload.namespace);
     if (assignment?.kind !== 'assigned') return [];
-    return lostObjects(workload, assignment.revision).map((object) => ({ object, workload }));
+    return lostObjectKeys(workload, assignment.revision).map((object) => ({ object, workload }));
   });
   return Array.from(
     Map.groupBy(lost, ({ object }) => object),
