@@ -5,6 +5,7 @@
 const limits = [
   '--invocation-count-for-feedback-allocation=1',
   '--minimum-invocations-after-ic-update=100',
+  '--invocation-count-for-maglev=200',
   '--no-turbofan',
   '--maglev-loop-peeling-max-size=60',
   // Without it, V8 starts a major collection that frees almost nothing.

@@ -50,10 +50,11 @@ export function valueOf(change: Change): Value {
 }
 
 /** Whether two values are equal. Shared parts are compared once, so that aliases do not make it slow. */
-export function sameValue(a: unknown, b: unknown, seen = new Map<object, Set<object>>()): boolean {
+export function sameValue(a: unknown, b: unknown, compared?: Map<object, Set<object>>): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
   if (Array.isArray(a) !== Array.isArray(b)) return false;
+  const seen = compared ?? new Map<object, Set<object>>();
   const known = seen.get(a);
   if (known?.has(b) === true) return true;
   seen.set(a, (known ?? new Set()).add(b));

@@ -19,7 +19,8 @@ export function scalarText(tape: Tape, node: number): string {
     case kinds.empty:
       return '';
     case kinds.plain:
-      return raw.includes('\n') ? folded(raw, SCALAR_STYLE.PLAIN) : fromByteString(raw);
+      if (raw.includes('\n')) return folded(raw, SCALAR_STYLE.PLAIN);
+      return tape.source.ascii === true ? raw : fromByteString(raw);
     case kinds.single:
       if (raw.includes('\n')) return folded(raw.slice(1, -1), SCALAR_STYLE.SINGLE_QUOTED);
       return fromByteString(raw.slice(1, -1)).replaceAll("''", "'");
