@@ -61,9 +61,11 @@ export function styleBelow(tape: Tape, key: number, usual: FlowStyle): FlowStyle
 
 /** The quotes of the keys (0) or values (1) if all are the same, else `plain`. */
 export function quoteOf(tape: Tape, entries: readonly (readonly [number, number])[], side: 0 | 1): Quote {
-  const found = new Set(entries.map((entry) => kindOf(tape, entry[side])));
-  if (found.size !== 1) return 'plain';
-  return found.has(kinds.double) ? 'double' : found.has(kinds.single) ? 'single' : 'plain';
+  const first = entries[0];
+  const kind = first === undefined ? kinds.plain : kindOf(tape, first[side]);
+  if (kind !== kinds.double && kind !== kinds.single) return 'plain';
+  if (entries.some((entry) => kindOf(tape, entry[side]) !== kind)) return 'plain';
+  return kind === kinds.double ? 'double' : 'single';
 }
 
 /** Writes a member of a mapping with this style. */

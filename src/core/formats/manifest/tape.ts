@@ -151,12 +151,12 @@ export function copyNodes(tape: Tape, source: Tape, { from, to, shift }: NodeRan
   tape.count += to - from;
   while (tape.count * stride > tape.words.length) grow(tape);
   const { words } = tape;
-  words.set(source.words.subarray(from * stride, to * stride), (from + lead) * stride);
-  const end = tape.count * stride;
-  for (let at = (from + lead) * stride; at < end; at += stride) {
-    words[at + 1]! += shift;
-    words[at + 2]! += shift;
-    words[at + 3]! += lead;
+  const old = source.words;
+  for (let i = from * stride, k = (from + lead) * stride; i < to * stride; i += stride, k += stride) {
+    words[k] = old[i]!;
+    words[k + 1] = old[i + 1]! + shift;
+    words[k + 2] = old[i + 2]! + shift;
+    words[k + 3] = old[i + 3]! + lead;
   }
 }
 

@@ -70,9 +70,9 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remark
     const lost = operation.op === 'add' ? itemOfNothing(mutator, path, subject) : undefined;
     if (lost !== undefined) failures.push(lost);
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
-    else if (list !== undefined) addItem(tree, base.concat(list), { mutator, operation, present });
+    else if (list !== undefined) addItem(tree, [...base, ...list], { mutator, operation, present });
     else if (changes(operation, present)) {
-      addOperation(tree, base.concat(path), { mutator, operation, present });
+      addOperation(tree, [...base, ...path], { mutator, operation, present });
       if (mutator.origin !== undefined) remarks.push(...replacementWarnings({ mutator, operation, present }));
     }
   }

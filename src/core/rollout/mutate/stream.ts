@@ -178,12 +178,12 @@ function noteDuplicates(run: Run, { document, object, subject }: Visited, isChan
 
 /** Each kind is reported once. */
 function noteUnlistedTemplate(run: Run, document: ParsedDocument, object: ManifestObject, listed?: string): undefined {
-  const kind = `${object.apiVersion} ${object.kind}`;
-  const unlisted = run.unlistedKinds.has(kind)
-    ? undefined
-    : unlistedTemplate(document, object, { ...run.options, find: run.findContainers, listed });
+  const kind = () => `${object.apiVersion} ${object.kind}`;
+  if (run.unlistedKinds.size > 0 && run.unlistedKinds.has(kind())) return;
+  const { mutators, namespace } = run.options;
+  const unlisted = unlistedTemplate(document, object, { mutators, namespace, find: run.findContainers, listed });
   if (unlisted === undefined) return;
-  run.unlistedKinds.add(kind);
+  run.unlistedKinds.add(kind());
   run.remarks.push(placed(unlisted.remark, unlisted.subject, document.number));
 }
 

@@ -18,7 +18,7 @@ import type { Subject } from './subject.ts';
 
 interface Setting {
   readonly mutators: readonly Mutator[];
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
   /** Finds `containers` in the stream. */
   readonly find: Finder;
   /** The template that the kind's entry in fairway.yml names, as a JSON pointer. */
