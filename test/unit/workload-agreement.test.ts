@@ -152,14 +152,16 @@ const kinds: readonly (readonly [apiVersion: string, kind: string, template: str
 for (const [apiVersion, kind, path] of kinds)
   test(`mutate, inject and pod explain find the pod template of a ${kind}`, async () => {
     const pod = {
-      metadata: { name: 'web', namespace: 'shop' },
+      metadata: { name: 'web', namespace: 'shop', labels: { app: 'web' } },
       spec: {
         containers: [{ name: 'app', image: 'example.test/app:1' }],
         restartPolicy: kind === 'CronJob' ? 'Never' : 'Always',
       },
     };
     const keys = path === '' ? [] : path.split('.');
-    const body = keys.reduceRight<object>((inner, key) => ({ [key]: inner }), pod);
+    // Without a selector, a DeploymentConfig would select the revision label too.
+    const selector = kind === 'DeploymentConfig' ? { selector: pod.metadata.labels } : {};
+    const body = keys.reduceRight<object>((inner, key) => ({ [key]: inner, ...(inner === pod ? selector : {}) }), pod);
     write('kind.json', { apiVersion, kind, metadata: { name: 'web', namespace: 'shop' }, ...body });
     const mutated = await fairway('mutate kind.json');
     const injected = await fairway('inject --revision 1-25-2 --proxy-image example.test/proxy:1 kind.json');
