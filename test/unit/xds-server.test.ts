@@ -26,3 +26,19 @@ test("the tests' xDS server ends although a client is still in its TLS handshake
   await new Promise((resolve) => late.on('error', () => {}).on('close', resolve));
   assert.equal(await ended, undefined);
 });
+
+test("the tests' xDS server ends although a client keeps its connection open", { timeout: 30_000 }, async (t) => {
+  const authority = await newAuthority();
+  const { port, end } = await startXdsServer({
+    tls: { pair: await authority.issue({ type: 'dns', value: 'istiod.test' }) },
+  });
+  const silent = createConnection(port, '127.0.0.1').on('error', () => {});
+  t.after(() => silent.destroy());
+  await once(silent, 'connect');
+  const later = connect(`https://127.0.0.1:${port}`, { ca: authority.root, servername: 'istiod.test' });
+  await once(
+    later.on('error', () => {}),
+    'remoteSettings',
+  );
+  assert.equal(await end(), undefined);
+});

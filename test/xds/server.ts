@@ -1,7 +1,7 @@
 // A small xDS server for tests. It sends resources of any type over ADS, in both variants, with or without TLS. Every
 // client gets the resources that `set` has added.
 import { createSecureServer, createServer } from 'node:http2';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { answerCalls, serverOptions } from '../../src/adapters/node/grpc/server.ts';
 import { variantOfMethod } from '../../src/core/sidecar/xds/index.ts';
 import type { GrpcHandler, GrpcServerCall, GrpcStatus } from '../../src/ports/grpc.ts';
@@ -112,6 +112,8 @@ async function listen(
   const server =
     tls === undefined ? createServer(serverOptions) : createSecureServer({ ...serverOptions, ...tls.pair, ...client });
   const endCalls = answerCalls(server, handler);
+  const sockets: Socket[] = [];
+  server.on('connection', (socket: Socket) => sockets.push(socket));
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(port, host, resolve);
@@ -124,6 +126,10 @@ async function listen(
         endCalls();
         // A connection that is in its TLS handshake has no session yet, and would keep the server open.
         server.on('session', (session) => session.close());
+        // So would a call that arrives now, or a client that does not close its call.
+        setTimeout(() => {
+          for (const socket of sockets) socket.destroy();
+        }, 2000).unref();
       }),
   };
 }
