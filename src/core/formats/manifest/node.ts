@@ -65,7 +65,7 @@ export function member(tape: Tape, map: number, key: string, search?: MergeSearc
   let merges = false;
   for (let node = map + 1; node < last; ) {
     const value = nextOf(tape, node);
-    // No key is shorter than its text, which rules out most keys at once.
+    // Quotes and escapes only make a key longer, so a shorter one cannot match.
     const length = endOf(tape, node) - startOf(tape, node);
     if (length >= key.length && keyEquals(tape, node, key)) return resolveAlias(tape, value);
     merges ||= length === 2 && isMergeKey(tape, node);

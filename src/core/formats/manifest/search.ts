@@ -21,8 +21,8 @@ export function newFinder(source: ByteText, text: ByteString): Finder {
 }
 
 /**
- * Engines search for up to six characters by the first one. If that one is rare, as capitals and slashes are, this is
- * several times as fast as their search for longer texts.
+ * Searches only for six characters of the text, from its first capital or slash on, and then compares the rest. For so
+ * short a text, engines scan for its first character. That is several times as fast if the character is rare.
  */
 function searchFor({ bytes, indexOf }: ByteText, text: ByteString): (from: number) => number {
   const rare = text.search(/[A-Z/]/);

@@ -25,7 +25,7 @@ export const writtenPaths = [
   '/var/run/secrets/workload-spiffe-uds',
   '/var/run/secrets/credential-uds',
 ];
-/** The pod's own proxy has no such files in the volumes at these paths, so a bridge can write its files there. */
+/** A bridge writes its files to the volume of one of these mounts, because the pod's own proxy has no sockets there. */
 export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
 /** The token for the API server, which a proxy does not need. */
 export const apiTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
