@@ -25,19 +25,19 @@ export function asList(value: unknown): readonly unknown[] {
 
 /** The own member if it is an object, else a new empty one. */
 export function objectAt(parent: JsonObject, key: string): JsonObject {
-  const value = Object.hasOwn(parent, key) ? parent[key] : undefined;
-  return isObject(value) ? value : {};
+  const value = parent[key];
+  return isObject(value) && value !== Object.prototype ? value : {};
 }
 
 /** The objects in an own member that is an array; other items are left out. */
 export function objectsAt(parent: JsonObject, key: string): JsonObject[] {
-  const value = Object.hasOwn(parent, key) ? parent[key] : undefined;
+  const value = parent[key];
   return Array.isArray(value) ? value.filter(isObject) : [];
 }
 
 /** The own member if it is a string. Inherited properties (`constructor`) do not count. */
 export function textAt(parent: JsonObject, key: string): string | undefined {
-  const value = Object.hasOwn(parent, key) ? parent[key] : undefined;
+  const value = parent[key];
   return typeof value === 'string' ? value : undefined;
 }
 
@@ -63,8 +63,8 @@ export function textsAt(parent: JsonObject, key: string): Record<string, string>
 
 /** A deep copy. */
 export function clone<T extends JsonValue>(value: T): T {
-  if (Array.isArray(value)) return value.map(clone) as T;
-  if (!isObject(value)) return value;
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => clone(item)) as T;
   const copy: JsonObject = { ...value };
   for (const key in copy) {
     const member = copy[key] ?? null;

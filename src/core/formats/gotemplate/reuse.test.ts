@@ -15,7 +15,7 @@ const functions = {
 const steady: SteadyData = {
   partOf: ([field, key]) =>
     field === 'fixed' ? field : field === 'notes' && key !== undefined ? `note ${key}` : undefined,
-  identityOf: (data, part) => {
+  identityOf: (part) => (data) => {
     const map = data as GoMap;
     return part === 'fixed' ? map['fixed'] : (map['notes'] as GoMap)[part.slice(5)];
   },

@@ -37,12 +37,12 @@ const maxLength = 100_000;
 
 export function reusing({ parts, reads, data }: Reused): Run {
   const groups = groupsOf(parts, reads);
-  const names = [...new Set(reads.flatMap((each = []) => each))];
+  const identities = [...new Set(reads.flatMap((each = []) => each))].map(data.identityOf);
   const entries: Entry[] = [];
   return (state, dot) => {
     const entry = entryFor(
       entries,
-      names.map((name) => data.identityOf(dot, name)),
+      identities.map((read) => read(dot)),
     );
     for (const [i, group] of groups.entries()) {
       const known = entry.effects[i];

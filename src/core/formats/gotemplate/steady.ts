@@ -7,8 +7,8 @@ import type { Value } from './value.ts';
 export interface SteadyData {
   /** The name of the steady part that contains a path, such as `Values` for `.Values.global.hub`; else undefined. */
   readonly partOf: (path: readonly string[]) => string | undefined;
-  /** What identifies the current content of a part; compared with `===`. */
-  readonly identityOf: (data: Value, part: string) => unknown;
+  /** Returns a function that reads what identifies the current content of a part; compared with `===`. */
+  readonly identityOf: (part: string) => (data: Value) => unknown;
   /**
    * Functions that read only one entry of a map, with the path of the map in their first argument. The second argument
    * is the key.

@@ -77,7 +77,7 @@ function addField(drafts: ReadonlyMap<string, Draft>, draft: Draft | undefined, 
     mergeKey,
   ] = form.exec(text) ?? [];
   const field: Field = {
-    name,
+    name: interned(name),
     goName,
     kind: kindOf(drafts, kind),
     always: always === '!',
@@ -85,8 +85,13 @@ function addField(drafts: ReadonlyMap<string, Draft>, draft: Draft | undefined, 
     mergeKey,
   };
   if (field.always) draft?.required.push(field);
-  draft?.fields.set(name, field);
+  draft?.fields.set(field.name, field);
   draft?.byGoName.set(goName, field);
+}
+
+/** V8 compares the names of properties by their address, and other texts character by character. */
+function interned(text: string): string {
+  return Object.keys({ [text]: true })[0] ?? text;
 }
 
 const wrappers: Readonly<Record<string, Scalar>> = {
@@ -120,7 +125,7 @@ function kindOf(drafts: ReadonlyMap<string, Draft>, text: string): Kind {
   const name = pointer ? text.slice(1) : text;
   const wrapped = wrappers[name];
   if (wrapped !== undefined) return { of: wrapped, pointer: true };
-  if (scalars.has(name)) return { of: name as Scalar, pointer };
+  if (scalars.has(name)) return { of: interned(name) as Scalar, pointer };
   const type = drafts.get(name);
   if (type === undefined) throw new InvariantError(`no type ${name} in the schema`);
   return { of: 'struct', type, pointer };

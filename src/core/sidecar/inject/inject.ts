@@ -3,7 +3,6 @@
 // containers.
 
 import {
-  clone,
   type JsonObject,
   type JsonValue,
   marshalJson,
@@ -19,6 +18,7 @@ import { proxyDefaults } from '../mesh/index.ts';
 import { checkAnnotations, parseGoBool } from './annotations.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName, setContainers } from './container.ts';
 import { setDrainDeadline } from './drain-time.ts';
+import { editable } from './editable.ts';
 import { fixLabels } from './labels.ts';
 import { proxyConfigOfLifecycle, respectPodExitOnZero, setLifecycle } from './lifecycle.ts';
 import type { ProxyLifecycle } from './lifecycle-options.ts';
@@ -37,23 +37,21 @@ import { checkSize } from './size.ts';
 import { undoInjection } from './undo-injection.ts';
 
 /**
- * Returns the injected pod. The request's pod is not changed.
+ * Returns the injected pod. The request's pod is not changed, but the result shares parts with it.
  * @throws InjectError if the pod cannot be injected
  */
 export function inject(request: InjectRequest): Injected {
   checkSize(request.pod, chosenTemplates(request, request.pod).length);
   const meshPort = statusPortOf(request.config.mesh);
-  const before = normalize(wholePod(), request.pod, '');
-  before['metadata'] ??= {};
-  before['spec'] ??= {};
+  const before = editable(normalize(wholePod(), request.pod, ''));
   if (request.namespace !== '') objectAt(before, 'metadata')['namespace'] ??= request.namespace;
   const original = request.compat === 'fairway' ? toClassicProxy(undoInjection(before, meshPort), request) : before;
   checkAnnotations(annotationsOf(original) as Record<string, string>);
   const context = contextOf(request, original);
   const { mesh, overrides } = context;
   const stripped = withStatusPort(strippedPod(original, meshPort, overrides), context);
-  const { pod: merged, template } = render({ request: context.request, mesh, pod: clone(original), stripped });
-  const pod = applyOverrides(merged, { original, template, saved: overrides });
+  const { pod: merged, template } = render({ request: context.request, mesh, pod: original, stripped });
+  const pod = editable(applyOverrides(merged, { original, template, saved: overrides }));
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
   const warnings = [...dnsWarning(original), ...finish(context, { pod, original, template })];
   normalizeProxy(pod);

@@ -80,8 +80,11 @@ const rows: readonly (readonly [name: string, original: JsonObject, patch: JsonO
   ],
 ];
 for (const [name, original, patch, merged] of rows) {
-  test(`merge: ${name}`, () =>
-    assert.deepEqual(strategicMerge(wholePod(), structuredClone(original), structuredClone(patch)), merged));
+  test(`merge: ${name}`, () => {
+    const texts = JSON.stringify([original, patch]);
+    assert.deepEqual(strategicMerge(wholePod(), original, patch), merged);
+    assert.equal(JSON.stringify([original, patch]), texts);
+  });
 }
 
 const invalid: readonly (readonly [name: string, patch: JsonObject, message: RegExp])[] = [
@@ -97,6 +100,6 @@ const invalid: readonly (readonly [name: string, patch: JsonObject, message: Reg
 for (const [name, patch, message] of invalid) {
   test(`merge: ${name} is an error`, () => {
     const original = { metadata: {}, spec: { containers: [{ name: 'a' }] } };
-    assert.throws(() => strategicMerge(wholePod(), original, structuredClone(patch)), message);
+    assert.throws(() => strategicMerge(wholePod(), original, patch), message);
   });
 }

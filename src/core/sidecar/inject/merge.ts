@@ -5,37 +5,36 @@
 
 import type { Kind, Type } from '../../formats/gotypes/index.ts';
 import { isObject, type JsonObject, type JsonValue, put, sameJson } from '../../std/json.ts';
+import { withoutDirectives } from './directives.ts';
 import { InjectError } from './error.ts';
 
 /**
- * Merges `patch` into `original`. The result reuses parts of both, so neither may be used afterwards. @throws
- * InjectError
+ * Returns `original` with `patch` merged. Neither is changed, but the result shares parts with both.
+ * @throws InjectError
  */
 export function strategicMerge(type: Type | undefined, original: JsonObject, patch: JsonObject): JsonObject {
-  const directive = patch['$patch'];
-  if (directive !== undefined) return directed(directive, patch);
-  retainKeys(original, patch);
-  for (const key of Object.keys(patch)) mergeField(type, original, key, patch[key] ?? null);
-  return original;
+  if (patch['$patch'] !== undefined) return directed(patch);
+  const result = retained(original, patch);
+  for (const key in patch) if (key !== '$retainKeys') mergeField(type, result, key, patch[key] ?? null);
+  return result;
 }
 
-function directed(directive: JsonValue, patch: JsonObject): JsonObject {
+function directed({ $patch: directive, ...rest }: JsonObject): JsonObject {
   if (directive === 'delete') return {};
   if (directive !== 'replace') throw new InjectError(`unknown patch directive $patch: ${JSON.stringify(directive)}`);
-  delete patch['$patch'];
-  return patch;
+  return rest;
 }
 
-function retainKeys(original: JsonObject, patch: JsonObject): void {
+/** A shallow copy of `original` with the keys that the patch retains. */
+function retained(original: JsonObject, patch: JsonObject): JsonObject {
   const keys = patch['$retainKeys'];
-  if (keys === undefined) return;
-  delete patch['$retainKeys'];
+  if (keys === undefined) return { ...original };
   if (!Array.isArray(keys)) throw new InjectError('$retainKeys must be a list');
   const unnamedKey = Object.keys(patch).find(
     (key) => patch[key] !== null && !key.startsWith('$') && !keys.includes(key),
   );
   if (unnamedKey !== undefined) throw new InjectError(`$retainKeys does not name ${unnamedKey}, which the patch sets`);
-  for (const key of Object.keys(original)) if (!keys.includes(key)) delete original[key];
+  return Object.fromEntries(Object.entries(original).filter(([key]) => keys.includes(key)));
 }
 
 const deletePrefix = '$deleteFromPrimitiveList/';
@@ -75,22 +74,6 @@ function structOf(kind: Kind | undefined): Type | undefined {
   if (kind === undefined) return undefined;
   if (kind.of === 'list' || kind.of === 'map') return structOf(kind.item);
   return kind.of === 'struct' ? kind.type : undefined;
-}
-
-/** Removes nulls and directives; undefined if the value itself is a directive. */
-function withoutDirectives(value: JsonValue): JsonValue | undefined {
-  if (Array.isArray(value)) {
-    return value.map((item) => (item === null ? null : withoutDirectives(item))).filter((item) => item !== undefined);
-  }
-  if (!isObject(value)) return value;
-  if (Object.hasOwn(value, '$patch')) return undefined;
-  for (const key in value) {
-    const inner = value[key] ?? null;
-    const clean = inner === null ? undefined : withoutDirectives(inner);
-    if (clean === undefined) delete value[key];
-    else if (clean !== inner) put(value, key, clean);
-  }
-  return value;
 }
 
 function deleteItems(original: JsonObject, key: string, value: JsonValue): void {

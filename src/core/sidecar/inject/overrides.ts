@@ -38,8 +38,7 @@ export function applyOverrides(pod: JsonObject, layers: Layers): JsonObject {
       result = overlaid(result, list, overlay);
     }
   }
-  if (!hasStatus(layers.original)) saveOverrides(result, userContainers);
-  return result;
+  return hasStatus(layers.original) ? result : withSavedOverrides(result, userContainers);
 }
 
 function hasStatus(pod: JsonObject): boolean {
@@ -69,19 +68,17 @@ function withoutNulls(value: JsonObject): JsonObject {
   return value;
 }
 
-function saveOverrides(pod: JsonObject, userContainers: Readonly<Record<ContainerList, readonly JsonObject[]>>): void {
+function withSavedOverrides(pod: JsonObject, userContainers: Overrides): JsonObject {
   const written: JsonObject = {};
   for (const list of ['containers', 'initContainers'] as const) {
     if (userContainers[list].length > 0)
       written[list] = userContainers[list].map((container) => encode(podType('Container'), container));
   }
-  if (Object.keys(written).length === 0) return;
+  if (Object.keys(written).length === 0) return pod;
   const copy = { of: "the pod's own proxy containers", into: overridesKey, maxBytes: maxAnnotationBytes };
   const metadata = objectAt(pod, 'metadata');
-  metadata['annotations'] = {
-    ...objectAt(metadata, 'annotations'),
-    [overridesKey]: limitCopy(marshalJson(written), copy),
-  };
+  const annotations = { ...objectAt(metadata, 'annotations'), [overridesKey]: limitCopy(marshalJson(written), copy) };
+  return { ...pod, metadata: { ...metadata, annotations } };
 }
 
 /** Uses the proxy's custom user id in the init container too. @param tproxy with TPROXY the proxy must run as root */

@@ -12,6 +12,7 @@ export type PatchOperation =
 
 /** The operations that change `from` to `to`. */
 export function diff(from: JsonValue, to: JsonValue, path = ''): PatchOperation[] {
+  if (from === to) return [];
   if (isObject(from) && isObject(to)) return diffObjects(from, to, path);
   if (Array.isArray(from) && Array.isArray(to)) return diffLists(from, to, path);
   return sameJson(from, to) ? [] : [{ op: 'replace', path, value: to }];

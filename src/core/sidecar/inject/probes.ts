@@ -170,7 +170,8 @@ function addTable(proxy: JsonObject, table: JsonObject, isReinjected: boolean): 
   const old = isReinjected ? env.find((each) => each['name'] === tableName) : undefined;
   if (old === undefined) return addEnv(proxy, tableName, tableText(table));
   const earlier = parseObject(textAt(old, 'value') ?? '');
-  if (earlier !== undefined) old['value'] = tableText({ ...table, ...earlier });
+  if (earlier !== undefined)
+    proxy['env'] = env.with(env.indexOf(old), { ...old, value: tableText({ ...table, ...earlier }) });
   return undefined;
 }
 

@@ -60,7 +60,8 @@ function valueOf(annotations: JsonObject, name: string): string | undefined {
 /** Removes Prometheus' annotations in all spellings. */
 export function clearPrometheus(annotations: JsonObject): void {
   const known: readonly string[] = Object.values(names);
-  for (const key of Object.keys(annotations)) if (known.includes(labelName(key))) delete annotations[key];
+  for (const key of Object.keys(annotations))
+    if (key.startsWith('prometheus') && known.includes(labelName(key))) delete annotations[key];
 }
 
 /** Changes the annotations to the agent's port. @throws InjectError if the application's port is invalid or reserved */

@@ -7,6 +7,7 @@ import {
   defaultValuesText,
   InjectError,
   inject,
+  injectReview,
   type JsonObject,
   ownerOf,
   parseInjector,
@@ -91,6 +92,21 @@ test('the result is in canonical form', () => {
       assert.deepEqual(normalize(wholePod(), once, ''), once);
     }),
     { numRuns: 30 },
+  );
+});
+
+// A canonical pod shares the most parts with the result. A change to one of them would be missing in the patch.
+test('an injection does not change the parts that it shares with the given pod', () => {
+  fc.assert(
+    fc.property(injectable, fc.constantFrom('fairway', 'istio'), ([pod, native, other], compat) => {
+      for (const given of [normalize(wholePod(), pod, ''), run(pod, native)]) {
+        const text = JSON.stringify(given);
+        const context = { config: two, nativeSidecars: other, proxyEnv: {}, compat, revision: '' };
+        injectReview({ object: given }, context);
+        assert.equal(JSON.stringify(given), text);
+      }
+    }),
+    { numRuns: 40 },
   );
 });
 

@@ -8,19 +8,12 @@ import {
 } from '../../formats/gotemplate/index.ts';
 import { messageStruct, podStruct } from '../../formats/gotypes/index.ts';
 import { type KnownText, readSimilar, YamlError } from '../../formats/yaml/index.ts';
-import {
-  clone,
-  isObject,
-  type JsonObject,
-  type JsonValue,
-  nameOf,
-  objectAt,
-  objectsAt,
-  textAt,
-} from '../../std/json.ts';
+import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { nativeSidecarKey } from '../../workload/index.ts';
 import { meshType } from '../mesh/index.ts';
 import { findContainer, proxyName, transfer } from './container.ts';
+import { hasDirectives } from './directives.ts';
+import { editable } from './editable.ts';
 import { InjectError, UnknownTemplateError } from './error.ts';
 import { proxyImage, proxyInitImage } from './image.ts';
 import { strategicMerge } from './merge.ts';
@@ -41,7 +34,7 @@ export interface RenderInput {
   readonly request: InjectRequest;
   /** The mesh with this pod's ProxyConfig. */
   readonly mesh: Mesh;
-  /** The pod in canonical form. It is changed. */
+  /** The pod in canonical form. */
   readonly pod: JsonObject;
   /** The pod for templates: without the containers of a previous injection. */
   readonly stripped: JsonObject;
@@ -60,11 +53,9 @@ export function render(input: RenderInput): Rendered {
     const patch = parseRendered(name, text);
     checkRenderedSize(patch, { length: text.length, templates: names.length });
     if (request.compat === 'fairway') joinProxies(template, patch);
-    template =
-      first && !hasDirectives(patch) ? normalize(wholePod(), patch, templateOutput) : merge(template, clone(patch));
+    template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, templateOutput) : merge(template, patch);
     first = false;
-    moveOwnProxy(input, template, pod);
-    pod = merge(pod, patch);
+    pod = merge(withOwnProxyMoved(request, template, pod), patch);
   }
   return { pod, template };
 }
@@ -118,22 +109,17 @@ function parseRendered(name: string, text: string): JsonObject {
   throw new InjectError(`template ${name} does not render a map`);
 }
 
-/** Whether a value contains directives of a strategic merge patch, such as `$patch`. */
-function hasDirectives(value: JsonValue): boolean {
-  if (Array.isArray(value)) return value.some(hasDirectives);
-  if (isObject(value)) for (const key in value) if (key[0] === '$' || hasDirectives(value[key] ?? null)) return true;
-  return false;
-}
-
 function merge(pod: JsonObject, patch: JsonObject): JsonObject {
   return normalize(wholePod(), strategicMerge(wholePod(), pod, patch), templateOutput);
 }
 
 /** Moves the user's own istio-proxy from `containers` to `initContainers` if the template creates it there. */
-function moveOwnProxy({ request, pod: original }: RenderInput, template: JsonObject, pod: JsonObject): void {
-  const native = isNative(request, original);
-  if (!native || findContainer(template, 'initContainers', proxyName) === undefined) return;
-  transfer(pod, proxyName, 'containers', 'initContainers');
+function withOwnProxyMoved(request: InjectRequest, template: JsonObject, pod: JsonObject): JsonObject {
+  if (findContainer(pod, 'containers', proxyName) === undefined) return pod;
+  if (!isNative(request, pod) || findContainer(template, 'initContainers', proxyName) === undefined) return pod;
+  const moved = editable(pod);
+  transfer(moved, proxyName, 'containers', 'initContainers');
+  return moved;
 }
 
 /** Whether the pod gets a native sidecar: its annotation decides, else the cluster. */

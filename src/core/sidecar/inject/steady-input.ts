@@ -1,7 +1,7 @@
 // Says which input of an injection template is the same for most pods: everything but the pod, and each of the pod's
 // annotations, because most pods have few that a template reads. The rest of a template's output is reused.
 import { GoStruct, type SteadyData, type Value } from '../../formats/gotemplate/index.ts';
-import { type JsonObject, objectAt } from '../../std/json.ts';
+import { type JsonObject, objectAt, textAt } from '../../std/json.ts';
 
 /** The fields that describe the pod and its owner (see `templateData` in render.ts). */
 const podFields = new Set(['TypeMeta', 'DeploymentMeta', 'ObjectMeta', 'Spec']);
@@ -12,15 +12,17 @@ export const steadyInput: SteadyData = {
     if (field === 'ObjectMeta' && member === 'Annotations' && key !== undefined) return annotationPrefix + key;
     return field === undefined || podFields.has(field) ? undefined : field;
   },
-  identityOf: (data, part) => {
-    const fields = (data as GoStruct).data as Readonly<Record<string, Value>>;
-    if (!part.startsWith(annotationPrefix)) return identityOf(fields[part]);
-    const annotations = objectAt((fields['ObjectMeta'] as GoStruct).data as JsonObject, 'annotations');
+  identityOf: (part) => {
+    if (!part.startsWith(annotationPrefix)) return (data) => identityOf(fieldOf(data, part));
     const key = part.slice(annotationPrefix.length);
-    return Object.hasOwn(annotations, key) ? annotations[key] : undefined;
+    return (data) => textAt(objectAt((fieldOf(data, 'ObjectMeta') as GoStruct).data as JsonObject, 'annotations'), key);
   },
   lookups: { index: [], isset: [], annotation: ['Annotations'] },
 };
+
+function fieldOf(data: Value, name: string): Value {
+  return (data as GoStruct).data?.[name] as Value;
+}
 
 /** Each pod has its own ProxyConfig, so the text is compared. Values and MeshConfig are shared and never changed. */
 function identityOf(value: Value): unknown {

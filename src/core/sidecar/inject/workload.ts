@@ -58,8 +58,8 @@ export function injectWorkload(request: WorkloadRequest): WorkloadResult {
   const place = placeOf(request);
   if (place === undefined || at(object, [...place.spec, 'spec']) === undefined) return { kind: 'other' };
   const pod: JsonObject = {
-    metadata: clone(objectAt(at(object, place.metadata) ?? {}, 'metadata')),
-    spec: clone(objectAt(at(object, place.spec) ?? {}, 'spec')),
+    metadata: objectAt(at(object, place.metadata) ?? {}, 'metadata'),
+    spec: objectAt(at(object, place.spec) ?? {}, 'spec'),
   };
   const podNamespace =
     textAt(objectAt(pod, 'metadata'), 'namespace') ?? textAt(objectAt(object, 'metadata'), 'namespace');
@@ -110,7 +110,7 @@ function ownerInFile(object: JsonObject, namespace: string, compat: InjectReques
 
 /** Applies the differences between the two pods to the object. Other fields keep their original form. */
 function merged(object: JsonObject, place: Place, original: JsonObject, { before, pod: after }: Injected): JsonObject {
-  const pod = applyPatch(original, diff(before, after)) as JsonObject;
+  const pod = clone(applyPatch(clone(original), diff(before, after))) as JsonObject;
   const result = clone(object);
   setAt(result, place.metadata, 'metadata', objectAt(pod, 'metadata'));
   setAt(result, place.spec, 'spec', objectAt(pod, 'spec'));

@@ -13,20 +13,31 @@ type Place = string | typeof templateOutput | { readonly parent: Place; readonly
 /** The path of a pod that a template has written. Istio reads it with encoding/json, which ignores the case of fields. */
 export const templateOutput = Symbol('template output');
 
-/** Returns a new object in canonical form. @throws InjectError with the path of a value that has a wrong type */
+/**
+ * Returns the value in canonical form. Parts that already have it are not copied.
+ * @throws InjectError with the path of a value that has a wrong type
+ */
 export function normalize(type: Type, value: JsonValue | undefined, path: Place): JsonObject {
-  if (value === null || value === undefined) return defaults(type);
+  if (value === null || value === undefined) return withRequired(type, {});
   if (!isObject(value)) throw mismatch(path, 'an object', value);
-  const result: JsonObject = {};
+  let copy: JsonObject | undefined;
   for (const key in value) {
     const field = type.fields.get(key) ?? fieldInOtherCase(type, key, path);
     const member = value[key] ?? null;
-    if (field === undefined || member === null) continue;
-    const normalized = normalizeField(field, member, path);
-    if (normalized !== undefined) result[field.name] = normalized;
+    const normalized = field === undefined || member === null ? undefined : normalizeField(field, member, path);
+    if (normalized !== member || field?.name !== key) copy ??= membersBefore(value, key);
+    if (copy !== undefined && field !== undefined && normalized !== undefined) copy[field.name] = normalized;
   }
-  for (const field of type.required) if (result[field.name] === undefined) addZero(result, field);
-  return result;
+  return withRequired(type, copy ?? value);
+}
+
+function membersBefore(value: JsonObject, end: string): JsonObject {
+  const copy: JsonObject = {};
+  for (const key in value) {
+    if (key === end) break;
+    copy[key] = value[key] ?? null;
+  }
+  return copy;
 }
 
 function fieldInOtherCase(type: Type, key: string, path: Place): Field | undefined {
@@ -36,23 +47,22 @@ function fieldInOtherCase(type: Type, key: string, path: Place): Field | undefin
   return [...type.fields.values()].find(({ name }) => name.length === key.length && name.toLowerCase() === lower);
 }
 
-function defaults(type: Type): JsonObject {
-  const result: JsonObject = {};
-  for (const field of type.required) addZero(result, field);
+const zeros: Partial<Record<Kind['of'], JsonValue>> = { string: '', int: 0, bool: false };
+
+/** Adds the scalars that Go encodes even if they are empty; lists, maps and structs are not added. */
+function withRequired(type: Type, value: JsonObject): JsonObject {
+  let result = value;
+  for (const { name, kind } of type.required) {
+    if (value[name] !== undefined || ('pointer' in kind && kind.pointer)) continue;
+    const zero = zeros[kind.of];
+    if (zero !== undefined) result = { ...result, [name]: zero };
+  }
   return result;
 }
 
-/** Adds a scalar that Go encodes even if it is empty; lists, maps and structs are not added. */
-function addZero(result: JsonObject, { name, kind }: Field): void {
-  if ('pointer' in kind && kind.pointer) return;
-  if (kind.of === 'string') result[name] = '';
-  else if (kind.of === 'int') result[name] = 0;
-  else if (kind.of === 'bool') result[name] = false;
-}
-
 function normalizeField({ name, kind, always }: Field, value: JsonValue, path: Place): JsonValue | undefined {
-  const isText = kind.of === 'string' && typeof value === 'string';
-  const normalized = isText ? value : normalizeKind(kind, value, { parent: path, key: name });
+  if (typeof value === 'string' && value !== '' && kind.of === 'string') return value;
+  const normalized = normalizeKind(kind, value, { parent: path, key: name });
   // Fields without `omitempty` stay if they are empty, such as the containers of a pod that has only a native sidecar.
   if (always && kind.of !== 'struct') return normalized;
   return isEmpty(kind, normalized) ? undefined : normalized;
@@ -96,18 +106,26 @@ function normalizeKind(kind: Kind, value: JsonValue, path: Place): JsonValue {
 
 function normalizeList(item: Kind, value: JsonValue, path: Place): JsonValue {
   if (!Array.isArray(value)) throw mismatch(path, 'a list', value);
-  const items: JsonValue[] = [];
-  for (let i = 0; i < value.length; i++) items.push(normalizeKind(item, value[i] ?? null, { parent: path, key: i }));
+  let items = value;
+  for (let i = 0; i < value.length; i++) {
+    const normalized = normalizeKind(item, value[i] ?? null, { parent: path, key: i });
+    if (normalized === value[i]) continue;
+    if (items === value) items = [...value];
+    items[i] = normalized;
+  }
   return items;
 }
 
 function normalizeMap(item: Kind, value: JsonValue, path: Place): JsonValue {
   if (!isObject(value)) throw mismatch(path, 'a map', value);
-  const result: JsonObject = {};
+  let result = value;
   for (const key in value) {
     const member = value[key] ?? null;
     const isText = item.of === 'string' && typeof member === 'string';
-    put(result, key, isText ? member : normalizeKind(item, member, { parent: path, key }));
+    const normalized = isText ? member : normalizeKind(item, member, { parent: path, key });
+    if (normalized === member) continue;
+    if (result === value) result = { ...value };
+    put(result, key, normalized);
   }
   return result;
 }
