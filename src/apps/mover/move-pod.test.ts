@@ -75,3 +75,19 @@ for (const [what, answer] of [
     assert.ok(context.nowMs() > context.policy.connectionsMs);
     assert.ok(readingMs < context.nowMs() / 2, 'Envoy has time for other work');
   });
+
+for (const [closed, waits] of [
+  [4, true],
+  [5, false],
+] as const)
+  test(`a move ${waits ? 'waits' : 'does not wait'} if ${closed} of 5 connections to a changed cluster have ended`, async () => {
+    const pod = new SimulatedPod();
+    const context = pod.context();
+    const line = (name: string, flags: string, count: number): string =>
+      `istiocustom.istio_tcp_connections_${name}_total.reporter.source.source_principal.spiffe://a/b.response_flags.${flags}: ${count}\n`;
+    const body = line('closed', '-', closed - 1) + line('closed', 'UF', 1) + line('opened', '-', 5);
+    const podHttp: PodHttp = (request) =>
+      request.path.includes('istio_tcp') ? Promise.resolve({ status: 200, body }) : context.podHttp(request);
+    const { kind } = await movePod({ ...context, podHttp }, pod.move, () => {});
+    assert.deepEqual([kind, context.nowMs() > context.policy.connectionsMs], ['done', waits]);
+  });

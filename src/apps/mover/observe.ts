@@ -5,6 +5,7 @@ import {
   bridgesOf,
   type Container,
   type ContainerStatus,
+  connectionsQuery,
   controlPlaneOf,
   type Destination,
   type EnvoyFacts,
@@ -16,6 +17,7 @@ import {
   proxyName,
   proxyOf,
   proxyStatusOf,
+  readConnections,
   readEnvoy,
   readTraffic,
   trafficQuery,
@@ -113,16 +115,22 @@ export class Observer {
   }
 
   async #readTraffic(name: string): Promise<TrafficFacts> {
-    let sums = { active: 0, total: 0 };
-    const rest = await this.#ports('GET', adminPortOf(name), trafficQuery, (lines) => {
-      sums = readTraffic(lines, sums);
-    });
-    const { active, total } = readTraffic(rest, sums);
+    const { active: listed, total } = await this.#sum(name, trafficQuery, readTraffic);
+    const active = listed > 0 ? listed : Math.max(0, await this.#sum(name, connectionsQuery, readConnections));
     const nowMs = this.#nowMs();
     const before = this.#requests.get(name);
     const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };
     this.#requests.set(name, { total, sinceMs });
     return { active, quietMs: nowMs - sinceMs };
+  }
+
+  /** Adds up a long answer while it arrives. */
+  async #sum<T>(name: string, query: string, add: (lines: string, before?: T) => T): Promise<T> {
+    let sum: T | undefined;
+    const rest = await this.#ports('GET', adminPortOf(name), query, (lines) => {
+      sum = add(lines, sum);
+    });
+    return add(rest, sum);
   }
 
   /**

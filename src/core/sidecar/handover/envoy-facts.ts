@@ -52,6 +52,20 @@ export function readTraffic(text: string, before: Traffic = { active: 0, total: 
   return sums;
 }
 
+/**
+ * Envoy lists only the current endpoints of current clusters, but older ones keep their connections. Istio's standard metrics still count these,
+ * unless they are HTTP. `server.total_connections` would not do: it includes idle HTTP connections, which stay for an hour.
+ */
+export const connectionsQuery = `/stats?usedonly&filter=${encodeURIComponent('istio_tcp_connections_')}`;
+
+/** Adds lines of the answer to `connectionsQuery`. The sum of all lines is the number of open connections. */
+export function readConnections(text: string, before = 0): number {
+  let open = before;
+  for (const [, name, count] of text.matchAll(/^istiocustom\.istio_tcp_connections_(opened|closed)_total.*: (\d+)$/gm))
+    open += name === 'opened' ? Number(count) : -Number(count);
+  return open;
+}
+
 /** The control plane that an Envoy uses, from the answer to `/server_info`. */
 export function controlPlaneOf(text: string): string | undefined {
   const address = valueAt<JsonValue>(parseObject(text), ['node', 'metadata', 'PROXY_CONFIG', 'discoveryAddress']);

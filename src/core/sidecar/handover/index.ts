@@ -11,9 +11,11 @@ export {
   noInjector,
 } from './destination.ts';
 export {
+  connectionsQuery,
   controlPlaneOf,
   type EnvoyFacts,
   envoyQuery,
+  readConnections,
   readEnvoy,
   readTraffic,
   trafficQuery,
