@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { replacedKey } from '../../workload/index.ts';
 import { nextStep, type Step } from './next-step.ts';
+import { releasePatch } from './record.ts';
 import { type Changes, example, labels, ownedBy, podOf } from './testing/example.ts';
 
 const record = { uid: 'old', deployment: 'web', replicaSet: 'web-h1', hash: 'h1', to: 'b', others: 1 };
@@ -56,3 +57,18 @@ for (const [title, observed, expected] of [
   ['the record is from the future', seen({ pod: old({ since: '2999-01-01' }), others: [] }), 'undo changed'],
 ] as const)
   test(`${title}: ${expected}`, () => assert.equal(summaryOf(nextStep(observed, nowMs)), expected));
+
+const syncOptions = 'argocd.argoproj.io/sync-options';
+const annotationsOf = (patch: object) => (patch as { metadata: { annotations: object } }).metadata.annotations;
+
+for (const own of [undefined, 'Replace=true', 'Prune=false'])
+  test(`after an undone replacement, a pod has its own options of Argo CD again: ${own}`, () => {
+    const pod = podOf('old', true, { annotations: own === undefined ? {} : { [syncOptions]: own } });
+    const annotations = annotationsOf(releasePatch(example({ pod }), { to: 'b', ...late }));
+    const step = nextStep(seen({ pod: podOf('old', true, { annotations }) }), nowMs);
+    assert.deepEqual(step.kind === 'patch' && annotationsOf(step.patch), {
+      [replacedKey]: null,
+      [syncOptions]: own ?? null,
+      'argocd.argoproj.io/compare-options': null,
+    });
+  });

@@ -52,8 +52,17 @@ export function releasePatch({ pod, set, replicas }: Observed, intent: Pick<Repl
       others: countOthers(pod, replicas),
       ...intent,
     },
-    notPruned,
+    changeOptions(pod, (own, added) => [added, ...own]),
   );
+}
+
+/** Argo CD's annotations are lists with commas, and a pod may have its own items. */
+function changeOptions(pod: Pod, change: (items: readonly string[], added: string) => readonly string[]): object {
+  const changed = Object.entries(notPruned).map(([key, added]) => {
+    const items = change(pod.metadata.annotations?.[key]?.split(',') ?? [], added);
+    return [key, items.length === 0 ? null : items.join()] as const;
+  });
+  return Object.fromEntries(changed);
 }
 
 /** The record stays, because the ReplicaSet may be deleted before it has adopted the pod. */
@@ -61,8 +70,11 @@ export function restorePatch(pod: Pod, record: Replacement, undone: UndoReason):
   return patchOf(pod, { [hashKey]: record.hash }, { ...record, undone });
 }
 
+/** Also removes what `releasePatch` has added for Argo CD. */
 export function removeRecordPatch(pod: Pod): object {
-  return patchOf(pod, {});
+  if (replacementOf(pod) === undefined) return patchOf(pod, {});
+  const options = changeOptions(pod, (items, added) => (items[0] === added ? items.slice(1) : items));
+  return patchOf(pod, {}, undefined, options);
 }
 
 /** The API server rejects it with 409 if the pod has changed since it was read. */
