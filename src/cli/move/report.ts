@@ -3,6 +3,7 @@ import type { PodResult } from '../../apps/mover/move-pods.ts';
 import type { Prepared } from '../../apps/mover/prepare.ts';
 import type { Step } from '../../core/sidecar/handover/index.ts';
 import { formatProblem } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
@@ -30,6 +31,7 @@ export class Report {
   #canGoBack = false;
   #unmoved = 0;
   #hasFailed = false;
+  #hasError = false;
   /** Before the names of pods. */
   readonly #prefix: string;
 
@@ -78,6 +80,19 @@ export class Report {
     this.#line(`${this.#prefix}${pod}: ${resultText(result, this.#routes.get(pod) ?? { from: '', to: '' }, seconds)}`);
   }
 
+  /** The number of pods whose move has begun. */
+  get begun(): number {
+    return this.#startedMs.size;
+  }
+
+  /** An error has ended the work in this namespace. */
+  error(error: unknown): void {
+    const { message = String(error), hint } = error as { readonly message?: string; readonly hint?: string };
+    this.#hasError = true;
+    writeLine(this.#io.stderr, `error: namespace ${this.#namespace}: ${message}`);
+    if (hint !== undefined) writeLine(this.#io.stderr, `  hint: ${hint}`);
+  }
+
   interrupted(): void {
     this.#line('interrupted: the pods that have begun are finished first; press Ctrl-C again to stop at once');
   }
@@ -96,7 +111,7 @@ export class Report {
       );
     if (this.#canGoBack) this.#line(`to go back: fairway move -n ${this.#namespace} --back`);
     if (this.#hasFailed) return 'failed';
-    return this.#unmoved === 0 ? 'done' : 'unmoved';
+    return this.#unmoved === 0 && !this.#hasError ? 'done' : 'unmoved';
   }
 
   /** The last line of a run for all namespaces. */
@@ -109,6 +124,8 @@ export class Report {
       `${sum((each) => each.#current.length)} had the revision already`,
       `${sum((each) => each.#unmoved) - planned} left`,
     ];
+    const errors = reports.flatMap((each) => (each.#hasError ? each.#namespace : []));
+    if (errors.length > 0) parts.push(`errors in ${pluralize(errors.length, 'namespace')} (${listNames(errors)})`);
     return `total of ${pluralize(reports.length, 'namespace')}: ${parts.join(', ')}`;
   }
 

@@ -9,9 +9,10 @@ import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
 import type { Rules } from '../../core/admission/review/index.ts';
+import { mostFailures } from '../../core/progress/index.ts';
 import { activeHolds, describeHold, wantedRevision } from '../../core/rollout/hold/index.ts';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
-import { UsageError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
@@ -55,17 +56,29 @@ async function moveNamespaces(
     : [flags.namespace ?? connection.namespace];
   let atMost = flags.atMost ?? Number.POSITIVE_INFINITY;
   const reports: Report[] = [];
+  const bugs: unknown[] = [];
+  // As for the mover, failures do not stop the way back.
+  let failuresLeft = flags.back === true ? Number.POSITIVE_INFINITY : mostFailures;
   for (const namespace of namespaces) {
     const report = new Report(io, namespace, isAll);
     reports.push(report);
     onInterrupt(() => report.interrupted());
-    atMost -= await moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io);
+    atMost -= await moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io).catch(
+      (error: unknown) => {
+        if (!isAll) throw error;
+        if (!(error instanceof UsageError || error instanceof TransientError)) bugs.push(error);
+        report.error(error);
+        return report.begun;
+      },
+    );
     const outcome = report.finish();
     if (outcome !== 'done') io.exitCode = 1;
-    if (signal.aborted || outcome === 'failed' || atMost === 0) break;
+    if (outcome === 'failed') failuresLeft--;
+    if (signal.aborted || failuresLeft === 0 || atMost === 0) break;
   }
   leave(namespaces.slice(reports.length), io);
   if (isAll) writeLine(io.stdout, Report.total(reports));
+  if (bugs.length > 0) throw bugs[0];
 }
 
 interface Call {
@@ -100,7 +113,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   return candidates.filter(({ prepared }) => prepared.kind === 'moves').slice(0, flags.atMost).length;
 }
 
-/** After a failure, the same would probably happen to the pods of the other namespaces. */
+/** After failures in several namespaces, the same would probably happen in the others. */
 function leave(left: readonly string[], io: Io): void {
   if (left.length === 0) return;
   io.exitCode = 1;

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { recordKey } from '../../core/sidecar/handover/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { capture } from '../testing/capture.ts';
+
+const { metadata, ...rest } = injectedPod('old');
+const record = { revision: 'new', image: 'proxyv2:new', from: { revision: 'old', image: 'proxyv2:old' } };
+const annotations = { ...metadata.annotations, [recordKey]: JSON.stringify(record) };
+
+/** Each of the namespaces a to d has a moved pod. Requests whose path matches `forbidden` fail. */
+async function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly string[]) {
+  const pods = ['a', 'b', 'c', 'd'].map((namespace) => ({ ...rest, metadata: { ...metadata, namespace, annotations } }));
+  const server = createServer(({ url = '' }, response) => {
+    const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
+    const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);
+    response.statusCode = forbidden.test(url) ? 403 : 200;
+    response.end(JSON.stringify({ items: items ?? [], message: 'denied' }));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-move-'));
+  t.after(() => {
+    server.close();
+    rmSync(cwd, { recursive: true });
+  });
+  const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const kubeconfig = {
+    clusters: [{ name: 'c', cluster: { ...cluster, 'insecure-skip-tls-verify': true } }],
+    users: [{ name: 'u', user: {} }],
+    contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
+    'current-context': 'c',
+  };
+  writeFileSync(join(cwd, 'kubeconfig'), JSON.stringify(kubeconfig));
+  return await capture(['move', '--back', '--kubeconfig', 'kubeconfig', ...flags], { cwd });
+}
+
+test('--all-namespaces reports the error of a namespace, and continues', async (t) => {
+  const { code, stdout, stderr } = await moveBack(t, /namespaces\/b\//, '-A', '--dry-run');
+  assert.match(stderr, /^error: namespace b: .*HTTP 403: denied\n {2}hint: /m);
+  assert.match(stdout, /^total of 4 namespaces: 3 pods would move, .*, errors in 1 namespace \(b\)$/m);
+  assert.equal(code, 1);
+});
+
+test('an error in the only namespace ends the command', async (t) => {
+  assert.equal((await moveBack(t, /namespaces\/b\//, '-n', 'b')).code, 69);
+});
+
+test('failed pods do not stop the way back of other namespaces', async (t) => {
+  const { code, stdout } = await moveBack(t, /pods\/[^/]+$/, '-A');
+  assert.deepEqual([code, stdout.match(/has not finished its move/g)?.length], [1, 4], stdout);
+});
