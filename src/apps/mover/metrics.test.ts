@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lateUpgrade, stopOf } from '../../core/progress/testing/late-upgrade.ts';
+import { failedInThree, lateUpgrade, stopOf } from '../../core/progress/testing/late-upgrade.ts';
 import { createMoverMetrics, type MoverMetrics, serveMetrics } from './metrics.ts';
 
 async function gaugesOf(metrics: MoverMetrics): Promise<readonly string[]> {
@@ -12,7 +12,7 @@ test('only the leader has metrics of the upgrade, and only those of its last pas
   assert.deepEqual(await gaugesOf(metrics), ['leader 0']);
   metrics.setLeader(true);
   metrics.observe(lateUpgrade);
-  const stops = [stopOf('a'), stopOf('b'), stopOf('c'), stopOf('d', 'move-refused')];
+  const stops = [...failedInThree, stopOf('d', 'move-refused')];
   metrics.observe({ ...lateUpgrade, mover: { ...lateUpgrade.mover, stops } });
   assert.deepEqual(await gaugesOf(metrics), [
     'leader 1',

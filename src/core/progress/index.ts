@@ -4,6 +4,7 @@ export { type ClusterState, lostPodProblems } from './cluster-state.ts';
 export { type MeshStatus, meshDefinition, meshPath, meshResource, newMesh } from './mesh-definition.ts';
 export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
 export {
+  failureCounter,
   failureRemedy,
   isFailure,
   type MoverState,

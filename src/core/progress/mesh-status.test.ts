@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type MeshStatusInput, meshStatus } from './mesh-status.ts';
 import type { Stop } from './mover-state.ts';
 import type { Progress } from './schema.ts';
-import { lateUpgrade, remainingWorkload, stopOf } from './testing/late-upgrade.ts';
+import { failedInThree, lateUpgrade, remainingWorkload, stopOf } from './testing/late-upgrade.ts';
 
 const statusWith = (change: Partial<MeshStatusInput>) => meshStatus({ ...lateUpgrade, ...change });
 const progress = (change: Partial<Progress>) => ({ progress: { ...lateUpgrade.progress, ...change } });
@@ -37,7 +37,7 @@ const rows: readonly (readonly [change: Partial<MeshStatusInput>, condition: str
   [{ isPaused: true }, 'Paused True PausedBySpec'],
   [{}, 'Degraded True MoveFailed'],
   [stopped(stopOf('a', 'move-refused')), 'Degraded False NoFailures'],
-  [stopped(stopOf('a'), stopOf('b'), stopOf('c')), 'Degraded True RevisionStopped'],
+  [stopped(...failedInThree), 'Degraded True RevisionStopped'],
 ];
 for (const [change, expected] of rows)
   test(`a Mesh gets the condition ${expected}`, () => {

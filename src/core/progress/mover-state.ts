@@ -36,6 +36,19 @@ export const mostFailures = 3;
 
 /** The revisions to which only holds and rollbacks move further pods of the cluster. */
 export function stoppedRevisions(stops: readonly Stop[]): readonly string[] {
-  const failed = Map.groupBy(stops.filter(isFailure), ({ to }) => to);
-  return [...failed].flatMap(([to, some]) => (some.length >= mostFailures ? to : []));
+  const revisions = new Set(stops.filter(isFailure).map(({ to }) => to));
+  return [...revisions].filter(failureCounter(stops).isStoppedForAll);
 }
+
+/** A tenant can make its own pods fail. So failed workloads stop their namespace, and only failed namespaces stop the cluster. */
+export function failureCounter(stops: readonly Stop[]) {
+  const byRevision = Map.groupBy(stops.filter(isFailure), ({ to }) => to);
+  const failed = new Map(Array.from(byRevision, ([to, some]) => [to, Map.groupBy(some, ({ namespace }) => namespace)]));
+  const namespaces = (to: string): number => failed.get(to)?.size ?? 0;
+  const workloads = ({ namespace, to }: Route): number => failed.get(to)?.get(namespace)?.length ?? 0;
+  const isStoppedForAll = (to: string): boolean => namespaces(to) >= mostFailures;
+  const isStopped = (route: Route): boolean => isStoppedForAll(route.to) || workloads(route) >= mostFailures;
+  return { namespaces, workloads, isStoppedForAll, isStopped };
+}
+
+type Route = Pick<Stop, 'namespace' | 'to'>;

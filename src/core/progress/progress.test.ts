@@ -51,6 +51,10 @@ const failed = (name: string): Stop => ({ ...db, name, to, because: 'move-failed
 const labelled = { namespaces: [{ name: 'shop', labels: new Map([['istio.io/rev', to]]) }] };
 const replacing = { ...settings, ways: ['replace'] } as const;
 const stopped = { settings: { pace: 0 }, state: { stops: ['a', 'b', 'c'].map(failed) } };
+const failedIn = (...namespaces: readonly string[]) => ({
+  settings,
+  state: { stops: namespaces.map((namespace, i) => ({ ...failed(`w${i}`), namespace })) },
+});
 const newer = { running: { '1-27-0': 3 } };
 const heldOn = (revision: string) => ({
   holds: new Map([['shop', { namespace: 'shop', revision, untilMs: 9 * dayMs, because: '' }]]),
@@ -88,6 +92,8 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['a failed move', { settings, state: { stops: [failed('db')] } }, 'move-failed'],
   ['a failed move to another revision', { settings, state: { stops: [{ ...failed('db'), to: '1-27-0' }] } }, undefined],
   ['three other failures', { settings, state: { stops: ['a', 'b', 'c'].map(failed) } }, 'revision-stopped'],
+  ['three failures in another namespace', failedIn('a', 'a', 'a'), undefined],
+  ['failures in three other namespaces', failedIn('a', 'b', 'c'), 'revision-stopped'],
   ['an upgrade to a stopped revision', stopped, 'revision-stopped'],
   ['a rollback to a stopped revision', { ...stopped, workload: newer }, undefined],
   ['a slow rollback to a stopped revision', { ...stopped, settings, workload: newer }, 'revision-stopped'],

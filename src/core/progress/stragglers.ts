@@ -25,7 +25,7 @@ import {
   withoutOverriding,
 } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds, moverCondition } from './cluster-state.ts';
-import { failureRemedy, isFailure, type Stop, stoppedRevisions } from './mover-state.ts';
+import { failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
 
@@ -60,9 +60,9 @@ export function labelCommands(stragglers: readonly Straggler[]): readonly string
 /** For pods that are behind. A stopped revision stops neither holds nor rollbacks. */
 function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning: boolean) {
   const { mover } = cluster.fleet;
-  const [stopOf, stopped, labelReasonOf] = [
+  const [stopOf, failures, labelReasonOf] = [
     stopFinder(cluster, stops),
-    stoppedRevisions(stops),
+    failureCounter(stops),
     labelReasonFinder(cluster),
   ];
   return (workload: Counted, hold: Hold | undefined): Reason | undefined => {
@@ -74,7 +74,7 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
     if (!isMovable(mover, workload)) return stuck === undefined && stop !== undefined ? stop : ownReason(workload);
     if (stop !== undefined) return stop;
     const isUrgent = hold !== undefined || (mover.pace === 0 && isBack(workload));
-    if (!isUrgent && stopped.includes(remaining.to)) return revisionStopped;
+    if (!isUrgent && failures.isStopped(remaining)) return revisionStopped;
     return isRunning ? undefined : ownReason(workload);
   };
 }

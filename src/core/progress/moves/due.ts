@@ -11,7 +11,7 @@ import { dayMs } from '../../std/duration.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { prng } from '../../std/prng.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import { isFailure, type MoverState, stoppedRevisions, type Wave } from '../index.ts';
+import { failureCounter, isFailure, type MoverState, type Wave } from '../index.ts';
 import { isUrgent, type MoveRules, type Pending, stopKey } from './pending.ts';
 
 /** A namespace stays in its wave until its pods have moved, so edits for other namespaces do not change its dates. */
@@ -59,15 +59,15 @@ export function beginTimes(
 ): (pending: Pending) => number {
   const dueMs = dueTimes(fleet, waves, all);
   const openMs = afterOpenMs(fleet.mover, nowMs, 0);
-  const stopped = stoppedRevisions(stops);
+  const failures = failureCounter(stops);
   const waiting = new Set(
     [...stops.filter(isFailure), ...all.filter(({ reason }) => reason === 'interrupted')].map(stopKey),
   );
   return (pending) => {
-    const { reason, to } = pending;
+    const { reason } = pending;
     if (reason === 'interrupted') return nowMs;
     const isStopped =
-      (waiting.size > 0 && waiting.has(stopKey(pending))) || (!isUrgent(pending) && stopped.includes(to));
+      (waiting.size > 0 && waiting.has(stopKey(pending))) || (!isUrgent(pending) && failures.isStopped(pending));
     if (isPaused || isStopped || fleet.mover.pace === 'off') return Number.POSITIVE_INFINITY;
     if (isUrgent(pending)) return nowMs;
     return reason === 'bridged' ? openMs : Math.max(openMs, dueMs(pending));

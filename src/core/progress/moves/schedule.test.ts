@@ -128,7 +128,7 @@ for (const proxiesPerMinute of [2, 14, 120, 600])
     assert.ok(proxies <= 2 * proxiesPerMinute && proxies >= 1.8 * proxiesPerMinute, String(proxies));
   });
 
-test('three failed workloads stop a revision, also for the next leader, until the Mesh is resumed', () => {
+test('three failed workloads stop their namespace, also for the next leader, until the Mesh is resumed', () => {
   const cluster = new Cluster({}, workloads(9));
   assert.equal(cluster.pass().length, 3);
   cluster.end(failed, cluster.schedule.running.slice(1));
@@ -140,6 +140,17 @@ test('three failed workloads stop a revision, also for the next leader, until th
   assert.equal(cluster.pass().length, 3);
   cluster.end(moved);
   assert.equal(cluster.pass().length, 6);
+});
+
+test('failures stop a revision only if they are in three namespaces', () => {
+  const cluster = new Cluster({}, workloads(9, 'a'));
+  const begun = ['b/w/0', 'c/w/0', 'd/w/0', 'held/w/0'].map((next) => {
+    const { length } = cluster.pass();
+    cluster.end(failed);
+    cluster.put(next, older);
+    return length;
+  });
+  assert.deepEqual([begun, cluster.pass()], [[3, 1, 1, 0], ['held/w/0']]);
 });
 
 test('a failure stops the other pods of the workload, but not its way back', () => {
@@ -272,6 +283,23 @@ for (const proxiesPerMinute of [60, 6000])
     cluster.put('held/a/0', older);
     assert.deepEqual(cluster.pass(), ['held/a/0']);
   });
+
+for (const namespace of ['held', 'shop'])
+  test(`two namespaces that fill all places do not delay the namespace ${namespace}`, () => {
+    const cluster = new Cluster({}, []);
+    for (const pod of [...workloads(30, 'a'), ...workloads(30, 'b')]) cluster.put(pod, newer, { [moverKey]: 'moving' });
+    assert.equal(cluster.pass().length, 50);
+    for (const pod of workloads(2, namespace)) cluster.put(pod, older);
+    assert.deepEqual(cluster.pass(120_000), [`${namespace}/w0/0`]);
+  });
+
+test('many namespaces get no further places', () => {
+  const pods = Array.from({ length: 60 }, (_, i) => `n${i}/w/0`);
+  const cluster = new Cluster({}, pods);
+  cluster.pass();
+  cluster.end(moved);
+  assert.equal(cluster.pass().length, 50);
+});
 
 test('three moves that never end do not stop an upgrade', () => {
   const cluster = new Cluster({}, workloads(4));

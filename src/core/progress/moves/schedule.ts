@@ -8,7 +8,7 @@
 import { mostRunning, moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../index.ts';
+import { failureCounter, isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 
@@ -60,9 +60,11 @@ export function nextMoves(
   const running = [...schedule.running];
   // An idle mover saves up only for one pass.
   let spentUntilMs = Math.max(schedule.spentUntilMs, nowMs - passMs - costMs);
+  const failures = failureCounter(schedule.stops);
   for (const move of candidates(rules, schedule, pending, nowMs)) {
     if (spentUntilMs + costMs > nowMs) break;
-    if (!hasRoom(move, running, schedule)) continue;
+    const isFirstTry = !isUrgent(move) && !schedule.proven.has(move.to);
+    if (!hasRoom(move, running) || (isFirstTry && !mayFail(move, running, failures))) continue;
     running.push(move);
     spentUntilMs += costMs;
   }
@@ -124,21 +126,34 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
   return (a[index] ?? 0) - (b[index] ?? 0);
 }
 
-/** After this time, a move no longer counts as one of the first tries of a revision. */
-const proofMs = 120_000;
+/** If fewer namespaces have all places, each further one can still move one pod. */
+const fewestNamespaces = 25;
 
-function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedule): boolean {
-  const { namespace, kind, name, to, pod, beganMs } = move;
+function hasRoom(move: Move, running: readonly Move[]): boolean {
+  const { namespace, kind, name, pod, beganMs } = move;
   // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
   const counted = isUrgent(move) ? running.filter(isUrgent) : running;
   const isInNamespace = (each: Move): boolean => each.namespace === namespace;
   const isSameWorkload = (each: Move): boolean =>
     each.pod.uid === pod.uid || (each.name === name && each.kind === kind);
-  if (counted.length >= mostRunning || counted.filter(isInNamespace).length >= mostRunning / 2) return false;
-  if (running.filter(isInNamespace).some(isSameWorkload)) return false;
-  if (isUrgent(move) || proven.has(to)) return true;
-  const room = mostFailures - running.filter((each) => each.to === to && beganMs - each.beganMs < proofMs).length;
-  return room > stops.filter((stop) => isFailure(stop) && stop.to === to).length;
+  const own = counted.filter(isInNamespace).length;
+  if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
+  if (counted.length < mostRunning) return true;
+  const wasFull = counted.filter((each) => each.beganMs < beganMs).length >= mostRunning;
+  return wasFull && own === 0 && counted.length < mostRunning + fewestNamespaces && namespacesOf(counted) < fewestNamespaces;
+}
+
+const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
+
+/** After this time, a move no longer counts as one of the first tries of a revision. */
+const proofMs = 120_000;
+
+/** Until a pod has moved to a revision, only as many pods try it as may still fail. */
+function mayFail(move: Move, running: readonly Move[], failures: ReturnType<typeof failureCounter>): boolean {
+  const { namespace, to, beganMs } = move;
+  const tries = running.filter((each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < proofMs);
+  const own = tries.filter((each) => each.namespace === namespace);
+  return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
 }
 
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */

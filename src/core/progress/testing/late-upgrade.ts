@@ -17,6 +17,8 @@ export function stopOf(name: string, because: Stop['because'] = 'move-failed'): 
   return { ...workload, name, because, message: 'the bridge is not ready', remedy: 'read its log' };
 }
 
+export const failedInThree = ['a', 'b', 'c'].map((namespace) => ({ ...stopOf('web'), namespace }));
+
 export const lateUpgrade: MeshStatusInput = {
   progress: {
     version: 1,
