@@ -17,10 +17,10 @@ const annotations = { ...metadata.annotations, [recordKey]: JSON.stringify(recor
 /** Each of the namespaces a to d has a moved pod. Requests whose path matches `forbidden` fail. */
 async function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly string[]) {
   const pods = ['a', 'b', 'c', 'd'].map((namespace) => ({ ...rest, metadata: { ...metadata, namespace, annotations } }));
-  const server = createServer(({ url = '' }, response) => {
+  const server = createServer(({ url = '', method }, response) => {
     const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
     const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);
-    response.statusCode = forbidden.test(url) ? 403 : 200;
+    response.statusCode = forbidden.test(url) ? 403 : method === 'POST' ? 404 : 200;
     response.end(JSON.stringify({ items: items ?? [], message: 'denied' }));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -52,6 +52,6 @@ test('an error in the only namespace ends the command', async (t) => {
 });
 
 test('failed pods do not stop the way back of other namespaces', async (t) => {
-  const { code, stdout } = await moveBack(t, /pods\/[^/]+$/, '-A');
-  assert.deepEqual([code, stdout.match(/has not finished its move/g)?.length], [1, 4], stdout);
+  const { code, stdout, stderr } = await moveBack(t, /pods\/[^/]+$/, '-A');
+  assert.deepEqual([code, stdout.match(/has not finished its move/g)?.length], [1, 4], stdout + stderr);
 });
