@@ -50,7 +50,7 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
     to,
     ways,
     isUrgent: isUrgent(pending),
-    hasBegun: reason === 'bridged',
+    hasBegun: reason === 'bridged' || reason === 'crashed',
   });
   return 'because' in choice ? `none: ${choice.because}` : choice.kind;
 }

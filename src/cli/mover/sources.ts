@@ -40,7 +40,8 @@ export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSo
   return {
     isServed: (revision) => caches.served().has(revision),
     readPending: async (rules) => {
-      const pending = await withOwners(pendingPods(caches.pods.groups(), rules, caches.tags()));
+      const crashed = await caches.bridges.read(cluster);
+      const pending = await withOwners(pendingPods(caches.pods.groups(), rules, caches.tags(), crashed));
       return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
     },
     readSelecting: revisionSelectors(cluster, nowMs),

@@ -4,9 +4,11 @@ import { type IndexedObject, PodIndex } from '../../../core/progress/moves/index
 import { activeHolds, type Hold, holdName, isActive } from '../../../core/rollout/hold/index.ts';
 import { notEnded } from '../../../core/workload/index.ts';
 import type { Cluster, Sink } from '../../../ports/cluster.ts';
+import { CrashedBridges } from './crashed-bridges.ts';
 
 export interface Caches {
   readonly pods: PodIndex;
+  readonly bridges: CrashedBridges;
   readonly holds: (nowMs: number) => ReadonlyMap<string, Hold>;
   /** The revisions that injectors serve. */
   readonly served: () => ReadonlySet<string>;
@@ -23,18 +25,23 @@ const resources = {
 };
 
 export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
-  const pods = new PodIndex();
+  const [pods, bridges] = [new PodIndex(), new CrashedBridges()];
   const [holds, injectors] = [copyOf(validHolds), copyOf((configuration) => injectorsOf([configuration]))];
   const followers = [
     follow(resources.pods, 'metadata', {
-      put: (pod) => pods.put(pod as IndexedObject),
-      remove: (uid) => pods.remove(uid),
+      put: (pod) => {
+        for (const each of [pods, bridges]) each.put(pod as IndexedObject);
+      },
+      remove: (uid) => {
+        for (const each of [pods, bridges]) each.remove(uid);
+      },
     }),
     follow(resources.holds, 'objects', holds),
     follow(resources.webhooks, 'objects', injectors),
   ];
   return {
     pods,
+    bridges,
     holds: (nowMs) => new Map(holds.all().flatMap((hold) => (isActive(hold, nowMs) ? [[hold.namespace, hold]] : []))),
     served: () => new Set(injectors.all().map(({ revision }) => revision)),
     tags: () => new Map(injectors.all().map(({ tag, revision }) => [tag, revision])),

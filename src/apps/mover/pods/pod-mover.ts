@@ -44,7 +44,7 @@ export class PodMover {
     if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
-    if (move.reason === 'bridged') return await this.#resume(client, pod, move);
+    if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move);
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
     if (because !== undefined) return { kind: 'later', because };
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways, isUrgent: isUrgent(move) });

@@ -65,7 +65,7 @@ export function beginTimes(
   );
   return (pending) => {
     const { reason } = pending;
-    if (reason === 'interrupted') return nowMs;
+    if (reason === 'interrupted' || reason === 'crashed') return nowMs;
     const isStopped =
       (waiting.size > 0 && waiting.has(stopKey(pending))) || (!isUrgent(pending) && failures.isStopped(pending));
     if (isPaused || isStopped || fleet.mover.pace === 'off') return Number.POSITIVE_INFINITY;

@@ -18,8 +18,8 @@ export interface MoveRules {
   readonly isPaused: boolean;
 }
 
-/** From the most urgent to the least. `bridged`: the pod has its revision, but only through a second proxy. */
-export const reasons = ['interrupted', 'held', 'rollback', 'upgrade', 'bridged'] as const;
+/** From the most urgent to the least. `bridged`: the pod has its revision, but only through a second proxy. `crashed`: that proxy has ended. */
+export const reasons = ['crashed', 'interrupted', 'held', 'rollback', 'upgrade', 'bridged'] as const;
 
 /** Pods of one workload that move in the same way. `kind`, `name` and `uid` are the workload's. */
 export interface Pending {
@@ -39,10 +39,18 @@ export interface Pending {
 
 const controllerOf = topControllers([]);
 
-/** Pods of a Deployment are listed with their ReplicaSet, which the caller has to replace. */
-export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules, tags?: Tags): readonly Pending[] {
+/**
+ * Pods of a Deployment are listed with their ReplicaSet, which the caller has to replace.
+ * @param crashed the uids of pods whose bridge has crashed
+ */
+export function pendingPods(
+  groups: Iterable<Replicas>,
+  rules: MoveRules,
+  tags?: Tags,
+  crashed: ReadonlySet<string> = new Set(),
+): readonly Pending[] {
   const pending: Pending[] = [];
-  for (const group of groups) {
+  for (const group of splitCrashed(groups, crashed)) {
     const { metadata, names, revision: from } = group;
     const target = withoutTag(rules.targetOf(metadata.namespace), tags);
     const reason = reasonOf(group, target, rules.fleet);
@@ -63,6 +71,19 @@ export function pendingPods(groups: Iterable<Replicas>, rules: MoveRules, tags?:
   return pending;
 }
 
+interface Group extends Replicas {
+  readonly hasCrashed?: boolean;
+}
+
+function* splitCrashed(groups: Iterable<Replicas>, crashed: ReadonlySet<string>): Iterable<Group> {
+  for (const group of groups) {
+    if (crashed.size === 0 || group.metadata.annotations?.[moverKey] !== 'bridged') yield group;
+    else
+      for (const [hasCrashed, names] of Map.groupBy(group.names, ([uid]) => crashed.has(uid)))
+        yield { ...group, names: new Map(names), hasCrashed };
+  }
+}
+
 /** The revision of each revision tag. */
 type Tags = ReadonlyMap<string | undefined, string>;
 
@@ -72,7 +93,7 @@ function withoutTag(target: Target | undefined, tags: Tags | undefined): Target 
 }
 
 function reasonOf(
-  { metadata, revision }: Replicas,
+  { metadata, revision, hasCrashed }: Group,
   target: Target | undefined,
   fleet: Fleet,
 ): Pending['reason'] | undefined {
@@ -80,6 +101,7 @@ function reasonOf(
   // No injector has added the proxies of ztunnel and of istiod's gateways.
   if (deletionTimestamp !== undefined || annotations[injectionStatusKey] === undefined) return undefined;
   if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
+  if (hasCrashed === true) return 'crashed';
   if (target === undefined) return undefined;
   if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
   if (target.isHeld) return 'held';

@@ -40,6 +40,7 @@ class Cluster {
   schedule = firstSchedule(undefined, startMs - dayMs);
   wanted = newer;
   labelled: string | undefined;
+  readonly crashed = new Set<string>();
   rules: MoveRules;
 
   constructor(mover: Partial<FleetMover>, pods: readonly string[], revision = older) {
@@ -61,7 +62,7 @@ class Cluster {
   }
 
   get pending() {
-    return pendingPods(this.index.groups(), this.rules).map((each) => ({ ...each, labelled: this.labelled }));
+    return pendingPods(this.index.groups(), this.rules, undefined, this.crashed).map((each) => ({ ...each, labelled: this.labelled }));
   }
 
   /** The pods that begin. */
@@ -209,6 +210,28 @@ test('a paused mover finishes an interrupted move, and begins no other', () => {
   cluster.put('shop/a/1', newer, { [moverKey]: 'moving' });
   cluster.rules = { ...cluster.rules, isPaused: true };
   assert.deepEqual(cluster.pass(), ['shop/a/1']);
+});
+
+test('a pod whose bridge has crashed waits for no back-off, freeze, pause or other pod, but has its own back-off', () => {
+  const cluster = new Cluster({}, []);
+  const mark = (pod: string, value: string) => cluster.put(pod, newer, { [moverKey]: value });
+  for (const pod of ['shop/a/0', 'shop/a/1', 'shop/a/2']) mark(pod, 'bridged');
+  assert.deepEqual(cluster.pass(), ['shop/a/0']);
+  cluster.end(refused);
+  assert.deepEqual(cluster.pass(), ['shop/a/1']);
+  const { fleet } = cluster.rules;
+  cluster.rules = { ...cluster.rules, isPaused: true, fleet: { ...fleet, mover: { ...fleet.mover, freezes: frozen } } };
+  cluster.crashed.add('shop/a/0');
+  const tries = [passMs, 5000, 5000, 5000].map((afterMs) => {
+    const begun = cluster.pass(afterMs);
+    if (begun.length === 0) return '';
+    mark('shop/a/0', 'moving');
+    cluster.pass(0);
+    mark('shop/a/0', 'bridged');
+    cluster.end(failed, cluster.schedule.running.slice(1));
+    return begun.join();
+  });
+  assert.deepEqual(tries, ['shop/a/0', 'shop/a/0', '', 'shop/a/0']);
 });
 
 test('upgrades that take long do not delay a hold', () => {

@@ -73,8 +73,9 @@ export function nextMoves(
   return [{ ...schedule, running, spentUntilMs, lastNamespace }, begun];
 }
 
-/** A back-off ends when the key changes. The label of the namespace may have caused the refusal. */
-const triedKey = (uid: string, { to, labelled = '' }: Pending): string => `${uid} ${to} ${labelled}`;
+/** A back-off ends when the key changes. The label of the namespace may have caused the refusal. Crashes have their own back-off. */
+const triedKey = (uid: string, { to, labelled = '', reason }: Pending, hasCrashed = reason === 'crashed'): string =>
+  `${uid} ${to} ${labelled} ${hasCrashed}`;
 
 /** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
@@ -82,7 +83,11 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
   const workloads = new Set(pending.map(stopKey));
   const tried = new Map(schedule.tried);
   const finished = new Set(tried.keys());
-  for (const each of pending) for (const uid of each.pods.keys()) finished.delete(triedKey(uid, each));
+  for (const each of pending)
+    for (const uid of each.pods.keys()) {
+      finished.delete(triedKey(uid, each, false));
+      finished.delete(triedKey(uid, each, true));
+    }
   for (const key of finished) tried.delete(key);
   const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
   const applies = (stop: Stop): boolean =>
@@ -135,7 +140,7 @@ function hasRoom(move: Move, running: readonly Move[]): boolean {
   const counted = isUrgent(move) ? running.filter(isUrgent) : running;
   const isInNamespace = (each: Move): boolean => each.namespace === namespace;
   const isSameWorkload = (each: Move): boolean =>
-    each.pod.uid === pod.uid || (each.name === name && each.kind === kind);
+    each.pod.uid === pod.uid || (each.name === name && each.kind === kind && move.reason !== 'crashed');
   const own = counted.filter(isInNamespace).length;
   if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
   if (counted.length < mostRunning) return true;

@@ -2,7 +2,7 @@
 import { asList, objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { injectedRevision, movedProxyKey, revisionKey } from '../../workload/index.ts';
 import { startKey, startValue } from './bridge.ts';
-import { type Pod, proxyOf, proxyStatusOf } from './pod.ts';
+import { hasRunningBridge, type Pod, proxyOf, proxyStatusOf } from './pod.ts';
 
 export const recordKey = movedProxyKey;
 
@@ -55,6 +55,11 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
 export function isDrained(pod: Pod): boolean {
   const drained = recordOf(pod)?.drained;
   return drained !== undefined && drained === proxyStatusOf(pod)?.containerID;
+}
+
+/** Whether no proxy serves the pod: its own one is closed, and the kubelet does not restart a bridge. */
+export function hasLostBridge(pod: Pod): boolean {
+  return isDrained(pod) && !hasRunningBridge(pod);
 }
 
 /** Whether a pod gets the proxy that it was created with. */

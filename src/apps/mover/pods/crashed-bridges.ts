@@ -1,0 +1,43 @@
+// Finds pods that no proxy serves, because their bridge has crashed. The watch reports each change of a pod, but only its metadata.
+import type { IndexedObject } from '../../../core/progress/moves/index.ts';
+import { hasLostBridge, type Pod } from '../../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../../core/std/errors.ts';
+import { moverKey } from '../../../core/workload/index.ts';
+import type { Cluster } from '../../../ports/cluster.ts';
+import { sendTo } from '../pod-client.ts';
+
+/** Further pods wait for the next call. */
+const readsAtOnce = 20;
+
+export class CrashedBridges {
+  /** The paths of the pods with a bridge that have changed since they were read, by uid. */
+  readonly #changed = new Map<string, string>();
+  readonly #crashed = new Set<string>();
+
+  put({ metadata: { uid, namespace, name, annotations } }: IndexedObject): void {
+    if (annotations?.[moverKey] === 'bridged') this.#changed.set(uid, `/api/v1/namespaces/${namespace}/pods/${name}`);
+    else this.remove(uid);
+  }
+
+  remove(uid: string): void {
+    this.#changed.delete(uid);
+    this.#crashed.delete(uid);
+  }
+
+  /** Returns the uids of the pods. */
+  async read(cluster: Cluster): Promise<ReadonlySet<string>> {
+    const reads = [...this.#changed.entries().take(readsAtOnce)].map(async ([uid, path]) => {
+      this.#changed.delete(uid);
+      try {
+        const pod = await sendTo<Pod>(cluster, { method: 'GET', path });
+        if (pod?.metadata.uid === uid && hasLostBridge(pod)) this.#crashed.add(uid);
+        else this.#crashed.delete(uid);
+      } catch (error) {
+        // Without the right to read the pod, the mover cannot move it either.
+        if (error instanceof TransientError) this.#changed.set(uid, path);
+      }
+    });
+    await Promise.all(reads);
+    return this.#crashed;
+  }
+}
