@@ -133,6 +133,8 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
 
 /** If fewer namespaces have all places, each further one can still move one pod. */
 const fewestNamespaces = 25;
+/** A move that takes this long waits for connections, or does not end. */
+const slowMs = 120_000;
 
 function hasRoom(move: Move, running: readonly Move[]): boolean {
   const { namespace, kind, name, pod, beganMs } = move;
@@ -144,19 +146,16 @@ function hasRoom(move: Move, running: readonly Move[]): boolean {
   const own = counted.filter(isInNamespace).length;
   if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
   if (counted.length < mostRunning) return true;
-  const wasFull = counted.filter((each) => each.beganMs < beganMs).length >= mostRunning;
-  return wasFull && own === 0 && counted.length < mostRunning + fewestNamespaces && namespacesOf(counted) < fewestNamespaces;
+  const mayExceed = isUrgent(move) || counted.some((each) => beganMs - each.beganMs >= slowMs);
+  return mayExceed && own === 0 && counted.length < mostRunning + fewestNamespaces && namespacesOf(counted) < fewestNamespaces;
 }
 
 const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
 
-/** After this time, a move no longer counts as one of the first tries of a revision. */
-const proofMs = 120_000;
-
-/** Until a pod has moved to a revision, only as many pods try it as may still fail. */
+/** Until a pod has moved to a revision, only as many pods try it as may still fail. Slow moves do not count. */
 function mayFail(move: Move, running: readonly Move[], failures: ReturnType<typeof failureCounter>): boolean {
   const { namespace, to, beganMs } = move;
-  const tries = running.filter((each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < proofMs);
+  const tries = running.filter((each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < slowMs);
   const own = tries.filter((each) => each.namespace === namespace);
   return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
 }
