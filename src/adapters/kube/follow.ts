@@ -117,7 +117,7 @@ class ResourceFollower {
 
   private async list(effect: Extract<Effect, { kind: 'list' }>): Promise<void> {
     const query = {
-      ...(effect.limit > 0 ? { limit: String(effect.limit) } : {}),
+      limit: String(effect.limit),
       ...(effect.continue === undefined ? {} : { continue: effect.continue }),
       ...(effect.at === undefined ? {} : { resourceVersion: effect.at, resourceVersionMatch: 'Exact' }),
     };
@@ -125,8 +125,7 @@ class ResourceFollower {
     this.running = { abort: () => (isActive = false) };
     const path = pathOf(this.resource, query);
     const accept = this.what === 'metadata' ? metadataList : 'application/json';
-    const size = effect.limit > 0 ? { maxBytes: maxPageBytes } : {};
-    const request = { method: 'GET', path, accept, ...size } as const;
+    const request = { method: 'GET', path, accept, maxBytes: maxPageBytes } as const;
     const response = await this.options.transport.send(request).catch((error: Error) => error);
     if (!isActive) return;
     if (response instanceof Error) return this.fail({ kind: 'failed', message: String(response) }, isTooLong(response));

@@ -28,7 +28,7 @@ const lists: readonly (readonly [what: string, answers: readonly ClusterResponse
   ['two pages', [page('a b', 'n&'), page('c')], 'a b c', '/pods?limit=500&continue=n%26'],
   ['null for an empty list', [{ status: 200, body: { items: null } }], '', '/pods?limit=500'],
   ['an overloaded server', [wait, page('a')], 'a', '/pods?limit=500'],
-  ['pages that expire', [page('a', 'n'), expired, wait, page('b c')], 'b c', '/pods'],
+  ['pages that expire', [page('a', 'n'), expired, wait, page('b c')], 'b c', '/pods?limit=500'],
 ];
 for (const [what, answers, names, last] of lists)
   test(`list: ${what}`, async () => {
@@ -60,6 +60,11 @@ for (const [what, answer, message, hint] of failures)
       assert.match(error.hint ?? '', hint);
       return true;
     }));
+
+test('a list whose pages always expire fails', async () => {
+  const send: Cluster['send'] = ({ path }) => Promise.resolve(path.includes('continue') ? expired : page('a', 'n'));
+  await assert.rejects(list({ send }, '/pods'), { message: /HTTP 410/, hint: /try again later/ });
+});
 
 test('a list has a largest number of pages', async () => {
   let count = 0;

@@ -51,6 +51,18 @@ export async function listIfServed<T = unknown>(
   accept?: string,
   keep: Keep<T> = (object) => object as T,
 ): Promise<readonly T[] | undefined> {
+  // The version of the first page is gone. client-go then lists without pages, but such an answer has no limit.
+  return await readPages(cluster, { path, accept }, keep).catch((error: unknown) => {
+    if (!(error instanceof TransientError && error.httpStatus === 410)) throw error;
+    return readPages(cluster, { path, accept }, keep);
+  });
+}
+
+async function readPages<T>(
+  cluster: ApiServer,
+  { path, accept }: { readonly path: string; readonly accept: string | undefined },
+  keep: Keep<T>,
+): Promise<readonly T[] | undefined> {
   const format = accept === undefined ? {} : { accept, skipsManagedFields: accept === metadataOnly };
   const request = { method: 'GET', path, ...format } as const;
   const pager = new Pager((each) => sendRequest(cluster, each), request);
@@ -59,9 +71,6 @@ export async function listIfServed<T = unknown>(
   while (pager.requested < mostObjects) {
     const response = await pager.read(next);
     if (response.status === 404) return undefined;
-    // The version of the first page is gone. As client-go's pager does, start again without pages.
-    if (response.status === 410 && next !== '')
-      return pageOf(path, await sendRequest(cluster, request)).items.map(keep);
     const page = pageOf(path, response);
     pages.push(page.items.map(keep));
     if (page.next === '') return pages.flat();
@@ -103,7 +112,7 @@ export function failedRead(path: string, status: number, body: unknown): Transie
       ? 'log in again: the credentials in the kubeconfig are not valid'
       : status === 403
         ? 'the account needs the right to list it'
-        : status === 429 || status >= 500
+        : status === 410 || status === 429 || status >= 500
           ? 'the API server is overloaded or has an error: try again later'
           : notAnApiServer;
   return new TransientError(`GET ${path}: HTTP ${status}${message === undefined ? '' : `: ${message}`}`, {

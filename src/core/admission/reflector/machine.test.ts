@@ -130,7 +130,7 @@ test('after a failed check the watch continues', () => {
   }
 });
 
-test('after an expired continue token, the next list has one page', () => {
+test('after an expired continue token, the next list starts again with the first page', () => {
   const { effects } = run([
     [0, start],
     [10, page('1', ['a@1'], 'token')],
@@ -138,7 +138,7 @@ test('after an expired continue token, the next list has one page', () => {
     [5000, due],
     [5010, page('9', ['a@1'])],
   ]);
-  assert.deepEqual(effects, ['list 500', 'put a', 'list 500 from token', 'list 0', 'synced', 'watch 9']);
+  assert.deepEqual(effects, ['list 500', 'put a', 'list 500 from token', 'list 500', 'synced', 'watch 9']);
 });
 
 test('a silent watch ends after the time-out that the server got', () => {

@@ -107,8 +107,6 @@ export interface State {
   readonly lastMessageMs: number;
   /** Whether the current watch has received a bookmark. */
   readonly hasBookmarks: boolean;
-  /** Whether the next list requests everything in one page, because a continue token has expired. */
-  readonly isUnpaged: boolean;
   /** A page has this part of the usual number of objects. */
   readonly pageDivisor: number;
   /** When the next check is due. */
@@ -135,7 +133,6 @@ export function initialState(nowMs: number): State {
     untilMs: nowMs,
     lastMessageMs: nowMs,
     hasBookmarks: false,
-    isUnpaged: false,
     pageDivisor: 1,
     checkAtMs: Number.POSITIVE_INFINITY,
   };
@@ -170,7 +167,7 @@ function nextCheckMs({ policy, prng, nowMs }: Context): number {
 
 function list(state: State, { policy, nowMs }: Context, more?: string): Step {
   const untilMs = nowMs + policy.maxDelayMs + policy.graceMs;
-  const limit = state.isUnpaged ? 0 : Math.max(1, Math.floor(policy.pageSize / state.pageDivisor));
+  const limit = Math.max(1, Math.floor(policy.pageSize / state.pageDivisor));
   const at = state.version === undefined ? {} : { at: state.version };
   const effect: Effect = { kind: 'list', limit, ...(more === undefined ? at : { continue: more }) };
   return [{ ...state, at: 'listing', sentMs: nowMs, untilMs }, [effect, { kind: 'timer', atMs: untilMs }]];
@@ -191,10 +188,9 @@ function watch(state: State, version: string, { policy, prng, nowMs }: Context):
 
 function whileListing(state: State, input: Input, context: Context): Step {
   if (input.kind === 'page') return takePage(state, input, context);
-  const isUnpaged = input.kind === 'failed' && input.status === 410 && state.version === undefined;
   if (input.kind === 'failed') {
     const pageDivisor = input.isTooLong === true ? 4 * state.pageDivisor : state.pageDivisor;
-    return fail({ ...state, isUnpaged, pageDivisor }, input, context);
+    return fail({ ...state, pageDivisor }, input, context);
   }
   if (input.kind === 'due') return cancel(fail(state, { kind: 'failed' }, context));
   return [state, []];
@@ -224,7 +220,7 @@ function finishList(state: State, version: string, context: Context): Step {
   for (const key of deleted) state.known.delete(key);
   const removals = deleted.map((key): Effect => ({ kind: 'remove', key }));
   const synced: readonly Effect[] = state.synced ? [] : [{ kind: 'synced' }];
-  const [next, effects] = watch({ ...state, listed: new Set(), synced: true, isUnpaged: false }, version, context);
+  const [next, effects] = watch({ ...state, listed: new Set(), synced: true }, version, context);
   return [next, [...removals, ...missed(state, removals), ...synced, ...effects]];
 }
 
