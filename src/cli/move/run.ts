@@ -18,6 +18,7 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
+import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import type { MoveFlags } from './flags.ts';
@@ -108,7 +109,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(connection, namespace);
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };
-  const candidates = await prepareAll(pods, (pod) => preparePod(connection, pod, wanted));
+  const candidates = await inBatches(pods, async (pod) => ({ pod, prepared: await preparePod(connection, pod, wanted) }));
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), { flags, report, signal });
   return candidates.filter(({ prepared }) => prepared.kind === 'moves').slice(0, flags.atMost).length;
 }
@@ -196,18 +197,4 @@ async function readRules(flags: MoveFlags, io: Io): Promise<Rules | undefined> {
     writeLine(io.stderr, 'warning: the rules cannot be read, so pods can also go back to a retired revision');
     return undefined;
   }
-}
-
-const preparedAtOnce = 10;
-
-async function prepareAll(
-  pods: readonly Pod[],
-  prepare: (pod: Pod) => Promise<Prepared>,
-): Promise<readonly Candidate[]> {
-  const candidates: Candidate[] = [];
-  for (let i = 0; i < pods.length; i += preparedAtOnce) {
-    const some = pods.slice(i, i + preparedAtOnce).map(async (pod) => ({ pod, prepared: await prepare(pod) }));
-    candidates.push(...(await Promise.all(some)));
-  }
-  return candidates;
 }

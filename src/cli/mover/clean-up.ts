@@ -25,8 +25,8 @@ export async function cleanUp({ cluster, nowMs }: ReplaceDependencies): Promise<
 
 async function annotated(cluster: ApiServer, path: string, key: string): Promise<readonly IndexedObject['metadata'][]> {
   const found = await list(cluster, path, metadataOnly, (object) => {
-    const { metadata } = object as IndexedObject;
-    return metadata.annotations?.[key] === undefined ? [] : [metadata];
+    const { namespace, name, uid, annotations } = (object as IndexedObject).metadata;
+    return annotations?.[key] === undefined ? [] : [{ namespace, name, uid }];
   });
   return found.flat();
 }

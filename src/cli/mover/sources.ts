@@ -10,13 +10,13 @@ import { progressOf, type Straggler } from '../../core/progress/index.ts';
 import { pendingPods } from '../../core/progress/moves/index.ts';
 import { labelledRevision } from '../../core/rollout/inventory/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
 import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
-import { workloadEntries } from '../shared/cluster-objects.ts';
-import { list } from '../shared/list-objects.ts';
+import { entriesOf } from '../shared/cluster-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import { cleanUp } from './clean-up.ts';
 import { ownerFinder } from './owners.ts';
@@ -68,7 +68,11 @@ export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
   return {
     cloud,
     readReport,
-    readEntries: () => list<WorkloadEntry>(cluster, workloadEntries),
+    readEntries: async () => {
+      const entries = await entriesOf(cluster);
+      if (entries !== undefined) return entries as unknown as readonly WorkloadEntry[];
+      throw new TransientError('the cluster does not serve WorkloadEntries', { hint: 'install Istio in it' });
+    },
     readRules: async (): Promise<UpdateRules> => {
       const mesh = await readMesh(cluster);
       const { fleet, targetOf } = readRules();

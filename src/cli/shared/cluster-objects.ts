@@ -3,11 +3,13 @@
 import type { Configuration, LabelledNamespace } from '../../core/admission/injectors/index.ts';
 import { policyName } from '../../core/admission/install/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
+import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import { ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { leanConditions, leanLabels, leanMetadata, smallFields } from './lean-metadata.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
 
-export const workloadEntries = '/apis/networking.istio.io/v1beta1/workloadentries';
+const workloadEntries = '/apis/networking.istio.io/v1beta1/workloadentries';
 const registration = '/apis/admissionregistration.k8s.io/v1';
 
 export async function configurationsOf(cluster: ApiServer): Promise<readonly Configuration[]> {
@@ -18,9 +20,33 @@ export async function validatingConfigurationsOf(cluster: ApiServer): Promise<re
   return await list<Configuration>(cluster, `${registration}/validatingwebhookconfigurations`);
 }
 
+/** Undefined if the cluster does not serve them. */
+export async function entriesOf(cluster: ApiServer): Promise<readonly JsonObject[] | undefined> {
+  return await listIfServed(cluster, workloadEntries, undefined, (entry) => leanEntry(asObject(entry)));
+}
+
+/** What `machinesOf` and `healthTest` read. */
+const entryAnnotations = [
+  'istio.io/autoRegistrationGroup',
+  'istio.io/workloadController',
+  'istio.io/disconnectedAt',
+  'proxy.istio.io/health-checks-enabled',
+];
+
+function leanEntry(entry: JsonObject): JsonObject {
+  const spec = objectAt(entry, 'spec');
+  return {
+    metadata: leanMetadata(objectAt(entry, 'metadata'), entryAnnotations) as JsonObject,
+    spec: { ...smallFields(spec, ['address', 'serviceAccount']), labels: leanLabels(spec['labels']) },
+    status: { conditions: leanConditions(objectAt(entry, 'status')) },
+  };
+}
+
 export async function namespacesOf(cluster: ApiServer): Promise<readonly LabelledNamespace[]> {
-  const found = await list<Named>(cluster, '/api/v1/namespaces', metadataOnly);
-  return found.map(({ metadata }) => ({ name: metadata.name, labels: metadata.labels ?? {} }));
+  return await list(cluster, '/api/v1/namespaces', metadataOnly, (namespace) => {
+    const { name, labels = {} } = (namespace as Named).metadata;
+    return { name, labels };
+  });
 }
 
 /** All of them, but only their names, ages and controllers. To save memory, the ReplicaSets of one Deployment share their owner. */

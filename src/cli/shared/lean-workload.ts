@@ -1,7 +1,10 @@
-// A workload of a cluster, with the fields that are used: containers and managedFields need ten times the memory of the rest.
+// A workload of a cluster, with only the fields that are used, each of a limited size.
 import { type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
-import { asObject, type JsonObject, type JsonValue, valueAt, withoutUndefined } from '../../core/std/json.ts';
-import { injectedRevision, pinnedImageOf, proxyRevision, textMap } from '../../core/workload/index.ts';
+import { nodeKeepingAnnotations } from '../../core/rollout/reach/index.ts';
+import { detachText } from '../../core/std/detach.ts';
+import { asObject, type JsonObject, type JsonValue, objectAt, valueAt } from '../../core/std/json.ts';
+import { injectedRevision, injectKey, limitName, pinnedImageOf, proxyRevision, textMap } from '../../core/workload/index.ts';
+import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
 import type { Named } from './list-objects.ts';
 
 export interface Workload extends Named {
@@ -39,24 +42,51 @@ export function leanWorkload(
   type: { readonly group: string; readonly kind: string },
   path: readonly string[],
 ): Workload {
-  const { managedFields: _, ...metadata } = asObject(object['metadata']);
-  const { template: _template, jobTemplate, ...spec } = asObject(object['spec']);
+  const [spec, status] = [objectAt(object, 'spec'), objectAt(object, 'status')];
   const template = asObject(valueAt<JsonValue>(object, path));
-  const { hostNetwork, os, nodeSelector, terminationGracePeriodSeconds } = asObject(template['spec']);
-  const lean = {
-    metadata: template['metadata'],
-    spec: withoutUndefined({ hostNetwork, os, nodeSelector, terminationGracePeriodSeconds }),
-  };
+  // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod.
+  const proxy = proxyRevision(metadataOf(template)) ?? injectedRevision(metadataOf(objectAt(spec, 'jobTemplate')));
+  const image = pinnedImageOf(template);
   return {
     kind: type.kind,
-    metadata,
-    spec: { ...spec, template: lean },
-    status: object['status'],
-    pinnedImage: pinnedImageOf(template),
-    // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod.
-    templateProxy: proxyRevision(metadataOf(template)) ?? injectedRevision(metadataOf(asObject(jobTemplate))),
+    metadata: leanMetadata(objectAt(object, 'metadata'), templateCounters),
+    spec: {
+      ...smallFields(spec, ['replicas', 'paused', 'podManagementPolicy', 'updateStrategy']),
+      ...leanSelector(spec),
+      workloadRef: spec['workloadRef'] === undefined ? undefined : true,
+      template: leanTemplate(template),
+    },
+    status: {
+      ...smallFields(status, ['desiredNumberScheduled', 'currentRevision', 'updateRevision', 'phase']),
+      conditions: leanConditions(status),
+    },
+    pinnedImage: image && detachText(image.slice(0, longestImage)),
+    templateProxy: proxy && limitName(proxy),
     record: ownerRecord(type, object),
   } as unknown as Workload;
+}
+
+/** Annotations in which controllers number the pod templates of a workload, from 1. */
+export const templateCounters = [
+  'deployment.kubernetes.io/revision',
+  'deprecated.daemonset.template.generation',
+  'rollout.argoproj.io/revision',
+];
+
+export const restartedKey = 'kubectl.kubernetes.io/restartedAt';
+
+const longestImage = 1000;
+
+function leanTemplate(template: JsonObject): object {
+  const spec = objectAt(template, 'spec');
+  const annotationKeys = [injectKey, restartedKey, ...Object.keys(nodeKeepingAnnotations)];
+  return {
+    metadata: leanMetadata(objectAt(template, 'metadata'), annotationKeys),
+    spec: {
+      ...smallFields(spec, ['hostNetwork', 'os', 'terminationGracePeriodSeconds']),
+      nodeSelector: smallFields(objectAt(spec, 'nodeSelector'), ['kubernetes.io/os']),
+    },
+  };
 }
 
 function metadataOf({ metadata }: JsonObject) {

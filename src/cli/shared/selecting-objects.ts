@@ -1,7 +1,7 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
 import { type SelectingObject, selectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
-import { asObject } from '../../core/std/json.ts';
+import { asObject, objectAt } from '../../core/std/json.ts';
 import {
   configuringTypes,
   controlPlaneNamespace,
@@ -12,6 +12,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf } from './cluster-objects.ts';
+import { leanMetadata } from './lean-metadata.ts';
 import { isForbidden, listIfServed } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
@@ -141,7 +142,8 @@ async function readTypes(
     const [apiVersion, kind] = type;
     const path = listPath(type, namespace) + query;
     const keep = (item: unknown): readonly SelectingObject[] => {
-      const object = { ...(item as SelectingObject), apiVersion, kind };
+      const metadata = leanMetadata(objectAt(asObject(item), 'metadata'));
+      const object = { apiVersion, kind, metadata, spec: asObject(item)['spec'] };
       return selectingOf(object).length === 0 ? [] : [object];
     };
     try {

@@ -6,7 +6,7 @@ import { type StatefulSetFacts, stuckFinding } from '../../core/pod/stateful-set
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import { unreachedBecause, type WatchedType, watchedTypes } from '../../core/rollout/reach/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { asObject, type JsonObject } from '../../core/std/json.ts';
+import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   isFinished,
@@ -22,7 +22,9 @@ import {
   validRevisionName,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { leanWorkload, type Workload } from './lean-workload.ts';
+import { inBatches } from './in-batches.ts';
+import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
+import { leanWorkload, restartedKey, type Workload } from './lean-workload.ts';
 import { list, type Named } from './list-objects.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
@@ -49,7 +51,10 @@ export async function readWorkloads(
       const type = await servedType(kind, cluster);
       return type === undefined ? [] : objectsOf(cluster, type, table);
     }),
-    ...replicaSets.filter((set) => ownerOf(set) === undefined).map((set) => replicaSet(cluster, set)),
+    inBatches(
+      replicaSets.filter((set) => ownerOf(set) === undefined),
+      (set) => replicaSet(cluster, set),
+    ).then((sets) => sets.flat()),
   ]);
   const unique = new Map(found.flat().map((each) => [keyOf(each), each]));
   return [...unique.values()].filter(
@@ -78,7 +83,7 @@ async function replicaSet(cluster: ApiServer, { metadata }: Named): Promise<read
 
 /** The facts of workloads, with the PodDisruptionBudgets of the cluster. */
 export async function factsOf(cluster: ApiServer, workloads: readonly Workload[]): Promise<readonly WorkloadFacts[]> {
-  const budgets = await list<JsonObject>(cluster, '/apis/policy/v1/poddisruptionbudgets');
+  const budgets = await list(cluster, '/apis/policy/v1/poddisruptionbudgets', undefined, (each) => leanBudget(asObject(each)));
   const candidates = workloads.map((object) => ({
     object,
     namespace: object.metadata.namespace,
@@ -88,6 +93,14 @@ export async function factsOf(cluster: ApiServer, workloads: readonly Workload[]
   }));
   const kept = unevictable(candidates, budgets);
   return candidates.map((each) => workloadFacts(each.object, kept.has(each)));
+}
+
+function leanBudget(budget: JsonObject): JsonObject {
+  const spec = objectAt(budget, 'spec');
+  return {
+    metadata: smallFields(objectAt(budget, 'metadata'), ['namespace']),
+    spec: { ...smallFields(spec, ['minAvailable', 'maxUnavailable']), ...leanSelector(spec) },
+  };
 }
 
 export function workloadFacts(object: Workload, isUnevictable = false): WorkloadFacts {
@@ -106,7 +119,7 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     selectsRevision,
     createdMs: parseTimestamp(creationTimestamp),
     stampMs: object.record?.stamp?.atMs,
-    restartedMs: parseTimestamp(annotations['kubectl.kubernetes.io/restartedAt']),
+    restartedMs: parseTimestamp(annotations[restartedKey]),
     isOutside,
     isIndirect: object.spec?.workloadRef !== undefined || ownerOf(object) !== undefined,
     templateProxy,
@@ -130,9 +143,7 @@ export async function readStuck(cluster: ApiServer, workloads: readonly Workload
   const updating = workloads.filter(
     ({ kind, status }) => kind === 'StatefulSet' && status?.updateRevision !== status?.currentRevision,
   );
-  const found = await Promise.all(
-    updating.map(async (set) => stuckFinding(keyOf(set), setFacts(set, await podsOf(cluster, set)))),
-  );
+  const found = await inBatches(updating, async (set) => stuckFinding(keyOf(set), setFacts(set, await podsOf(cluster, set))));
   return found.filter((each) => each !== undefined);
 }
 
@@ -144,7 +155,10 @@ interface Pod extends Named {
 async function podsOf(cluster: ApiServer, { metadata, spec }: Workload): Promise<readonly Pod[]> {
   const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
   const path = `/api/v1/namespaces/${metadata.namespace}/pods?labelSelector=${encodeURIComponent(labels.join())}`;
-  const pods = await list<Pod>(cluster, path);
+  const pods = await list(cluster, path, undefined, (pod) => {
+    const [own, status] = [objectAt(asObject(pod), 'metadata'), objectAt(asObject(pod), 'status')];
+    return { metadata: leanMetadata(own), status: { conditions: leanConditions(status) } } as unknown as Pod;
+  });
   return pods.filter(({ metadata: { ownerReferences = [] } }) =>
     ownerReferences.some(({ kind, controller }) => controller === true && kind === 'StatefulSet'),
   );

@@ -5,7 +5,7 @@ import { withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import { ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import type { Workload } from '../shared/lean-workload.ts';
+import { templateCounters, type Workload } from '../shared/lean-workload.ts';
 import type { Named } from '../shared/list-objects.ts';
 import { readStuck } from '../shared/workloads.ts';
 
@@ -49,15 +49,8 @@ function deployedMsOf({ record }: Workload, rollout: string | undefined): number
   return deploy.kind === 'at' ? deploy.atMs : undefined;
 }
 
-/** Annotations in which controllers number the pod templates of a workload, from 1. */
-const counters = [
-  'deployment.kubernetes.io/revision',
-  'deprecated.daemonset.template.generation',
-  'rollout.argoproj.io/revision',
-];
-
 function redeploysOf({ metadata: { annotations = {} } }: Workload): number {
-  return (counters.map((key) => Number(annotations[key])).find((count) => count > 1) ?? 1) - 1;
+  return (templateCounters.map((key) => Number(annotations[key])).find((count) => count > 1) ?? 1) - 1;
 }
 
 function failureOf({ status }: Workload): Activity['failure'] {

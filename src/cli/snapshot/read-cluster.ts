@@ -14,7 +14,7 @@ import {
   type InventoryWorkload,
   machinesOf,
 } from '../../core/rollout/inventory/index.ts';
-import { type JsonObject, withoutUndefined } from '../../core/std/json.ts';
+import { withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   dataplaneModeKey,
@@ -28,9 +28,9 @@ import {
   selectableLabels,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { configurationsOf, namespacesOf, replicaSetsOf, workloadEntries } from '../shared/cluster-objects.ts';
+import { configurationsOf, entriesOf, namespacesOf, replicaSetsOf } from '../shared/cluster-objects.ts';
 import type { Workload } from '../shared/lean-workload.ts';
-import { list, listIfServed, metadataOnly, type Named } from '../shared/list-objects.ts';
+import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 import { readActivity } from './read-activity.ts';
 import { countRunning, readProxies, withRunning } from './read-running.ts';
@@ -59,7 +59,7 @@ export async function readInventory(
     activity: known.activity,
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
     workloads: withRunning(known.workloads, countRunning(proxies, replicaSets)),
-    machines: machinesOf((await listIfServed<JsonObject>(cluster, workloadEntries)) ?? []),
+    machines: machinesOf((await entriesOf(cluster)) ?? []),
   };
 }
 

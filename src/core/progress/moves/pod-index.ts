@@ -7,6 +7,7 @@ import {
   injectionStatusKey,
   injectKey,
   type Labels,
+  limitName,
   managedGatewayKey,
   movedProxyKey,
   moverKey,
@@ -49,7 +50,7 @@ export class PodIndex {
     if (revision === undefined) return;
     const shared = sharedMetadata(metadata, revision);
     const key = JSON.stringify(shared);
-    const group = this.#groups.get(key) ?? { metadata: shared, revision: revisionName(revision), names: new Map() };
+    const group = this.#groups.get(key) ?? { metadata: shared, revision: limitName(revisionName(revision)), names: new Map() };
     group.names.set(metadata.uid, metadata.name);
     this.#groups.set(key, group);
     this.#groupOfUid.set(metadata.uid, group);

@@ -3,6 +3,7 @@
 export { isMovable, movableSizes } from './movable.ts';
 export {
   gatewayOutage,
+  nodeKeepingAnnotations,
   pinnedProblems,
   type Subject,
   type Unreached,

@@ -68,11 +68,13 @@ function endsWithItsNode(kind: string): boolean {
 }
 
 /** Karpenter and cluster-autoscaler keep nodes with such pods. */
+export const nodeKeepingAnnotations = {
+  'karpenter.sh/do-not-disrupt': 'true',
+  'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
+} as const;
+
 function keepsItsNode(annotations: Readonly<Record<string, string>>): boolean {
-  return (
-    annotations['karpenter.sh/do-not-disrupt'] === 'true' ||
-    annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] === 'false'
-  );
+  return Object.entries(nodeKeepingAnnotations).some(([key, value]) => annotations[key] === value);
 }
 
 export interface UnreachedWorkload {
