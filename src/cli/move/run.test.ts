@@ -16,7 +16,10 @@ const annotations = { ...metadata.annotations, [recordKey]: JSON.stringify(recor
 
 /** Each of the namespaces a to d has a moved pod. Requests whose path matches `forbidden` fail. */
 async function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly string[]) {
-  const pods = ['a', 'b', 'c', 'd'].map((namespace) => ({ ...rest, metadata: { ...metadata, namespace, annotations } }));
+  const pods = ['a', 'b', 'c', 'd'].map((namespace) => ({
+    ...rest,
+    metadata: { ...metadata, namespace, annotations },
+  }));
   const server = createServer(({ url = '', method }, response) => {
     const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
     const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);

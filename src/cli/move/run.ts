@@ -109,7 +109,10 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(connection, namespace);
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };
-  const candidates = await inBatches(pods, async (pod) => ({ pod, prepared: await preparePod(connection, pod, wanted) }));
+  const candidates = await inBatches(pods, async (pod) => ({
+    pod,
+    prepared: await preparePod(connection, pod, wanted),
+  }));
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), { flags, report, signal });
   return candidates.filter(({ prepared }) => prepared.kind === 'moves').slice(0, flags.atMost).length;
 }

@@ -147,6 +147,7 @@ function podSentences(bound: Plan['bound'], { workloads }: Plan['totals']): read
       `${daysText(bound.moverMs)} until the mover has moved all pods`,
       ...(workloads === 0 ? ['The number of pods is unknown, so mover.proxiesPerMinute can delay this'] : []),
       'This needs Krispr and fairway mover in the cluster',
+      'Pods that the mover refuses move later; fairway mover serve --dry-run shows the reasons',
     ];
   const parts = [
     `${daysText(bound.ageMs)} until all new pods get the new label`,

@@ -34,7 +34,8 @@ export function leanLabels(all: unknown): Labels {
 /** Leaves out a field whose value is too large to be valid. */
 export function smallFields(object: JsonObject, keys: readonly string[], mostBytes = fieldBytes): JsonObject {
   const fields: JsonObject = {};
-  for (const key of keys) if (object[key] !== undefined && keptBytes(object[key]) <= mostBytes) fields[key] = object[key];
+  for (const key of keys)
+    if (object[key] !== undefined && keptBytes(object[key]) <= mostBytes) fields[key] = object[key];
   return fields;
 }
 

@@ -3,7 +3,14 @@ import { type OwnerRecord, ownerRecord } from '../../core/admission/review/index
 import { nodeKeepingAnnotations } from '../../core/rollout/reach/index.ts';
 import { detachText } from '../../core/std/detach.ts';
 import { asObject, type JsonObject, type JsonValue, objectAt, valueAt } from '../../core/std/json.ts';
-import { injectedRevision, injectKey, limitName, pinnedImageOf, proxyRevision, textMap } from '../../core/workload/index.ts';
+import {
+  injectedRevision,
+  injectKey,
+  limitName,
+  pinnedImageOf,
+  proxyRevision,
+  textMap,
+} from '../../core/workload/index.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
 import type { Named } from './list-objects.ts';
 

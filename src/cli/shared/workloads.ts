@@ -83,7 +83,9 @@ async function replicaSet(cluster: ApiServer, { metadata }: Named): Promise<read
 
 /** The facts of workloads, with the PodDisruptionBudgets of the cluster. */
 export async function factsOf(cluster: ApiServer, workloads: readonly Workload[]): Promise<readonly WorkloadFacts[]> {
-  const budgets = await list(cluster, '/apis/policy/v1/poddisruptionbudgets', undefined, (each) => leanBudget(asObject(each)));
+  const budgets = await list(cluster, '/apis/policy/v1/poddisruptionbudgets', undefined, (each) =>
+    leanBudget(asObject(each)),
+  );
   const candidates = workloads.map((object) => ({
     object,
     namespace: object.metadata.namespace,
@@ -143,7 +145,9 @@ export async function readStuck(cluster: ApiServer, workloads: readonly Workload
   const updating = workloads.filter(
     ({ kind, status }) => kind === 'StatefulSet' && status?.updateRevision !== status?.currentRevision,
   );
-  const found = await inBatches(updating, async (set) => stuckFinding(keyOf(set), setFacts(set, await podsOf(cluster, set))));
+  const found = await inBatches(updating, async (set) =>
+    stuckFinding(keyOf(set), setFacts(set, await podsOf(cluster, set))),
+  );
   return found.filter((each) => each !== undefined);
 }
 

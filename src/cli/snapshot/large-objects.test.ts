@@ -32,7 +32,12 @@ const clusterWith = (path: RegExp, object: object) => ({
 
 test('the copy of a large workload is small, and has what decides about its revision', () => {
   const template = { metadata, spec: { nodeSelector: many, os: { name: long } } };
-  const spec = { template, selector: { matchLabels: many }, workloadRef: { long }, volumeClaimTemplates: [{ metadata }] };
+  const spec = {
+    template,
+    selector: { matchLabels: many },
+    workloadRef: { long },
+    volumeClaimTemplates: [{ metadata }],
+  };
   const object = { metadata, spec, status } as JsonObject;
   const workload = leanWorkload(object, { group: 'apps', kind: 'StatefulSet' }, ['spec', 'template']);
   assert.ok(keptBytes(workload) < mostBytes, String(keptBytes(workload)));
@@ -52,6 +57,8 @@ test('the copy of a large WorkloadEntry is small', async () => {
 });
 
 test('the copy of a Service that selects by the revision lacks its large metadata', async () => {
-  const found = await readSelecting(clusterWith(/v1\/services$|v1\/services\?/, { metadata, spec: { selector: { [revisionKey]: 'a' } } }));
+  const found = await readSelecting(
+    clusterWith(/v1\/services$|v1\/services\?/, { metadata, spec: { selector: { [revisionKey]: 'a' } } }),
+  );
   assert.ok(found.length === 1 && keptBytes(found) < mostBytes);
 });

@@ -13,7 +13,10 @@ function podWith(state: object, containerID = 'c1'): Pod {
   return {
     metadata,
     spec: { containers: [], ephemeralContainers: [{ name }] },
-    status: { containerStatuses: [{ name: 'istio-proxy', containerID }], ephemeralContainerStatuses: [{ name, state }] },
+    status: {
+      containerStatuses: [{ name: 'istio-proxy', containerID }],
+      ephemeralContainerStatuses: [{ name, state }],
+    },
   };
 }
 

@@ -50,7 +50,11 @@ export class PodIndex {
     if (revision === undefined) return;
     const shared = sharedMetadata(metadata, revision);
     const key = JSON.stringify(shared);
-    const group = this.#groups.get(key) ?? { metadata: shared, revision: limitName(revisionName(revision)), names: new Map() };
+    const group = this.#groups.get(key) ?? {
+      metadata: shared,
+      revision: limitName(revisionName(revision)),
+      names: new Map(),
+    };
     group.names.set(metadata.uid, metadata.name);
     this.#groups.set(key, group);
     this.#groupOfUid.set(metadata.uid, group);

@@ -62,7 +62,10 @@ class Cluster {
   }
 
   get pending() {
-    return pendingPods(this.index.groups(), this.rules, undefined, this.crashed).map((each) => ({ ...each, labelled: this.labelled }));
+    return pendingPods(this.index.groups(), this.rules, undefined, this.crashed).map((each) => ({
+      ...each,
+      labelled: this.labelled,
+    }));
   }
 
   /** The pods that begin. */

@@ -147,7 +147,12 @@ function hasRoom(move: Move, running: readonly Move[]): boolean {
   if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
   if (counted.length < mostRunning) return true;
   const mayExceed = isUrgent(move) || counted.some((each) => beganMs - each.beganMs >= slowMs);
-  return mayExceed && own === 0 && counted.length < mostRunning + fewestNamespaces && namespacesOf(counted) < fewestNamespaces;
+  return (
+    mayExceed &&
+    own === 0 &&
+    counted.length < mostRunning + fewestNamespaces &&
+    namespacesOf(counted) < fewestNamespaces
+  );
 }
 
 const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
@@ -155,7 +160,9 @@ const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ na
 /** Until a pod has moved to a revision, only as many pods try it as may still fail. Slow moves do not count. */
 function mayFail(move: Move, running: readonly Move[], failures: ReturnType<typeof failureCounter>): boolean {
   const { namespace, to, beganMs } = move;
-  const tries = running.filter((each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < slowMs);
+  const tries = running.filter(
+    (each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < slowMs,
+  );
   const own = tries.filter((each) => each.namespace === namespace);
   return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
 }
