@@ -31,7 +31,8 @@ export class Report {
   #canGoBack = false;
   #unmoved = 0;
   #hasFailed = false;
-  #hasError = false;
+  /** What has ended the work in this namespace. */
+  error: Error | undefined;
   /** Before the names of pods. */
   readonly #prefix: string;
 
@@ -85,10 +86,9 @@ export class Report {
     return this.#startedMs.size;
   }
 
-  /** An error has ended the work in this namespace. */
-  error(error: unknown): void {
-    const { message = String(error), hint } = error as { readonly message?: string; readonly hint?: string };
-    this.#hasError = true;
+  fail(error: unknown): void {
+    this.error = error instanceof Error ? error : new Error(String(error));
+    const { message, hint }: Error & { readonly hint?: string } = this.error;
     writeLine(this.#io.stderr, `error: namespace ${this.#namespace}: ${message}`);
     if (hint !== undefined) writeLine(this.#io.stderr, `  hint: ${hint}`);
   }
@@ -111,7 +111,7 @@ export class Report {
       );
     if (this.#canGoBack) this.#line(`to go back: fairway move -n ${this.#namespace} --back`);
     if (this.#hasFailed) return 'failed';
-    return this.#unmoved === 0 && !this.#hasError ? 'done' : 'unmoved';
+    return this.#unmoved === 0 && this.error === undefined ? 'done' : 'unmoved';
   }
 
   /** The last line of a run for all namespaces. */
@@ -124,7 +124,7 @@ export class Report {
       `${sum((each) => each.#current.length)} had the revision already`,
       `${sum((each) => each.#unmoved) - planned} left`,
     ];
-    const errors = reports.flatMap((each) => (each.#hasError ? each.#namespace : []));
+    const errors = reports.flatMap((each) => (each.error === undefined ? [] : each.#namespace));
     if (errors.length > 0) parts.push(`errors in ${pluralize(errors.length, 'namespace')} (${listNames(errors)})`);
     return `total of ${pluralize(reports.length, 'namespace')}: ${parts.join(', ')}`;
   }

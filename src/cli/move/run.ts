@@ -22,6 +22,7 @@ import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import type { MoveFlags } from './flags.ts';
+import { type Interruptions, interruptions } from './interruptions.ts';
 import { Report } from './report.ts';
 import { meshedNamespaces, type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
 
@@ -38,57 +39,57 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const { signal, onInterrupt, done } = interruptions();
   try {
     const shared = { proven: new ProvenProxies(), readSelectors: revisionSelectors(connection, io.nowMs) };
-    await moveNamespaces({ connection, workloads, flags, signal, rules, ...shared }, onInterrupt, io);
+    await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, rules, ...shared }, io);
   } finally {
     done();
     connection.close();
   }
 }
 
-async function moveNamespaces(
-  call: Omit<Call, 'namespace' | 'report'>,
-  onInterrupt: Interruptions['onInterrupt'],
-  io: Io,
-): Promise<void> {
-  const { connection, flags, signal } = call;
+async function moveNamespaces(call: Omit<Call, 'namespace' | 'report'>, io: Io): Promise<void> {
+  const { connection, flags, signal, onInterrupt } = call;
   const isAll = flags.allNamespaces === true;
   const namespaces = isAll
     ? await meshedNamespaces(connection, flags.selector)
     : [flags.namespace ?? connection.namespace];
   let atMost = flags.atMost ?? Number.POSITIVE_INFINITY;
   const reports: Report[] = [];
-  const bugs: unknown[] = [];
   // As for the mover, failures do not stop the way back.
   let failuresLeft = flags.back === true ? Number.POSITIVE_INFINITY : mostFailures;
   for (const namespace of namespaces) {
     const report = new Report(io, namespace, isAll);
     reports.push(report);
     onInterrupt(() => report.interrupted());
-    atMost -= await moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io).catch(
-      (error: unknown) => {
-        if (!isAll) throw error;
-        if (!(error instanceof UsageError || error instanceof TransientError)) bugs.push(error);
-        report.error(error);
-        return report.begun;
-      },
-    );
+    const moving = moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io);
+    atMost -= await (isAll ? moving.catch((error: unknown) => reportError(error, report)) : moving);
     const outcome = report.finish();
     if (outcome !== 'done') io.exitCode = 1;
     if (outcome === 'failed') failuresLeft--;
     if (signal.aborted || failuresLeft === 0 || atMost === 0) break;
   }
   leave(namespaces.slice(reports.length), io);
-  if (isAll) writeLine(io.stdout, Report.total(reports));
-  if (bugs.length > 0) throw bugs[0];
+  if (isAll) finishAll(reports, io);
 }
 
-interface Call {
+/** Returns the number of pods that had begun. */
+function reportError(error: unknown, report: Report): number {
+  report.fail(error);
+  return report.begun;
+}
+
+/** @throws the first unexpected error */
+function finishAll(reports: readonly Report[], io: Io): void {
+  writeLine(io.stdout, Report.total(reports));
+  for (const { error } of reports)
+    if (error !== undefined && !(error instanceof UsageError || error instanceof TransientError)) throw error;
+}
+
+interface Call extends Omit<Interruptions, 'done'> {
   readonly connection: Connection;
   readonly namespace: string;
   readonly workloads: readonly string[];
   readonly flags: MoveFlags;
   readonly rules: Rules | undefined;
-  readonly signal: AbortSignal;
   readonly report: Report;
   /** One for all namespaces, so that only the first pod of the call waits for the proof. */
   readonly proven: ProvenProxies;
@@ -160,32 +161,6 @@ async function moveOrShow(
     await context.gate.restoreAll();
   }
   report.left(moving.length - begun.length);
-}
-
-interface Interruptions {
-  readonly signal: AbortSignal;
-  readonly onInterrupt: (handle: () => void) => void;
-  readonly done: () => void;
-}
-
-/** The first Ctrl-C lets the pods finish that have begun; the second one ends the process. */
-function interruptions(): Interruptions {
-  const controller = new AbortController();
-  let handle = (): void => {};
-  const stop = (): void => {
-    controller.abort();
-    handle();
-  };
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop);
-  return {
-    signal: controller.signal,
-    onInterrupt: (next) => {
-      handle = next;
-    },
-    done: () => {
-      for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, stop);
-    },
-  };
 }
 
 /** Undefined without rollouts.yml. The way back also works if the files are invalid or cannot be reached. */

@@ -41,6 +41,13 @@ test('plan: HEAD against the working tree, and the exit code', async () => {
   assert.deepEqual([strict.code, /needless/.test(strict.stderr)], [2, true]);
 });
 
+test('plan: the date of the mover is not for pods that it refuses', async () => {
+  const cwd = repository();
+  writeFileSync(join(cwd, 'rollouts.yml'), three);
+  writeFileSync(join(cwd, 'fairway.yml'), 'mover: {pace: 7d}\n');
+  assert.match((await capture(['plan', '--namespaces', 'names'], { cwd })).stdout, /the mover refuses move later/);
+});
+
 test('plan: without workloads in the inventory, their number is shown as unknown', async () => {
   const cwd = repository();
   writeFileSync(join(cwd, 'rollouts.yml'), three);

@@ -36,7 +36,7 @@ const entryAnnotations = [
 function leanEntry(entry: JsonObject): JsonObject {
   const spec = objectAt(entry, 'spec');
   return {
-    metadata: leanMetadata(objectAt(entry, 'metadata'), entryAnnotations) as JsonObject,
+    metadata: leanMetadata(objectAt(entry, 'metadata'), entryAnnotations) as unknown as JsonObject,
     spec: { ...smallFields(spec, ['address', 'serviceAccount']), labels: leanLabels(spec['labels']) },
     status: { conditions: leanConditions(objectAt(entry, 'status')) },
   };

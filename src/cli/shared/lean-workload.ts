@@ -57,12 +57,7 @@ export function leanWorkload(
   return {
     kind: type.kind,
     metadata: leanMetadata(objectAt(object, 'metadata'), templateCounters),
-    spec: {
-      ...smallFields(spec, ['replicas', 'paused', 'podManagementPolicy', 'updateStrategy']),
-      ...leanSelector(spec),
-      workloadRef: spec['workloadRef'] === undefined ? undefined : true,
-      template: leanTemplate(template),
-    },
+    spec: leanSpec(spec, template),
     status: {
       ...smallFields(status, ['desiredNumberScheduled', 'currentRevision', 'updateRevision', 'phase']),
       conditions: leanConditions(status),
@@ -83,6 +78,15 @@ export const templateCounters = [
 export const restartedKey = 'kubectl.kubernetes.io/restartedAt';
 
 const longestImage = 1000;
+
+function leanSpec(spec: JsonObject, template: JsonObject): object {
+  return {
+    ...smallFields(spec, ['replicas', 'paused', 'podManagementPolicy', 'updateStrategy']),
+    ...leanSelector(spec),
+    workloadRef: spec['workloadRef'] === undefined ? undefined : true,
+    template: leanTemplate(template),
+  };
+}
 
 function leanTemplate(template: JsonObject): object {
   const spec = objectAt(template, 'spec');

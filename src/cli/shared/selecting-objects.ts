@@ -143,7 +143,7 @@ async function readTypes(
     const path = listPath(type, namespace) + query;
     const keep = (item: unknown): readonly SelectingObject[] => {
       const metadata = leanMetadata(objectAt(asObject(item), 'metadata'));
-      const object = { apiVersion, kind, metadata, spec: asObject(item)['spec'] };
+      const object = { ...asObject(item), apiVersion, kind, metadata };
       return selectingOf(object).length === 0 ? [] : [object];
     };
     try {

@@ -28,14 +28,7 @@ export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
   const [pods, bridges] = [new PodIndex(), new CrashedBridges()];
   const [holds, injectors] = [copyOf(validHolds), copyOf((configuration) => injectorsOf([configuration]))];
   const followers = [
-    follow(resources.pods, 'metadata', {
-      put: (pod) => {
-        for (const each of [pods, bridges]) each.put(pod as IndexedObject);
-      },
-      remove: (uid) => {
-        for (const each of [pods, bridges]) each.remove(uid);
-      },
-    }),
+    follow(resources.pods, 'metadata', toAll([pods, bridges])),
     follow(resources.holds, 'objects', holds),
     follow(resources.webhooks, 'objects', injectors),
   ];
@@ -48,6 +41,17 @@ export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
     isSynced: () => followers.every(({ synced }) => synced()),
     stop: () => {
       for (const { stop } of followers) stop();
+    },
+  };
+}
+
+function toAll(copies: readonly (PodIndex | CrashedBridges)[]): Sink {
+  return {
+    put: (pod) => {
+      for (const each of copies) each.put(pod as IndexedObject);
+    },
+    remove: (uid) => {
+      for (const each of copies) each.remove(uid);
     },
   };
 }

@@ -1,12 +1,11 @@
 // Public API of moves.
 export { forecastMoves } from './due.ts';
-export { isUrgent, type MoveRules, type Pending, pendingPods } from './pending.ts';
+export { isUrgent, type Move, type MoveRules, type Pending, pendingPods } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
 export {
   endMove,
   firstSchedule,
   forgetFailures,
-  type Move,
   type MoveResult,
   moverState,
   nextMoves,

@@ -37,6 +37,11 @@ export interface Pending {
   readonly labelled?: string | undefined;
 }
 
+export interface Move extends Pending {
+  readonly pod: { readonly uid: string; readonly name: string };
+  readonly beganMs: number;
+}
+
 const controllerOf = topControllers([]);
 
 /**
@@ -47,7 +52,7 @@ export function pendingPods(
   groups: Iterable<Replicas>,
   rules: MoveRules,
   tags?: Tags,
-  crashed: ReadonlySet<string> = new Set(),
+  crashed?: Uids,
 ): readonly Pending[] {
   const pending: Pending[] = [];
   for (const group of splitCrashed(groups, crashed)) {
@@ -60,22 +65,21 @@ export function pendingPods(
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
       const [[podUid, podName] = ['', '']] = pods;
-      const {
-        kind,
-        name = '',
-        uid = kind === 'Pod' ? podUid : undefined,
-      } = controllerOf({ metadata: { name: podName, ...metadata } });
+      const controller = controllerOf({ metadata: { name: podName, ...metadata } });
+      const { kind, name = '', uid = kind === 'Pod' ? podUid : undefined } = controller;
       pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason });
     }
   }
   return pending;
 }
 
+type Uids = ReadonlySet<string>;
+
 interface Group extends Replicas {
   readonly hasCrashed?: boolean;
 }
 
-function* splitCrashed(groups: Iterable<Replicas>, crashed: ReadonlySet<string>): Iterable<Group> {
+function* splitCrashed(groups: Iterable<Replicas>, crashed: Uids = new Set()): Iterable<Group> {
   for (const group of groups) {
     if (crashed.size === 0 || group.metadata.annotations?.[moverKey] !== 'bridged') yield group;
     else

@@ -5,17 +5,13 @@
 //      │  │                                  └──▶ failed ──┐       │
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
-import { mostRunning, moveCostMs, type Way } from '../../rollout/fleet/index.ts';
+import { moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { failureCounter, isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../index.ts';
+import { failureCounter, isFailure, type MoverState, type Stop, type Wave } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
-import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
-
-export interface Move extends Pending {
-  readonly pod: { readonly uid: string; readonly name: string };
-  readonly beganMs: number;
-}
+import { hasRoom, mayFail } from './limits.ts';
+import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 
 export type MoveResult =
   | { readonly kind: 'moved'; readonly way: Way }
@@ -129,42 +125,6 @@ function rankOf(pending: Pending, tries: number, { fleet }: MoveRules, { lastNam
 function compareRanks(a: readonly number[], b: readonly number[]): number {
   const index = a.findIndex((value, i) => value !== b[i]);
   return (a[index] ?? 0) - (b[index] ?? 0);
-}
-
-/** If fewer namespaces have all places, each further one can still move one pod. */
-const fewestNamespaces = 25;
-/** A move that takes this long waits for connections, or does not end. */
-const slowMs = 120_000;
-
-function hasRoom(move: Move, running: readonly Move[]): boolean {
-  const { namespace, kind, name, pod, beganMs } = move;
-  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
-  const counted = isUrgent(move) ? running.filter(isUrgent) : running;
-  const isInNamespace = (each: Move): boolean => each.namespace === namespace;
-  const isSameWorkload = (each: Move): boolean =>
-    each.pod.uid === pod.uid || (each.name === name && each.kind === kind && move.reason !== 'crashed');
-  const own = counted.filter(isInNamespace).length;
-  if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
-  if (counted.length < mostRunning) return true;
-  const mayExceed = isUrgent(move) || counted.some((each) => beganMs - each.beganMs >= slowMs);
-  return (
-    mayExceed &&
-    own === 0 &&
-    counted.length < mostRunning + fewestNamespaces &&
-    namespacesOf(counted) < fewestNamespaces
-  );
-}
-
-const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
-
-/** Until a pod has moved to a revision, only as many pods try it as may still fail. Slow moves do not count. */
-function mayFail(move: Move, running: readonly Move[], failures: ReturnType<typeof failureCounter>): boolean {
-  const { namespace, to, beganMs } = move;
-  const tries = running.filter(
-    (each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < slowMs,
-  );
-  const own = tries.filter((each) => each.namespace === namespace);
-  return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
 }
 
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */

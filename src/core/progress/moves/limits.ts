@@ -1,0 +1,40 @@
+// How many moves may run at the same time.
+import { mostRunning } from '../../rollout/fleet/index.ts';
+import { type failureCounter, mostFailures } from '../index.ts';
+import { isUrgent, type Move } from './pending.ts';
+
+/** If fewer namespaces have all places, each further one can still move one pod. */
+const fewestNamespaces = 25;
+/** A move that takes this long waits for connections, or does not end. */
+const slowMs = 120_000;
+
+export function hasRoom(move: Move, running: readonly Move[]): boolean {
+  const { namespace, kind, name, pod, beganMs } = move;
+  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
+  const counted = isUrgent(move) ? running.filter(isUrgent) : running;
+  const isInNamespace = (each: Move): boolean => each.namespace === namespace;
+  const isSameWorkload = (each: Move): boolean =>
+    each.pod.uid === pod.uid || (each.name === name && each.kind === kind && move.reason !== 'crashed');
+  const own = counted.filter(isInNamespace).length;
+  if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
+  if (counted.length < mostRunning) return true;
+  const mayExceed = isUrgent(move) || counted.some((each) => beganMs - each.beganMs >= slowMs);
+  return (
+    mayExceed &&
+    own === 0 &&
+    counted.length < mostRunning + fewestNamespaces &&
+    namespacesOf(counted) < fewestNamespaces
+  );
+}
+
+const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
+
+/** Until a pod has moved to a revision, only as many pods try it as may still fail. Slow moves do not count. */
+export function mayFail(move: Move, running: readonly Move[], failures: ReturnType<typeof failureCounter>): boolean {
+  const { namespace, to, beganMs } = move;
+  const tries = running.filter(
+    (each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < slowMs,
+  );
+  const own = tries.filter((each) => each.namespace === namespace);
+  return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
+}
