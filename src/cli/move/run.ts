@@ -9,17 +9,20 @@ import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
 import type { Rules } from '../../core/admission/review/index.ts';
+import { mostFailures } from '../../core/progress/index.ts';
 import { activeHolds, describeHold, wantedRevision } from '../../core/rollout/hold/index.ts';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
-import { UsageError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
+import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import type { MoveFlags } from './flags.ts';
+import { type Interruptions, interruptions } from './interruptions.ts';
 import { Report } from './report.ts';
 import { meshedNamespaces, type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
 
@@ -36,45 +39,57 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const { signal, onInterrupt, done } = interruptions();
   try {
     const shared = { proven: new ProvenProxies(), readSelectors: revisionSelectors(connection, io.nowMs) };
-    await moveNamespaces({ connection, workloads, flags, signal, rules, ...shared }, onInterrupt, io);
+    await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, rules, ...shared }, io);
   } finally {
     done();
     connection.close();
   }
 }
 
-async function moveNamespaces(
-  call: Omit<Call, 'namespace' | 'report'>,
-  onInterrupt: Interruptions['onInterrupt'],
-  io: Io,
-): Promise<void> {
-  const { connection, flags, signal } = call;
+async function moveNamespaces(call: Omit<Call, 'namespace' | 'report'>, io: Io): Promise<void> {
+  const { connection, flags, signal, onInterrupt } = call;
   const isAll = flags.allNamespaces === true;
   const namespaces = isAll
     ? await meshedNamespaces(connection, flags.selector)
     : [flags.namespace ?? connection.namespace];
   let atMost = flags.atMost ?? Number.POSITIVE_INFINITY;
   const reports: Report[] = [];
+  // As for the mover, failures do not stop the way back.
+  let failuresLeft = flags.back === true ? Number.POSITIVE_INFINITY : mostFailures;
   for (const namespace of namespaces) {
     const report = new Report(io, namespace, isAll);
     reports.push(report);
     onInterrupt(() => report.interrupted());
-    atMost -= await moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io);
+    const moving = moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io);
+    atMost -= await (isAll ? moving.catch((error: unknown) => reportError(error, report)) : moving);
     const outcome = report.finish();
     if (outcome !== 'done') io.exitCode = 1;
-    if (signal.aborted || outcome === 'failed' || atMost === 0) break;
+    if (outcome === 'failed') failuresLeft--;
+    if (signal.aborted || failuresLeft === 0 || atMost === 0) break;
   }
   leave(namespaces.slice(reports.length), io);
-  if (isAll) writeLine(io.stdout, Report.total(reports));
+  if (isAll) finishAll(reports, io);
 }
 
-interface Call {
+/** Returns the number of pods that had begun. */
+function reportError(error: unknown, report: Report): number {
+  report.fail(error);
+  return report.begun;
+}
+
+/** @throws the first unexpected error */
+function finishAll(reports: readonly Report[], io: Io): void {
+  writeLine(io.stdout, Report.total(reports));
+  for (const { error } of reports)
+    if (error !== undefined && !(error instanceof UsageError || error instanceof TransientError)) throw error;
+}
+
+interface Call extends Omit<Interruptions, 'done'> {
   readonly connection: Connection;
   readonly namespace: string;
   readonly workloads: readonly string[];
   readonly flags: MoveFlags;
   readonly rules: Rules | undefined;
-  readonly signal: AbortSignal;
   readonly report: Report;
   /** One for all namespaces, so that only the first pod of the call waits for the proof. */
   readonly proven: ProvenProxies;
@@ -95,12 +110,15 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(connection, namespace);
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };
-  const candidates = await prepareAll(pods, (pod) => preparePod(connection, pod, wanted));
+  const candidates = await inBatches(pods, async (pod) => ({
+    pod,
+    prepared: await preparePod(connection, pod, wanted),
+  }));
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), { flags, report, signal });
   return candidates.filter(({ prepared }) => prepared.kind === 'moves').slice(0, flags.atMost).length;
 }
 
-/** After a failure, the same would probably happen to the pods of the other namespaces. */
+/** After failures in several namespaces, the same would probably happen in the others. */
 function leave(left: readonly string[], io: Io): void {
   if (left.length === 0) return;
   io.exitCode = 1;
@@ -145,32 +163,6 @@ async function moveOrShow(
   report.left(moving.length - begun.length);
 }
 
-interface Interruptions {
-  readonly signal: AbortSignal;
-  readonly onInterrupt: (handle: () => void) => void;
-  readonly done: () => void;
-}
-
-/** The first Ctrl-C lets the pods finish that have begun; the second one ends the process. */
-function interruptions(): Interruptions {
-  const controller = new AbortController();
-  let handle = (): void => {};
-  const stop = (): void => {
-    controller.abort();
-    handle();
-  };
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop);
-  return {
-    signal: controller.signal,
-    onInterrupt: (next) => {
-      handle = next;
-    },
-    done: () => {
-      for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, stop);
-    },
-  };
-}
-
 /** Undefined without rollouts.yml. The way back also works if the files are invalid or cannot be reached. */
 async function readRules(flags: MoveFlags, io: Io): Promise<Rules | undefined> {
   try {
@@ -183,18 +175,4 @@ async function readRules(flags: MoveFlags, io: Io): Promise<Rules | undefined> {
     writeLine(io.stderr, 'warning: the rules cannot be read, so pods can also go back to a retired revision');
     return undefined;
   }
-}
-
-const preparedAtOnce = 10;
-
-async function prepareAll(
-  pods: readonly Pod[],
-  prepare: (pod: Pod) => Promise<Prepared>,
-): Promise<readonly Candidate[]> {
-  const candidates: Candidate[] = [];
-  for (let i = 0; i < pods.length; i += preparedAtOnce) {
-    const some = pods.slice(i, i + preparedAtOnce).map(async (pod) => ({ pod, prepared: await prepare(pod) }));
-    candidates.push(...(await Promise.all(some)));
-  }
-  return candidates;
 }

@@ -5,17 +5,13 @@
 //      │  │                                  └──▶ failed ──┐       │
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
-import { mostRunning, moveCostMs, type Way } from '../../rollout/fleet/index.ts';
+import { moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { isFailure, type MoverState, mostFailures, type Stop, type Wave } from '../index.ts';
+import { failureCounter, isFailure, type MoverState, type Stop, type Wave } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
-import { isUrgent, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
-
-export interface Move extends Pending {
-  readonly pod: { readonly uid: string; readonly name: string };
-  readonly beganMs: number;
-}
+import { hasRoom, mayFail } from './limits.ts';
+import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 
 export type MoveResult =
   | { readonly kind: 'moved'; readonly way: Way }
@@ -60,9 +56,11 @@ export function nextMoves(
   const running = [...schedule.running];
   // An idle mover saves up only for one pass.
   let spentUntilMs = Math.max(schedule.spentUntilMs, nowMs - passMs - costMs);
+  const failures = failureCounter(schedule.stops);
   for (const move of candidates(rules, schedule, pending, nowMs)) {
     if (spentUntilMs + costMs > nowMs) break;
-    if (!hasRoom(move, running, schedule)) continue;
+    const isFirstTry = !isUrgent(move) && !schedule.proven.has(move.to);
+    if (!hasRoom(move, running) || (isFirstTry && !mayFail(move, running, failures))) continue;
     running.push(move);
     spentUntilMs += costMs;
   }
@@ -71,8 +69,9 @@ export function nextMoves(
   return [{ ...schedule, running, spentUntilMs, lastNamespace }, begun];
 }
 
-/** A back-off ends when the key changes. The label of the namespace may have caused the refusal. */
-const triedKey = (uid: string, { to, labelled = '' }: Pending): string => `${uid} ${to} ${labelled}`;
+/** A back-off ends when the key changes. The label of the namespace may have caused the refusal. Crashes have their own back-off. */
+const triedKey = (uid: string, { to, labelled = '', reason }: Pending, hasCrashed = reason === 'crashed'): string =>
+  `${uid} ${to} ${labelled} ${hasCrashed}`;
 
 /** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
@@ -80,7 +79,11 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
   const workloads = new Set(pending.map(stopKey));
   const tried = new Map(schedule.tried);
   const finished = new Set(tried.keys());
-  for (const each of pending) for (const uid of each.pods.keys()) finished.delete(triedKey(uid, each));
+  for (const each of pending)
+    for (const uid of each.pods.keys()) {
+      finished.delete(triedKey(uid, each, false));
+      finished.delete(triedKey(uid, each, true));
+    }
   for (const key of finished) tried.delete(key);
   const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
   const applies = (stop: Stop): boolean =>
@@ -122,23 +125,6 @@ function rankOf(pending: Pending, tries: number, { fleet }: MoveRules, { lastNam
 function compareRanks(a: readonly number[], b: readonly number[]): number {
   const index = a.findIndex((value, i) => value !== b[i]);
   return (a[index] ?? 0) - (b[index] ?? 0);
-}
-
-/** After this time, a move no longer counts as one of the first tries of a revision. */
-const proofMs = 120_000;
-
-function hasRoom(move: Move, running: readonly Move[], { proven, stops }: Schedule): boolean {
-  const { namespace, kind, name, to, pod, beganMs } = move;
-  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
-  const counted = isUrgent(move) ? running.filter(isUrgent) : running;
-  const isInNamespace = (each: Move): boolean => each.namespace === namespace;
-  const isSameWorkload = (each: Move): boolean =>
-    each.pod.uid === pod.uid || (each.name === name && each.kind === kind);
-  if (counted.length >= mostRunning || counted.filter(isInNamespace).length >= mostRunning / 2) return false;
-  if (running.filter(isInNamespace).some(isSameWorkload)) return false;
-  if (isUrgent(move) || proven.has(to)) return true;
-  const room = mostFailures - running.filter((each) => each.to === to && beganMs - each.beganMs < proofMs).length;
-  return room > stops.filter((stop) => isFailure(stop) && stop.to === to).length;
 }
 
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */

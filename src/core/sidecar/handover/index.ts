@@ -11,9 +11,11 @@ export {
   noInjector,
 } from './destination.ts';
 export {
+  connectionsQuery,
   controlPlaneOf,
   type EnvoyFacts,
   envoyQuery,
+  readConnections,
   readEnvoy,
   readTraffic,
   trafficQuery,
@@ -42,6 +44,7 @@ export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './
 export {
   type Destination,
   drainedMetadata,
+  hasLostBridge,
   isDrained,
   isGoingBack,
   isOriginal,
