@@ -15,11 +15,8 @@ export interface Running {
   readonly isDraining?: boolean;
 }
 
-/** Outside the slot's folder, which belongs to the proxy's user. */
+/** Outside the slot's folder, which belongs to the proxy's user. Older and newer daemons read it, so the path must not change. */
 const recordPath = (folders: Folders, slot: number): string => `${slotPath(folders, slot)}.json`;
-
-/** Where older daemons wrote the file. */
-const oldRecordPath = (folders: Folders, slot: number): string => `${slotPath(folders, slot)}/proxy.json`;
 
 export function findRunning(host: Host, folders: Folders): readonly Running[] {
   return readRecords(host, folders).filter((proxy) => isRunning(host, proxy));
@@ -32,8 +29,7 @@ export function findLastSlot(host: Host, folders: Folders): number {
 
 function readRecords(host: Host, folders: Folders): readonly Running[] {
   return slots.flatMap((slot) => {
-    const text = host.files.read(recordPath(folders, slot)) ?? host.files.read(oldRecordPath(folders, slot));
-    const record = parseObject(text ?? '');
+    const record = parseObject(host.files.read(recordPath(folders, slot)) ?? '');
     const running = { ...asObject(record), slot } as unknown as Running;
     return record === undefined ? [] : [running];
   });

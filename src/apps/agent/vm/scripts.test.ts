@@ -6,7 +6,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fakeHost } from '../testing/fake-host.ts';
-import { findLastSlot, startProxy } from './running.ts';
+import { findRunning, startProxy } from './running.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-scripts-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -53,8 +53,13 @@ test('a proxy starts in an empty folder, and a link of the last one is not follo
   assert.match(readFileSync(join(run, '0.json'), 'utf8'), /"revision":"a"/);
 });
 
-test('the file of an older daemon counts only while its slot has no other', () => {
-  const [first, second, third] = ['{"startTicks":1}', '{"startTicks":2}', '{"startTicks":3}'];
-  const files = { '/run/1.json': first, '/run/1/proxy.json': third, '/run/2/proxy.json': second };
-  assert.equal(findLastSlot(fakeHost({ files }), { state: '/state', run: '/run' }), 2);
+test('a daemon finds proxies by the files that every version writes, and not by those that a proxy can write', () => {
+  const record = '{"revision":"a","pid":7,"startTicks":1,"fieldOfLaterVersion":true}';
+  const fake = fakeHost({ files: { '/run/1.json': record, '/run/2/proxy.json': record } });
+  const host = { ...fake, processes: { ...fake.processes, startTicks: () => 1 } };
+  const found = findRunning(host, { state: '/state', run: '/run' });
+  assert.deepEqual(
+    found.map(({ slot, revision, pid }) => [slot, revision, pid]),
+    [[1, 'a', 7]],
+  );
 });
