@@ -19,12 +19,11 @@ export POD_NAMESPACE="${ISTIO_NAMESPACE:-${POD_NAMESPACE:-default}}"
 service=${ISTIO_SERVICE:-rawvm}
 
 address=$(cat "$version/discovery-address")
-# istioctl writes the istiod of one revision into CA_ADDR. A trial could not reach another CA.
+# istioctl writes the istiod of one revision into CA_ADDR. Any other CA stays, with its root.
 case ${CA_ADDR:-istiod} in
-  istiod* | "$address") ;;
-  *) echo "warning: CA_ADDR=$CA_ADDR is ignored: the proxy gets its certificate from $address" >&2 ;;
+  istiod* | "$address") export CA_ADDR="$address" CA_ROOT_CA="$version/root-cert.pem" ;;
 esac
-export CA_ADDR="$address" CA_ROOT_CA="$version/root-cert.pem" XDS_ROOT_CA="$version/root-cert.pem"
+export XDS_ROOT_CA="$version/root-cert.pem"
 export ISTIO_BOOTSTRAP="$version/bootstrap.json"
 # The old and the new agent share the status port and the DNS port. mxagent checks each agent on a port of its own.
 export FAIRWAY_PRIVATE_STATUS_PORT="$PROXY_STATUS_PORT"

@@ -57,6 +57,7 @@ const table = {
     doc: 'key of the tag or attribute',
   }),
   tagEveryMs: duration('5s', { flag: 'tag-every', env: 'MXAGENT_TAG_EVERY', doc: 'time between two reads of the tag' }),
+  caAddress: text('', { env: 'CA_ADDR', doc: 'HOST:PORT of a CA that the trial of a new proxy may reach' }),
   logAsJson: bool('false', { flag: 'log_as_json', doc: 'log JSON objects, one per line, instead of text' }),
 };
 
@@ -96,7 +97,8 @@ const commands: Readonly<Record<string, (call: Call) => Promise<number> | number
   status,
   pin: ({ revision, ...call }) => pin(call, revision),
   unpin: (call) => pin(call, undefined),
-  try: ({ folders, revision, context }) => tryVersion(folders, revision, context),
+  try: ({ settings: { caAddress }, folders, revision, context }) =>
+    tryVersion({ folders, caAddress }, revision, context),
 };
 
 /** Runs one command and returns its exit code. */
@@ -128,11 +130,11 @@ async function run({ settings, folders, env, self, openStore, context }: Call): 
     log('error', 'unexpected error; mxagent continues', { problem: String(error) }),
   );
   notifySystemd(env, host);
-  const { store, storeRoot: rootFile } = settings;
+  const { store, storeRoot: rootFile, tagEveryMs, caAddress } = settings;
   const cacheFolder = `${folders.state}/cache`;
   const versions = store === '' ? localVersions(folders, host) : openStore({ store, rootFile, cacheFolder });
   const readTag = tagReader({ source: settings.tagSource, file: settings.tagFile, key: settings.tagKey }, host);
-  return await new Daemon({ folders, self, versions, readTag, tagEveryMs: settings.tagEveryMs }, context).run();
+  return await new Daemon({ folders, self, versions, readTag, tagEveryMs, caAddress }, context).run();
 }
 
 function status({ folders, context: { host } }: Call): number {

@@ -1,5 +1,5 @@
-// Connects the trial of a version with its control plane. Its network namespace has no network, so the connections go
-// through a socket in the file system. They stay encrypted.
+// Connects the trial of a version with its control plane and its CA. Its network namespace has no network, so the
+// connections go through sockets in the file system. They stay encrypted.
 import { hostPort } from '../../../core/std/host-port.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import type { Host } from '../../../ports/host.ts';
@@ -7,27 +7,44 @@ import { type Folders, versionPath } from './layout.ts';
 
 const isAddress = /^[\d.]+$|:/;
 
+export interface TrialSettings {
+  readonly folders: Folders;
+  /** The machine's CA_ADDR, or empty. `start.sh` decides whether the proxy uses it. */
+  readonly caAddress: string;
+}
+
 /** Outside of the namespace. The returned function ends it. */
-export async function serveControlPlane(host: Host, folders: Folders, revision: string): Promise<() => void> {
-  const path = relayPath(folders);
-  host.files.remove(path);
-  return await host.net.relay({ path }, controlPlaneOf(host, folders, revision));
+export async function serveControlPlane(host: Host, settings: TrialSettings, revision: string): Promise<() => void> {
+  const relays = relaysOf(host, settings, revision).map(({ path, to }) => {
+    host.files.remove(path);
+    return host.net.relay({ path }, to);
+  });
+  const ends = await Promise.all(relays);
+  return () => {
+    for (const end of ends) end();
+  };
 }
 
-/** In the namespace: the address of the control plane leads to the socket. */
-export async function reachControlPlane(host: Host, folders: Folders, revision: string): Promise<void> {
-  const { host: name, port } = controlPlaneOf(host, folders, revision);
-  if (isAddress.test(name)) await mustRun(host, 'ip', 'addr', 'add', name, 'dev', 'lo');
-  else {
-    const file = `${folders.run}/hosts`;
-    host.files.write(file, `127.0.0.1 ${name}\n${host.files.read('/etc/hosts') ?? ''}`);
-    await mustRun(host, 'mount', '--bind', file, '/etc/hosts');
-  }
-  await host.net.relay({ host: isAddress.test(name) ? name : '127.0.0.1', port }, { path: relayPath(folders) });
+/** In the namespace: each address leads to its socket. Each name gets its own IP address, because ports can be equal. */
+export async function reachControlPlane(host: Host, settings: TrialSettings, revision: string): Promise<void> {
+  const relays = relaysOf(host, settings, revision);
+  const hosts = [...new Set(['localhost', ...relays.map(({ to }) => to.host)])];
+  const localOf = (name: string): string => (isAddress.test(name) ? name : `127.0.0.${hosts.indexOf(name) + 1}`);
+  for (const address of hosts.filter((each) => isAddress.test(each)))
+    await mustRun(host, 'ip', 'addr', 'replace', address, 'dev', 'lo');
+  const lines = hosts.filter((each) => !isAddress.test(each)).map((name) => `${localOf(name)} ${name}\n`);
+  const file = `${settings.folders.run}/hosts`;
+  host.files.write(file, `${lines.join('')}${host.files.read('/etc/hosts') ?? ''}`);
+  await mustRun(host, 'mount', '--bind', file, '/etc/hosts');
+  for (const { path, to } of relays) await host.net.relay({ host: localOf(to.host), port: to.port }, { path });
 }
 
-function relayPath({ run }: Folders): string {
-  return `${run}/control-plane`;
+function relaysOf(host: Host, { folders, caAddress }: TrialSettings, revision: string) {
+  const controlPlane = controlPlaneOf(host, folders, revision);
+  const first = { path: `${folders.run}/control-plane`, to: controlPlane };
+  const ca = hostPort(caAddress);
+  if (ca === undefined || (ca.address === controlPlane.host && ca.port === controlPlane.port)) return [first];
+  return [first, { path: `${folders.run}/ca`, to: { host: ca.address, port: ca.port } }];
 }
 
 function controlPlaneOf({ files }: Host, folders: Folders, revision: string): { host: string; port: number } {

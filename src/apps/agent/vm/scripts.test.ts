@@ -24,8 +24,10 @@ const rows: readonly (readonly [script: string, env: Readonly<Record<string, str
   ['start.sh', { ISTIO_SERVICE: 'vm.shop' }, /serviceCluster: 'vm\.shop'/],
   ['start.sh', { ISTIO_AGENT_FLAGS: '--proxyLogLevel debug' }, /proxy sidecar --proxyLogLevel debug$/m],
   ['start.sh', { ISTIO_INBOUND_INTERCEPTION_MODE: 'TPROXY' }, /--ambient-caps \+net_admin/],
-  ['start.sh', { CA_ADDR: 'istiod-1-25-2.istio-system.svc:15012' }, /^(?!warning)[^]*CA_ADDR=mesh\.test/],
-  ['start.sh', { CA_ADDR: 'ca.test:443' }, /^warning: CA_ADDR=ca\.test:443 is ignored/],
+  ['start.sh', { CA_ADDR: 'istiod-1-25-2.istio-system.svc:15012' }, /^CA_ADDR=mesh\.test/m],
+  ['start.sh', { CA_ROOT_CA: '/old.pem' }, /^CA_ROOT_CA=.*\/root-cert\.pem$/m],
+  ['start.sh', { CA_ADDR: 'ca.test:443' }, /^CA_ADDR=ca\.test:443$/m],
+  ['start.sh', { CA_ADDR: 'ca.test:443', CA_ROOT_CA: 'SYSTEM' }, /^CA_ROOT_CA=SYSTEM$/m],
   ['intercept.sh', {}, /^warning: .*Linux 5\.14.*\nistio-iptables/],
   ['intercept.sh', { ISTIO_CUSTOM_IP_TABLES: 'true' }, /^warning: .*\n$/],
 ];

@@ -5,7 +5,7 @@ import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts'
 import type { Host } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
-import { mustRun, reachControlPlane, serveControlPlane } from './control-plane.ts';
+import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
 import { describeExit } from './describe-exit.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
 import { isReady, proxyEnvironment, startProgram } from './running.ts';
@@ -15,8 +15,7 @@ const trialSlot = slots.length;
 const pollMs = 200;
 const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
-export interface TrialOptions {
-  readonly folders: Folders;
+export interface TrialOptions extends TrialSettings {
   /** The command line of this program. */
   readonly self: readonly string[];
 }
@@ -54,7 +53,7 @@ export class Trial {
   async #run(revision: string): Promise<string | undefined> {
     const { folders, self } = this.#options;
     const { host, log } = this.#context;
-    const endRelay = await serveControlPlane(host, folders, revision);
+    const endRelay = await serveControlPlane(host, this.#options, revision);
     const flags = ['--state-folder', folders.state, '--run-folder', folders.run];
     const { status, stdout, stderr } = await host.processes.run('/bin/sh', [
       ...inNewFolder(folders),
@@ -83,9 +82,10 @@ function inFolder(folders: Folders): readonly string[] {
 }
 
 /** Runs in the namespaces. Returns the exit code: 0 if the proxy got ready. */
-export async function tryVersion(folders: Folders, revision: string, { host }: Context): Promise<number> {
+export async function tryVersion(settings: TrialSettings, revision: string, { host }: Context): Promise<number> {
+  const { folders } = settings;
   await mustRun(host, 'ip', 'link', 'set', 'lo', 'up');
-  await reachControlPlane(host, folders, revision);
+  await reachControlPlane(host, settings, revision);
   const { ended } = host.processes.spawn({
     path: '/bin/sh',
     args: [...inFolder(folders), startProgram(folders, revision)],
