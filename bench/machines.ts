@@ -10,6 +10,7 @@ const machines = Array.from({ length: 10_000 }, (_, i) => {
   const namespace = `team-${i % 100}`;
   const tags = {
     [tagKeys.group]: `${namespace}/group-${i % 500}`,
+    [tagKeys.cluster]: 'eu',
     [tagKeys.revision]: i < 3000 ? '1-26-0' : '1-25-2',
     [tagKeys.rollout]: '1-26-0@2026-01-01T00:00:00Z',
   };

@@ -27,7 +27,7 @@ mover: # it also uses image, imagePullSecrets, cluster, nodeSelector and tolerat
   enabled: false
   dryRun: false # log what it would do, and move nothing
   proxyImages: [] # for moves in place: allowed images of proxies or their beginnings, for example [docker.io/istio/proxyv2]
-  machines: [] # where virtual machines are, for example ["ec2:eu-west-1"]
+  machines: [] # where virtual machines are, for example ["ec2:eu-west-1"]; needs `cluster`
   serviceAccountAnnotations: {} # for rights in a cloud, for example eks.amazonaws.com/role-arn
   resources:
     requests:

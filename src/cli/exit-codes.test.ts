@@ -81,7 +81,7 @@ const rows: readonly (readonly [line: string, code: number])[] = [
   ['hold list --kubeconfig empty.yml', 0],
   ['init --folder new --kubeconfig empty.yml', 2],
   ['move --kubeconfig empty.yml', 2],
-  ['mover serve --machines folder:. --dry-run --kubeconfig empty.yml', 0],
+  ['mover serve --machines folder:. --cluster eu --dry-run --kubeconfig empty.yml', 0],
   ['artifact inspect pod.yaml', 2],
   ['pod simulate pod.yaml', 0],
   ['pod explain pod.yaml', 0],

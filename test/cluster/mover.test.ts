@@ -19,7 +19,8 @@ import { startMover } from './mover-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-mover-'));
 const region = 'eu-west-1';
-const flags = ['--machines', `ec2:${region}`, '--config', folder];
+const flags = ['--machines', `ec2:${region}`, '--cluster', 'eu', '--config', folder];
+const machineTags = { [tagKeys.group]: 'default/web', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-25-2' };
 const serve = ['mover', 'serve', ...flags];
 let connection: Connection;
 let stopMoto = (): void => {};
@@ -74,8 +75,7 @@ async function startMachines(t: TestContext): Promise<void> {
   const network = { CidrBlock: '127.77.0.0/24' };
   const subnet = await ec2.createSubnet({ ...network, VpcId: (await ec2.createVpc(network)).Vpc?.VpcId });
   for (const address of addresses) {
-    const tags = { [tagKeys.group]: 'default/web', [tagKeys.revision]: '1-25-2' };
-    await runInstance(ec2, tags, { SubnetId: subnet.Subnet?.SubnetId, PrivateIpAddress: address });
+    await runInstance(ec2, machineTags, { SubnetId: subnet.Subnet?.SubnetId, PrivateIpAddress: address });
     registerMachine(t, address);
   }
 }
@@ -141,11 +141,11 @@ test('machines are updated one at a time, also if the leader is killed; a failur
 test('a machine of Compute Engine is updated, and keeps its SSH keys', async (t) => {
   const { env, create, tagsOf } = await startComputeEngine(t);
   Object.assign(process.env, env);
-  const id = await create({ [tagKeys.group]: 'default/web', [tagKeys.revision]: '1-25-2', 'ssh-keys': 'key' });
+  const id = await create({ ...machineTags, 'ssh-keys': 'key' });
   registerMachine(t, '127.0.0.1');
   setTarget('1-26-0');
   writeFileSync(join(folder, 'fairway.yml'), 'mover: {machines: {spread: 0}}\n');
-  const ownFlags = ['--machines', 'gce:p', '--config', folder];
+  const ownFlags = ['--machines', 'gce:p', '--cluster', 'eu', '--config', folder];
   startMover(t.signal, ...ownFlags, '--interval', '200ms');
   await until('the new tag', async () => (await tagsOf(id))[tagKeys.revision] === '1-26-0');
   reports.set('127.0.0.1', { isIdle: true, requested: '1-26-0', serving: '1-26-0' });

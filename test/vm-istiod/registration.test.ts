@@ -90,11 +90,13 @@ async function moveByRollouts(
 ): Promise<void> {
   const tags = join(site.folder, 'tags');
   put(join(tags, machine.name), 'mesh-group', 'shop/vm');
+  put(join(tags, machine.name), 'mesh-cluster', 'eu');
   put(join(tags, machine.name), 'address', machine.address);
   put(site.folder, 'rollouts.yml', 'production: {1-32-0: 100}');
   const [old] = machine.status().proxies;
   const flags = ['--machines', `folder:${tags}`, '--config', site.folder, '-n', 'shop', '--interval', '1s'];
-  const mover = spawn(process.execPath, [cli, 'mover', 'serve', '--kubeconfig', mesh.kubeconfig, ...flags]);
+  const serve = [cli, 'mover', 'serve', '--kubeconfig', mesh.kubeconfig, '--cluster', 'eu'];
+  const mover = spawn(process.execPath, [...serve, ...flags]);
   t.after(() => mover.kill('SIGKILL'));
   await machine.logs(/now draining/);
   const reconnect = `http://127.0.0.1:${portsOf(old?.slot ?? 0).status}/reconnect`;

@@ -13,11 +13,10 @@ for (const id of ['any', 'eu-1', 'test']) {
   if (id !== 'any') writeFileSync(join(cwd, id, 'mesh-cluster'), `${id}\n`);
 }
 
-for (const [cluster, expected] of [
-  ['eu-1', ['any', 'eu-1']],
-  [undefined, ['any']],
-] as const)
-  test(`the mover of ${cluster ?? 'a cluster without a name'} ignores the machines of other clusters`, async () => {
-    const cloud = await openClouds(['folder:.'], { cwd, env: {} }, cluster);
-    assert.deepEqual((await cloud.list()).map(({ id }) => id).toSorted(), expected);
-  });
+test('a mover does not list the machines of other clusters', async () => {
+  const cloud = await openClouds(['folder:.'], { cwd, env: {} }, 'eu-1');
+  assert.deepEqual((await cloud.list()).map(({ id }) => id).toSorted(), ['any', 'eu-1']);
+});
+
+test('a mover without the name of its cluster opens no cloud', () =>
+  assert.rejects(openClouds(['folder:.'], { cwd, env: {} }), /--machines needs --cluster/));

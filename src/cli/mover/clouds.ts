@@ -4,6 +4,7 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Io } from '../shared/io.ts';
+import { requireCluster } from './require-cluster.ts';
 
 type Surroundings = Pick<Io, 'env' | 'cwd'>;
 
@@ -11,9 +12,10 @@ const writeTimeoutMs = 60_000;
 
 /**
  * Lists no machine whose tag names another cluster. With several places, the IDs of machines begin with their place.
- * @throws UsageError for an invalid place
+ * @throws UsageError for an invalid place, or without a cluster
  */
 export async function openClouds(places: readonly string[], io: Surroundings, cluster?: string): Promise<Cloud> {
+  requireCluster(cluster);
   const clouds = await Promise.all(
     Array.from(new Set(places), async (place) => ({
       place,

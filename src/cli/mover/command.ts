@@ -12,7 +12,7 @@ import type { MoverFlags } from './run.ts';
 const summary = 'Move pods and virtual machines to the revision of their namespace.';
 const usage = examples({
   'Show the moves of the next days': 'fairway mover serve --dry-run',
-  'Move pods, and the machines of two clouds': 'fairway mover serve --machines ec2:eu-west-1 gce:shop --config fleet',
+  'Move pods, and the machines of two clouds': 'fairway mover serve --machines ec2:eu-west-1 gce:shop --cluster eu',
 });
 
 export function build(io: Io): Command {
@@ -26,7 +26,7 @@ export function build(io: Io): Command {
 function buildServe(io: Io): Command {
   return withClusterAccess(new Command('serve'))
     .description(`${summary} The section mover of fairway.yml sets the pace.`)
-    .option('--machines <place...>', 'ec2:REGION, gce:PROJECT or folder:PATH')
+    .option('--machines <place...>', 'ec2:REGION, gce:PROJECT or folder:PATH; needs --cluster')
     .option('--dry-run', 'show the moves of the next days, and change nothing')
     .addOption(new Option('--watch', 'repeat the dry run after each interval').implies({ dryRun: true }))
     .option('--metrics-port <port>', 'port of /metrics and /healthz', port, 9090)

@@ -35,7 +35,7 @@ class Simulation {
   constructor(seed: number) {
     this.#random = prng(seed);
     this.#limit = 1 + (seed % 2);
-    const tags = { [tagKeys.group]: 'shop/web', [tagKeys.revision]: '1-1' };
+    const tags = { [tagKeys.group]: 'shop/web', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-1' };
     this.vms = Array.from({ length: 1 + (seed % 5) }, (_, i) => {
       const id = `${seed % 50}-${i}`;
       return { id, address: id, zone: String(i % 2), tags, serving: '1-1', isHealthy: true };

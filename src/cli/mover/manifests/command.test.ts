@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { capture } from '../../testing/capture.ts';
 
-async function run(mover: string, flags: string) {
+async function run(mover: string, flags: string, more = '') {
   const cwd = mkdtempSync(join(tmpdir(), 'fairway-mover-manifests-'));
   writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
-  writeFileSync(join(cwd, 'fairway.yml'), `mover: {${mover}}\n`);
+  writeFileSync(join(cwd, 'fairway.yml'), `mover: {${mover}}\n${more}`);
   const args = `mover manifests --image a ${flags}`.trim().split(' ');
   return await capture(args, { cwd }).finally(() => rmSync(cwd, { recursive: true }));
 }
@@ -26,6 +26,12 @@ for (const [mover, flags, ways] of [
     assert.equal(/kind: ValidatingAdmissionPolicyBinding.*kind: ServiceAccount/s.test(stdout), ways.length > 0);
   });
 
+test('mover manifests warns if clusters have their own rules and none is named', async () => {
+  const clusters = 'clusters: {eu: {exclude: [shop]}}\n';
+  assert.match((await run('', '', clusters)).stderr, /cluster-unknown/);
+  assert.equal((await run('', '--cluster eu', clusters)).stderr, '');
+});
+
 test('the way replace may list what a new pod could lose', async () => {
   const { stdout } = await run('pace: now, ways: [replace]', '');
   for (const type of ['envoyfilters', 'virtualservices', 'httproutes', 'statefulsets'])
@@ -35,7 +41,7 @@ test('the way replace may list what a new pod could lose', async () => {
 test('mover manifests passes its flags on to the mover and its account', async () => {
   const { stdout } = await run(
     '',
-    '-n mesh --proxy-image b --machines ec2:a gce:b --dry-run --account-annotation a=b=c d=e',
+    '-n mesh --proxy-image b --cluster eu --machines ec2:a gce:b --dry-run --account-annotation a=b=c d=e',
   );
   assert.match(stdout, /--machines=ec2:a\s+- --machines=gce:b\s+- --dry-run\s+- --watch/);
   assert.match(stdout, /annotations:\s+a: b=c\s+d: e/);
@@ -46,6 +52,7 @@ for (const [flags, message] of [
   ['', /no image is allowed\n.*--proxy-image/],
   ['--image=', /Give an image/],
   ['--machines folder:a', /Give ec2:REGION or gce:PROJECT/],
+  ['--proxy-image b --machines ec2:a', /--machines needs --cluster/],
   ['--account-annotation a', /Give KEY=VALUE/],
 ] as const)
   test(`mover manifests ${flags} with a pace is an error`, async () => {

@@ -11,7 +11,7 @@ const usage = examples({
   "Install a mover for proxies with Istio's images":
     'fairway mover manifests --image registry.example/fairway:0.1.0 --proxy-image docker.io/istio/proxyv2 | kubectl apply -f -',
   'Print the manifests of a mover for virtual machines':
-    'fairway mover manifests --image registry.example/fairway:0.1.0 --machines ec2:eu-west-1',
+    'fairway mover manifests --image registry.example/fairway:0.1.0 --machines ec2:eu-west-1 --cluster eu',
 });
 
 export function build(io: Io): Command {

@@ -6,7 +6,9 @@ import { SpecError, UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeProblems } from '../../shared/print.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
+import { unnamedCluster } from '../../shared/unnamed-cluster.ts';
 import { yamlText } from '../../shared/yaml-text.ts';
+import { requireCluster } from '../require-cluster.ts';
 import { type MoverOptions, moverObjects } from './objects.ts';
 
 export interface ManifestFlags extends Pick<MoverOptions, 'image' | 'namespace' | 'cluster' | 'machines' | 'dryRun'> {
@@ -17,9 +19,10 @@ export interface ManifestFlags extends Pick<MoverOptions, 'image' | 'namespace' 
 
 export async function printManifests(flags: ManifestFlags, io: Io): Promise<void> {
   const { config, cluster, proxyImage: proxyImages = [], accountAnnotation: accountAnnotations = {} } = flags;
+  if (flags.machines !== undefined) requireCluster(cluster);
   const rules = readRules(await requireRuleFiles(config, cluster, io), cluster);
   if (rules.kind === 'invalid') throw new SpecError(rules.problems);
-  writeProblems(rules.problems, io);
+  writeProblems([...rules.problems, ...unnamedCluster(cluster, rules.value.fleet)], io);
   const { mover, kinds } = rules.value.fleet;
   const ways = grantedWays(mover, flags);
   const objects = moverObjects({ ...flags, proxyImages, accountAnnotations, ways, kinds: kinds.map(groupResourceOf) });

@@ -16,6 +16,7 @@ import {
 const nowMs = Date.UTC(2026, 0, 5);
 const tagged = (revision: string, minutes?: number) => ({
   [tagKeys.group]: 'shop/web',
+  [tagKeys.cluster]: 'eu',
   [tagKeys.revision]: revision,
   [tagKeys.updating]: minutes === undefined ? '' : new Date(nowMs - minutes * 60_000).toISOString(),
 });
@@ -26,6 +27,7 @@ const states = {
   elsewhere: { zone: 'b' },
   otherGroup: { tags: { ...tagged('1-1'), [tagKeys.group]: 'shop/cart' } },
   noGroup: { tags: { ...tagged('1-1'), [tagKeys.group]: 'shop' } },
+  noCluster: { isHealthy: false, tags: { ...tagged('1-3'), [tagKeys.cluster]: '' } },
   booted: { isHealthy: false, tags: tagged('') },
   running: { tags: tagged('1-2', 1), report: { isIdle: false } },
   silent: { tags: tagged('1-2', 60) },
@@ -105,6 +107,7 @@ const cases: readonly (readonly [
   ['a new machine gets a revision during a rollback', ['booted', 'ahead'], {}, '0,1', ''],
   ['a machine whose tags were rejected does not block others', ['rejected', 'old'], {}, '1', ''],
   ['a rollback of a group without healthy entries is reported', ['aheadDown', 'aheadDown'], {}, '0,1', 'machine-group'],
+  ['machines that name no cluster are only reported', ['noCluster', 'noCluster', 'old'], {}, '2', 'machine-group'],
   ['a machine without a valid group is reported', ['noGroup'], {}, '', 'machine-group'],
 ];
 for (const [what, names, mover, begun, codes] of cases)
@@ -161,6 +164,9 @@ test('the time of a roll-out is removed when it is taken back before the first u
   const [removed] = decideUpdates([machine], { ...usual, targetOf: () => '1-1' }, nowMs).changes;
   assert.deepEqual(removed?.tags, { [tagKeys.rollout]: '' });
 });
+
+test('the forecast has no update of a machine that names no cluster', () =>
+  assert.deepEqual(forecastUpdates(machinesOf(['noCluster']), usual, nowMs), { updates: [], left: [] }));
 
 test('the health of a machine is that of its WorkloadEntry', () => {
   const rows = [

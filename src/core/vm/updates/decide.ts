@@ -2,11 +2,13 @@
 import { type FleetMover, mayBeginUpdates, spreadShare } from '../../rollout/fleet/index.ts';
 import { type SlotOf, slotCount } from '../../rollout/spec/index.ts';
 import type { Problem } from '../../std/errors.ts';
+import { listNames } from '../../std/list-names.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { chooseMachines } from './group.ts';
 import {
   groupOf,
+  hasCluster,
   type Machine,
   namespaceOf,
   revisionOf,
@@ -48,7 +50,7 @@ interface Pass extends UpdateRules {
 
 export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, nowMs: number): Decision {
   const pass = { ...rules, nowMs, mayBegin: mayBeginUpdates(rules.mover, nowMs) };
-  const sorted = sortMachines(machines, rules);
+  const sorted = sortMachines(machines.filter(hasCluster), rules);
   const decisions = Array.from(Map.groupBy(sorted, namespaceOf), ([namespace, some]): Decision => {
     if (namespace === undefined) return { changes: [], problems: some.map(invalidGroup) };
     const target = rules.targetOf(namespace);
@@ -58,7 +60,7 @@ export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, 
   });
   return {
     changes: decisions.flatMap(({ changes }) => changes),
-    problems: decisions.flatMap(({ problems }) => problems),
+    problems: [...withoutCluster(machines), ...decisions.flatMap(({ problems }) => problems)],
   };
 }
 
@@ -115,6 +117,14 @@ function cleanUp(machine: Machine, target: string): TagChange | undefined {
   const text = machine.tags[tagKeys.rollout] ?? '';
   if (text === '' || text.startsWith(`${target}@`) || text.startsWith(`${revisionOf(machine)}@`)) return undefined;
   return { kind: 'schedule', machine, tags: { [tagKeys.rollout]: '' } };
+}
+
+function withoutCluster(machines: readonly Machine[]): readonly Problem[] {
+  const ids = machines.filter((each) => !hasCluster(each)).map(({ id }) => id);
+  if (ids.length === 0) return [];
+  const message = `machines without the tag ${tagKeys.cluster} are not updated: ${listNames(ids.sort(compareCodePoints))}`;
+  const hint = 'set it to the name of their cluster, as in --cluster of its mover';
+  return [{ code: 'machine-group', severity: 'warning', message, hint }];
 }
 
 function invalidGroup(machine: Machine): Problem {

@@ -2,7 +2,7 @@
 import { machineUpdateMs, mayBeginUpdates } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { decideNamespace, delayMsOf, rolloutStartMs, rolloutTag, sortMachines, type UpdateRules } from './decide.ts';
-import { groupOf, type Machine, namespaceOf, revisionOf, type Tags, updateOf } from './machine.ts';
+import { groupOf, hasCluster, type Machine, namespaceOf, revisionOf, type Tags, updateOf } from './machine.ts';
 
 export interface Forecast {
   /** Sorted by time. */
@@ -27,7 +27,8 @@ interface Rollout {
 }
 
 /** Each group is simulated alone, because the groups of a namespace share only the start of the roll-out. */
-export function forecastUpdates(observed: readonly Machine[], rules: UpdateRules, nowMs: number): Forecast {
+export function forecastUpdates(all: readonly Machine[], rules: UpdateRules, nowMs: number): Forecast {
+  const observed = all.filter(hasCluster);
   const times = Array.from({ length: horizonMs / machineUpdateMs }, (_, i) => nowMs + i * machineUpdateMs);
   const steps = times.map((atMs) => ({ nowMs: atMs, mayBegin: mayBeginUpdates(rules.mover, atMs) }));
   const updates = [...Map.groupBy(sortMachines(observed, rules), namespaceOf)].flatMap(([namespace, machines]) => {

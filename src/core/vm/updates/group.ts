@@ -143,7 +143,7 @@ function stopped({ name, target }: Group, failed: readonly Machine[]): Problem {
 /** The rollback still begins, because a bad revision also makes istiod delete the entries. */
 function withoutEntries({ name, target }: Group): Problem {
   const message = `no machine has a healthy WorkloadEntry in this cluster, so all go back to ${target} at once`;
-  const hint = `if they belong to another cluster, give them the tag ${tagKeys.cluster} with its name`;
+  const hint = `check that the mover is connected to the cluster that their tag ${tagKeys.cluster} names`;
   return { code: 'machine-group', severity: 'warning', path: name, message, hint };
 }
 

@@ -11,7 +11,7 @@ import type { HostReport } from '../host/index.ts';
 export const tagKeys = {
   /** NAMESPACE/WORKLOAD_GROUP. The machine's owner sets it, because istiod deletes the WorkloadEntry of a machine that is down. */
   group: 'mesh-group',
-  /** Optional: the cluster with the machine's WorkloadEntry, as in `--cluster`. The machine's owner sets it. */
+  /** The cluster with the machine's WorkloadEntry, as in `--cluster`. Without it, a machine of another cluster looks like one that is down. */
   cluster: 'mesh-cluster',
   /** What mxagent should run. */
   revision: 'mesh-revision',
@@ -43,6 +43,7 @@ export interface Machine extends CloudMachine {
 
 export const revisionOf = ({ tags }: CloudMachine): string => tags[tagKeys.revision]?.trim() ?? '';
 export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?? '';
+export const hasCluster = ({ tags }: CloudMachine): boolean => (tags[tagKeys.cluster] ?? '') !== '';
 export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.updating] ?? '') !== '';
 
 /** The part of fairway.yml that gives revisions their versions. */
