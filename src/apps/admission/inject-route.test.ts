@@ -25,18 +25,18 @@ const node = (kubeletVersion: string) => ({
   status: { nodeInfo: { kubeletVersion } },
 });
 
-function start() {
+function start(revisions = ['b-2']) {
   const cluster = fakeCluster();
   const lines: string[] = [];
   const line = (_fields: object, message: string): void => void lines.push(message);
   const log: Log = { debug: line, info: line, warn: line, error: line };
-  const injectors = followInjectors(cluster, ['b-2'], log);
+  const injectors = followInjectors(cluster, revisions, log);
   const { reviewer } = injectRoute({ injectors, lifecycle: () => ({}), compat: 'fairway', log });
   return { cluster, injectors, lines, reviewer };
 }
 
-function startComplete() {
-  const started = start();
+function startComplete(revisions?: string[]) {
+  const started = start(revisions);
   started.cluster.put('configmaps/istio-sidecar-injector-b-2', injectorMap);
   started.cluster.put('configmaps/istio-b-2', meshMap);
   started.cluster.put('nodes', node('v1.36.1'));
@@ -65,14 +65,24 @@ function answered(reviewed: ReviewResult | undefined): Extract<ReviewResult, { k
   return reviewed;
 }
 
-test('a revision is served when both of its ConfigMaps exist', () => {
+test('the pods of a revision are rejected with the reason until both of its ConfigMaps exist', () => {
   const { cluster, reviewer } = start();
-  assert.equal(reviewer('b-2'), undefined);
+  const rejection = () => answered(reviewer('b-2')?.review(review({}))).answer.rejection;
+  const reason = /b-2 has no valid .* istio-sidecar-injector-b-2 and istio-b-2 in istio-system.*give-back b-2/;
+  assert.match(rejection() ?? '', reason);
+  const before = reviewer('b-2')?.dependencies;
   cluster.put('configmaps/istio-sidecar-injector-b-2', injectorMap);
-  assert.equal(reviewer('b-2'), undefined);
+  assert.match(rejection() ?? '', reason);
   cluster.put('configmaps/istio-b-2', meshMap);
-  assert.notEqual(reviewer('b-2'), undefined);
+  assert.equal(rejection(), undefined);
+  assert.notDeepEqual(reviewer('b-2')?.dependencies, before);
   assert.equal(reviewer('c-3'), undefined);
+});
+
+test('a revision without ConfigMaps stops neither the server nor another revision', () => {
+  const { injectors, reviewer } = startComplete(['a-1', 'b-2']);
+  const verdicts = ['a-1', 'b-2'].map((revision) => answered(reviewer(revision)?.review(review({}))).verdict);
+  assert.deepEqual([injectors.ready(), verdicts], [true, ['refuse', 'inject']]);
 });
 
 test('a server is ready although one of its revisions was uninstalled, and logs that once', () => {

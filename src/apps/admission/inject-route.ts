@@ -1,6 +1,7 @@
 // The route of the injectors, `/inject/REVISION`, which Istio's URL parameters may follow. Unlike Krispr it fails
-// closed: it rejects a pod that it cannot read or inject, with a message, and answers 404 for a revision whose
-// templates are unknown.
+// closed: it rejects a pod that it cannot read or inject, with a message, and answers 404 for a revision that
+// is not in `--inject`.
+import { injectConfigurationName, injectorConfigMaps } from '../../core/admission/install/index.ts';
 import { readReview } from '../../core/admission/review/index.ts';
 import {
   type Compat,
@@ -10,6 +11,7 @@ import {
   proxyEnvOfPath,
   type ReviewContext,
 } from '../../core/sidecar/inject/index.ts';
+import { controlPlaneNamespace } from '../../core/workload/index.ts';
 import type { Log } from '../../ports/log.ts';
 import { answerCache } from './answer-cache.ts';
 import type { InjectorConfigs } from './injector-configs.ts';
@@ -17,7 +19,7 @@ import type { ReviewResult } from './review-result.ts';
 import type { Route } from './routes.ts';
 
 interface Options {
-  readonly injectors: Pick<InjectorConfigs, 'of' | 'native' | 'proxyConfigs'>;
+  readonly injectors: Pick<InjectorConfigs, 'revisions' | 'of' | 'native' | 'proxyConfigs'>;
   /** Returns the same object until the rules change. */
   readonly lifecycle: () => ProxyLifecycle;
   readonly compat: Compat;
@@ -33,7 +35,7 @@ export function injectRoute({ injectors, lifecycle, compat, log }: Options): Rou
     reviewer: (rest) => {
       const [revision = ''] = rest.split('/');
       const config = injectors.of(revision);
-      if (config === undefined) return undefined;
+      if (config === undefined) return injectors.revisions.includes(revision) ? unconfigured(revision) : undefined;
       const current = {
         config,
         nativeSidecars: injectors.native(),
@@ -73,4 +75,19 @@ function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
   const afterwards = (): void => log.debug({ ...fields, because }, 'pod reviewed by the injector');
   const answer = { uid, patch, warnings: result.warnings, audit: { revision } };
   return { kind: 'answered', answer, verdict, because, dryRun, afterwards };
+}
+
+/** The server stays ready for its other revisions. For a 404, the API server would only report an unknown resource. */
+function unconfigured(revision: string): ReturnType<Route['reviewer']> {
+  return { review: (body) => rejectUnconfigured(body, revision), dependencies: [revision] };
+}
+
+function rejectUnconfigured(body: unknown, revision: string): ReviewResult {
+  const incoming = readReview(body);
+  if (incoming.kind === 'malformed') return incoming;
+  const { uid, dryRun } = incoming.kind === 'pass' ? { uid: incoming.uid, dryRun: false } : incoming.request;
+  const { injector, mesh } = injectorConfigMaps(revision);
+  const rejection = `the revision ${revision} has no valid injector configuration: restore or correct the ConfigMaps ${injector} and ${mesh} in ${controlPlaneNamespace}, or run \`fairway admission give-back ${revision}\` and delete ${injectConfigurationName(revision)}`;
+  const answer = { uid, patch: [], warnings: [], audit: {}, rejection };
+  return { kind: 'answered', answer, verdict: 'refuse', because: 'unconfigured', dryRun };
 }

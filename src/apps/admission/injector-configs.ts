@@ -19,6 +19,8 @@ import type { Log } from '../../ports/log.ts';
 import { LimitedCopies } from './limited-copies.ts';
 
 export interface InjectorConfigs {
+  /** Those of `--inject`. */
+  readonly revisions: readonly string[];
   /** The last valid configuration of a revision; undefined before the first. */
   readonly of: (revision: string) => InjectorConfig | undefined;
   /** Whether every node supports native sidecars; false until the nodes are known. */
@@ -35,6 +37,7 @@ export interface InjectorConfigs {
 
 /** Used by a server that injects no revision. */
 export const noInjectors: InjectorConfigs = {
+  revisions: [],
   of: () => undefined,
   native: () => false,
   proxyConfigs: () => indexProxyConfigs([]),
@@ -48,6 +51,7 @@ export function followInjectors(cluster: Cluster, revisions: readonly string[], 
   const unreported = [...revisions];
   const proxyConfigs = followProxyConfigs(cluster);
   return {
+    revisions,
     of: (revision) => configs.get(revision),
     native: nodes.native,
     proxyConfigs: proxyConfigs.current,
