@@ -19,10 +19,17 @@ const peer = { namespaceSelector: {}, podSelector: { matchLabels: labels } };
 const injector = { name: 'rev.object.sidecar-injector.istio.io', clientConfig: { service: { namespace: 'mesh' } } };
 const other = { name: 'other.example', clientConfig: { service: { namespace: 'db' } } };
 
-/** A cluster with one object for the revision a, and a control plane in the namespace mesh. */
+const meshConfig = (mesh: string) => ({ metadata: { name: 'istio-a' }, data: { mesh } });
+const configMaps: Readonly<Record<string, readonly object[]>> = {
+  mesh: ['rootNamespace: shared', '[', 'rootNamespace: db/envoyfilters?'].map(meshConfig),
+  db: [meshConfig('rootNamespace: db')],
+};
+
+/** A cluster with one object for the revision a, and a control plane in the namespace mesh, whose root namespace is shared. */
 function clusterWith(plural: string, namespace: string, spec: object): ApiServer {
   const itemsAt = (path: string): readonly object[] => {
     if (path.includes('/mutatingwebhook')) return [{ metadata: { name: 'x' }, webhooks: [injector, other] }];
+    if (path.includes('/configmaps')) return configMaps[path.split('/')[4] ?? ''] ?? [];
     const isListed = path.replace(`namespaces/${namespace}/`, '').split(/[/?]/)[4] === plural;
     return isListed ? [{ metadata: { name: 'x', namespace, labels }, spec }] : [];
   };
@@ -39,6 +46,8 @@ for (const [plural, namespace, spec, count] of [
   ['destinationrules', 'db', {}, 1],
   ['networkpolicies', 'db', { ingress: [{ from: [peer] }] }, 1],
   ['envoyfilters', 'mesh', {}, 1],
+  ['envoyfilters', 'shared', {}, 1],
+  ['peerauthentications', 'shared', {}, 1],
   ['envoyfilters', 'db', {}, 0],
 ] as const)
   test(`a pod of shop loses ${count} of the ${plural} in ${namespace}`, async () => {

@@ -1,13 +1,14 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
 import { type SelectingObject, selectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
-import { asObject } from '../../core/std/json.ts';
+import { asObject, type JsonObject } from '../../core/std/json.ts';
 import {
   configuringTypes,
   controlPlaneNamespace,
   listPath,
   type ObjectType,
   revisionKey,
+  rootNamespaceOf,
   selectingTypes,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -33,7 +34,7 @@ const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
 
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
-/** The rights to read Istio's configuration, and to find its root namespace. */
+/** The rights to read Istio's configuration, and to find its control planes. Their ConfigMaps would need a Role in a namespace that may not exist. */
 export function configurationRules(): Role['rules'] {
   const types = Map.groupBy([...configuringTypes, ...bound], ([apiVersion]) => apiVersion.split('/')[0] ?? '');
   const rules = Array.from(types, ([group, some]) => ({
@@ -100,7 +101,16 @@ async function readRoots(cluster: ApiServer): Promise<readonly string[]> {
     .flatMap(({ webhooks = [] }) => webhooks)
     .filter(({ name }) => name.endsWith('sidecar-injector.istio.io'))
     .flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []);
-  return [...new Set([controlPlaneNamespace, ...namespaces])];
+  const controlPlanes = [...new Set([controlPlaneNamespace, ...namespaces])];
+  const configured = await Promise.all(controlPlanes.map((namespace) => readConfiguredRoots(cluster, namespace)));
+  return [...new Set([...controlPlanes, ...configured.flat()])];
+}
+
+/** `rootNamespace` of each revision whose control plane is in the namespace. */
+async function readConfiguredRoots(cluster: ApiServer, namespace: string): Promise<readonly string[]> {
+  const path = `/api/v1/namespaces/${namespace}/configmaps${labelled}`;
+  const configMaps = await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden);
+  return (configMaps ?? []).flatMap((each) => rootNamespaceOf(each) ?? []);
 }
 
 function withRoots(objects: readonly SelectingObject[], roots: readonly string[]): readonly SelectingObject[] {

@@ -39,6 +39,7 @@ export {
   type NamespaceFacts,
   type OutReason,
 } from './membership.ts';
+export { rootNamespaceOf } from './mesh-config.ts';
 export {
   adoptHint,
   type OverridingLabel,

@@ -8,7 +8,7 @@ export interface Selecting extends PodSelector {
   readonly kind: string;
   readonly namespace: string | undefined;
   readonly name: string;
-  /** Whether a control plane runs in its namespace. This is assumed for istio-system. */
+  /** Whether its namespace is Istio's root namespace. This is assumed for istio-system. */
   readonly isInRoot?: boolean | undefined;
 }
 

@@ -1,8 +1,8 @@
 // Objects that select namespaces by their labels. Traffic can fail if they lose a namespace because its label changes.
-import { readYaml, YamlError } from '../formats/yaml/index.ts';
-import { asObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
 import { listNames } from '../std/list-names.ts';
 import type { Labels } from './labels.ts';
+import { meshConfigOf } from './mesh-config.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
 
 export interface NamespaceSelection {
@@ -41,14 +41,9 @@ export function reselectHint(objects: readonly string[]): string {
   return `first select the namespace by another label in ${listNames(objects)}`;
 }
 
-/** istiod does not use a mesh configuration that it cannot parse. */
 function discoverySelectors(configMap: JsonObject): JsonObject[][] {
-  try {
-    return [objectsAt(asObject(readYaml(textAt(objectAt(configMap, 'data'), 'mesh') ?? '{}')), 'discoverySelectors')];
-  } catch (error) {
-    if (error instanceof YamlError) return [];
-    throw error;
-  }
+  const mesh = meshConfigOf(configMap);
+  return mesh === undefined ? [] : [objectsAt(mesh, 'discoverySelectors')];
 }
 
 /** Peers of one rule can replace each other if they select the same pods. */
