@@ -7,6 +7,10 @@ const rows: readonly (readonly [command: string[], seconds: number])[] = [
   [['sh', '-c', 'sleep 1.5m'], 90],
   [['sh', '-c', 'sleep "20s" && stop'], 20],
   [['sh', '-c', 'sleep 2\nsleep 3\n'], 5],
+  [['sleep', '20', '20'], 40],
+  [['sh', '-c', 'sleep "1m" 30s; stop 5'], 90],
+  [['sh', '-c', 'sleep 5 2>/dev/null'], 5],
+  [['sh', '-c', 'sleep 5\n7z'], 5],
   [['stop', '--sleep', '500'], 0],
   [['usleep', '500'], 0],
 ];

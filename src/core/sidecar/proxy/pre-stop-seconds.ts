@@ -9,8 +9,12 @@ export function preStopSeconds(container: JsonObject): number {
   const command = asList(asObject(exec)['command'])
     .filter((word) => typeof word === 'string')
     .join(' ');
-  const sleeps = command.matchAll(/(?<![\w-])sleep\s+["']?(\d{1,6}(?:\.\d+)?)([smhd]?)\b/g);
-  return [...sleeps].reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
+  const amounts = [...command.matchAll(sleeps)].flatMap(([text]) => [...text.matchAll(/([\d.]+)([smhd]?)/g)]);
+  return amounts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
 }
+
+/** `sleep` adds up its arguments. A number before `>` is a file descriptor. */
+const sleeps =
+  /(?<![\w-])sleep\s+["']?\d{1,6}(?:\.\d+)?[smhd]?\b(?:["']? +["']?\d{1,6}(?:\.\d+)?[smhd]?(?![\w<>])){0,9}/g;
 
 const unitSeconds: Readonly<Record<string, number>> = { m: 60, h: 3600, d: 86_400 };

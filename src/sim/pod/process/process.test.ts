@@ -37,6 +37,7 @@ const scripts: readonly (readonly [
   ['false || exit 3; exit 4', [], [0, 3]],
   ['true && sleep 1 && exit 2', [], [1000, 2]],
   ['! false && exit 5', [], [0, 5]],
+  ['sleep 20 1m', [], [80_000, 0]],
   ['sleep infinity', [[1000, 'TERM']], undefined],
   ['sleep infinity', [[1000, 'KILL']], [1000, 137]],
   ["trap '' TERM; sleep 5", [[1000, 'TERM']], [5000, 0]],

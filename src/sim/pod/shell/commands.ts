@@ -132,13 +132,18 @@ function truncated(call: Call, code: number): Statement {
     : { kind: 'write', path: call.output.path, text: word(''), append: call.output.append };
 }
 
-function sleep({ args: [amount] }: Call): Statement {
-  const text = literal(amount ?? []);
+/** GNU's and BusyBox's sleep add up their arguments. */
+function sleep({ args: [first = [], ...others] }: Call): Statement {
+  const ms = [first, ...others].reduce((sum, amount) => sum + sleepMs(literal(amount)), 0);
+  return { kind: 'sleep', ms, holds: true };
+}
+
+function sleepMs(text: string): number {
   const found = /^(\d+(?:\.\d*)?|\.\d+)([smhd]?)$/.exec(text);
-  if (text === 'infinity' || text === 'inf') return { kind: 'sleep', ms: Number.POSITIVE_INFINITY, holds: true };
+  if (text === 'infinity' || text === 'inf') return Number.POSITIVE_INFINITY;
   if (found === null) throw new UnsupportedSyntax(`sleep does not support ${JSON.stringify(text)}`);
   const unit = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 }[found[2] ?? ''] ?? 1;
-  return { kind: 'sleep', ms: Math.round(Number(found[1]) * unit * 1000), holds: true };
+  return Math.round(Number(found[1]) * unit * 1000);
 }
 
 /** The arguments that are not flags. */
