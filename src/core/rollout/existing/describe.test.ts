@@ -12,16 +12,20 @@ interface Row {
   readonly labels?: Readonly<Record<string, string>>;
   readonly running?: Readonly<Record<string, number>>;
   readonly injected?: string;
+  readonly kind?: string;
 }
 
 function cluster(rows: Readonly<Record<string, Row>>): ClusterInventory {
-  const workload = ([namespace, { running, injected }]: readonly [string, Row]): InventoryWorkload[] =>
+  const workload = ([namespace, { running, injected, kind = 'Deployment' }]: readonly [
+    string,
+    Row,
+  ]): InventoryWorkload[] =>
     running === undefined && injected === undefined
       ? []
       : [
           {
             namespace,
-            kind: 'Deployment',
+            kind,
             name: 'web',
             pods: 2,
             outsideMesh: false,
@@ -95,6 +99,13 @@ test('the first files give each namespace the revision that it has, and exclude 
 test('Krispr labels no pods of a namespace that has switched injection off', () => {
   const db = { labels: { 'istio-injection': 'disabled' }, running: { '1-25-2': 1 } };
   assert.deepEqual(rulesOf(describeClusters(new Map([['', cluster({ db })]])).files).fleet.unlabelled, []);
+});
+
+test('a waypoint gives an ambient namespace no revision, but a sidecar does', () => {
+  const [labels, running] = [{ 'istio.io/dataplane-mode': 'ambient' }, { '1-25-2': 1 }];
+  const rows = { a: { labels, running, kind: 'Gateway' }, b: { labels, running }, c: { running, kind: 'Gateway' } };
+  const { files } = describeClusters(new Map([['', cluster(rows)]]));
+  assert.deepEqual(revisionsOf(files, ['a', 'b', 'c']), ['outside', '1-25-2', '1-25-2']);
 });
 
 test('plan finds nothing to move after the first files', () => {

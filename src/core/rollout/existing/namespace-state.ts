@@ -1,6 +1,6 @@
 // The revision that each namespace of a cluster uses today, in order of certainty: its running proxies, the injectors of its workloads, its label.
 import { pluralize } from '../../std/pluralize.ts';
-import { controlPlaneNamespace, overridingLabel, systemNamespaces } from '../../workload/index.ts';
+import { controlPlaneNamespace, dataplaneModeKey, overridingLabel, systemNamespaces } from '../../workload/index.ts';
 import { type ClusterInventory, type InventoryWorkload, labelledRevision, type Namespace } from '../inventory/index.ts';
 import { compareRevisions } from '../spec/index.ts';
 
@@ -35,7 +35,7 @@ function stateOf(
   cluster: ClusterInventory,
 ): NamespaceState {
   const overriding = overridingLabel(Object.fromEntries(namespace.labels));
-  const meshed = workloads.filter(({ outsideMesh }) => !outsideMesh);
+  const meshed = workloads.filter((each) => !each.outsideMesh && !isAmbientGateway(each, namespace));
   const running = count(meshed.flatMap(({ running: proxies = {} }) => Object.entries(proxies)));
   const injected = count(meshed.flatMap((each) => each.injected ?? each.templateProxy ?? []).map((name) => [name, 1]));
   const machines = (cluster.machines ?? []).filter((each) => each.namespace === namespace.name);
@@ -52,6 +52,11 @@ function stateOf(
     .map(({ kind, name }) => `${kind}/${name}`);
   const isLabelled = labelledRevision(namespace, cluster.revisions) !== undefined;
   return { revision, isLabelled, withoutSidecar, mixed };
+}
+
+/** A waypoint must not give its namespace a revision, because `mutate` would add sidecars if it has no labels of namespaces. */
+function isAmbientGateway({ kind }: InventoryWorkload, { labels }: Namespace): boolean {
+  return kind === 'Gateway' && labels.get(dataplaneModeKey) === 'ambient';
 }
 
 type Counts = readonly (readonly [revision: string, amount: number])[];
