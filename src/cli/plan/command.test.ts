@@ -58,6 +58,14 @@ test('plan: without workloads in the inventory, their number is shown as unknown
   assert.doesNotMatch(still.stdout, /Done by/);
 });
 
+for (const clusters of ['', 'clusters: {eu: {}, us: {}}\n'])
+  test(`plan: the headline names a setting that moves pods, ${clusters === '' ? 'for one cluster' : 'for all'}`, async () => {
+    const cwd = repository();
+    writeFileSync(join(cwd, 'fairway.yml'), `mover: {pace: now}\n${clusters}`);
+    const { stdout } = await capture(['plan'], { cwd });
+    assert.match(stdout, /^No namespace gets another revision, but the edit of mover\.pace can move pods\./);
+  });
+
 test('plan: --write-lock avoids needless moves and writes the same lock again; the date is that of the commit', async () => {
   const cwd = repository();
   writeFileSync(join(cwd, 'rollouts.yml'), three);

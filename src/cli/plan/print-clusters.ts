@@ -7,7 +7,7 @@ import type { Io } from '../shared/io.ts';
 import { printData, table } from '../shared/print.ts';
 import { marker, planMarkdown } from './plan-markdown.ts';
 import { planData } from './print.ts';
-import { hasDate, podsText, relabelSentence, revisionPairs, scaleCell } from './sentences.ts';
+import { hasDate, podsText, relabelSentence, revisionPairs, scaleCell, settingsSentence } from './sentences.ts';
 
 type Plans = ReadonlyMap<string, Plan>;
 
@@ -36,7 +36,9 @@ function headline(plans: Plans): string {
   const moving = all.filter(({ somethingMoves }) => somethingMoves).length;
   if (moving === 0)
     return (
-      relabelSentence(sum(({ relabels }) => relabels.length)) ?? `Nothing moves in ${pluralize(plans.size, 'cluster')}.`
+      relabelSentence(sum(({ relabels }) => relabels.length)) ??
+      settingsSentence(all.flatMap(({ movingSettings = [] }) => movingSettings)) ??
+      `Nothing moves in ${pluralize(plans.size, 'cluster')}.`
     );
   if (sum(({ moves }) => moves.length) === 0) return `Shares move in ${moving} of ${pluralize(plans.size, 'cluster')}.`;
   const pods = sum(({ totals }) => totals.moving.pods);
@@ -55,6 +57,7 @@ function row([name, plan]: readonly [string, Plan]): string[] {
   if (totals.namespaces === 0 && plan.somethingMoves)
     pairs.push(...new Set(plan.buckets.flatMap(({ moved }) => moved.map(({ from, to }) => `${from} → ${to}`))));
   if (relabels.length > 0) pairs.push(`after a new label: ${relabels.length}`);
+  if (plan.movingSettings !== undefined) pairs.push(`pods, by ${plan.movingSettings.join(' and ')}`);
   return [
     name,
     `${moves.length} of ${totals.namespaces}`,

@@ -5,14 +5,19 @@ import { dayMs, formatDuration } from '../../core/std/duration.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { formatRfc3339 } from '../../core/std/rfc3339.ts';
 
-export function headline({ totals, moves, somethingMoves, buckets, relabels }: Plan): string {
+export function headline({ totals, moves, somethingMoves, buckets, relabels, movingSettings }: Plan): string {
   if (totals.namespaces === 0) {
     const slots = buckets.flatMap(({ moved }) => moved).reduce((sum, move) => sum + move.slots, 0);
     return somethingMoves
       ? `${slots} slots move. To see which namespaces these are, give an inventory.`
-      : 'Nothing moves.';
+      : (settingsSentence(movingSettings) ?? 'Nothing moves.');
   }
-  if (moves.length === 0) return relabelSentence(relabels.length) ?? `Nothing moves: ${stay(totals.namespaces)}.`;
+  if (moves.length === 0)
+    return (
+      relabelSentence(relabels.length) ??
+      settingsSentence(movingSettings) ??
+      `Nothing moves: ${stay(totals.namespaces)}.`
+    );
   const { workloads, pods, machines, owners } = totals.moving;
   const parts = [pluralize(workloads, 'workload'), podsText(pods, machines)];
   if (owners.length > 0) parts.push(pluralize(owners.length, 'owner'));
@@ -26,6 +31,12 @@ export function relabelSentence(namespaces: number): string | undefined {
   return namespaces === 1
     ? '1 namespace moves only after you change its label.'
     : `${namespaces} namespaces move only after you change their labels.`;
+}
+
+/** The headline if only settings of fairway.yml can move pods. */
+export function settingsSentence(keys: readonly string[] = []): string | undefined {
+  if (keys.length === 0) return undefined;
+  return `No namespace gets another revision, but the edit of ${[...new Set(keys)].join(' and ')} can move pods.`;
 }
 
 export function podsText(pods: number, machines = 0): string {

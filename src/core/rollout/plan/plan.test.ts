@@ -47,6 +47,28 @@ test('plan: the same file moves nothing', () => {
   assert.deepEqual([made.moves.length, made.somethingMoves, made.buckets], [0, false, []]);
 });
 
+for (const [before, after, keys] of [
+  ['mover: {pace: off}', 'mover: {pace: now}', 'mover.pace'],
+  ['mover: {pace: off}', 'mover: {pace: deadline}', 'mover.pace'],
+  ['mover: {pace: 7d}', 'mover: {pace: 1d}', 'mover.pace'],
+  ['mover: {pace: now}', 'mover: {pace: 7d}', undefined],
+  ['mover: {pace: now}', 'mover: {pace: off}', undefined],
+  ['remutateAfter: 14d', 'remutateAfter: 1d', 'remutateAfter'],
+  ['remutateAfter: 14d', 'buckets: {production: {remutateAfter: 0}}', 'remutateAfter'],
+  ['remutateAfter: 14d', 'revisions: {1-24-5: {remutateAfter: 0}, 1-25-2: {}}', 'remutateAfter'],
+  ['remutateAfter: 1d', 'remutateAfter: 14d', undefined],
+  ['remutateAfter: 14d', 'admission: {unlabelled: {a: label}}', 'admission.unlabelled'],
+  [
+    'admission: {unlabelled: {"a.*": label, ab: leave}}',
+    'admission: {unlabelled: {"a.*": label}}',
+    'admission.unlabelled',
+  ],
+  ['admission: {unlabelled: {a: label}}', 'admission: {unlabelled: {a: leave}}', undefined],
+  ['admission: {unlabelled: {a: label}}', 'admission: {unlabelled: {a: label, b: leave}}', undefined],
+] as const)
+  test(`plan: the edit from ${before} to ${after} ${keys === undefined ? 'moves no' : 'can move'} pods`, () =>
+    assert.equal(planOf(side(two, undefined, before), side(two, undefined, after)).movingSettings?.join(), keys));
+
 test('plan: without a lock a third revision moves namespaces without need, and it is said', () => {
   const made = planOf(side(two), side(three));
   assert.ok(made.totals.needless > 0);

@@ -2,6 +2,7 @@
 // cannot move, and when the upgrade is finished.
 
 import type { Problem } from '../../std/errors.ts';
+import { withoutUndefined } from '../../std/json.ts';
 import type { PromisedBound } from '../fleet/index.ts';
 import type { Inventory } from '../inventory/index.ts';
 import { isUnassigned } from '../reach/index.ts';
@@ -10,6 +11,7 @@ import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, lateWorkloads } from './late.ts';
 import { type Move, movesOf } from './moves.ts';
+import { movingSettings } from './moving-settings.ts';
 import { getsNativeSidecars } from './native.ts';
 import {
   hasSidecars,
@@ -59,6 +61,8 @@ export interface Plan {
   readonly stuck: readonly StuckWorkload[];
   readonly shadowed: readonly Shadowed[];
   readonly relabels: readonly Relabel[];
+  /** The keys of fairway.yml whose edit can move pods of namespaces that keep their revision. Absent if there are none. */
+  readonly movingSettings?: readonly string[];
   readonly bound: PromisedBound;
   /** The latest end of the upgrade, in milliseconds of Unix time. It has no meaning if no namespace gets another revision. */
   readonly doneByMs: number;
@@ -103,6 +107,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
     stuck,
     shadowed,
     relabels,
+    ...withoutUndefined({ movingSettings: movingSettings(from?.fleet, to.fleet) }),
     bound,
     doneByMs: Math.min(nowMs + bound.totalMs, latestDateMs),
     nativeSidecars: getsNativeSidecars({ moves, buckets }, to.fleet),

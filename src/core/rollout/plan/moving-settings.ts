@@ -1,0 +1,37 @@
+// The settings of fairway.yml whose edit can move pods, although each namespace keeps its revision.
+import { type Fleet, remutateAfterMs } from '../fleet/index.ts';
+
+/** Their keys, sorted; undefined if there are none. */
+export function movingSettings(from: Fleet | undefined, to: Fleet): readonly string[] | undefined {
+  if (from === undefined) return undefined;
+  const keys = [
+    ...(labelsMore(from, to) ? ['admission.unlabelled'] : []),
+    ...(paceMs(to) < paceMs(from) ? ['mover.pace'] : []),
+    // The pace also limits remutateAfter, and has its own key.
+    ...(relabelsSooner({ ...from, mover: to.mover }, to) ? ['remutateAfter'] : []),
+  ];
+  return keys.length === 0 ? undefined : keys;
+}
+
+/** Whether a pattern with `label` is new, or an exception from one is gone. */
+function labelsMore(from: Fleet, to: Fleet): boolean {
+  const patterns = ({ unlabelled }: Fleet, wanted: string): ReadonlySet<string> =>
+    new Set(unlabelled.filter(({ action }) => action === wanted).map(({ pattern }) => pattern.text));
+  const labelled = patterns(to, 'label');
+  if (labelled.size === 0) return false;
+  return !labelled.isSubsetOf(patterns(from, 'label')) || !patterns(from, 'leave').isSubsetOf(patterns(to, 'leave'));
+}
+
+/** Only for comparisons. With `deadline`, the mover acts later than with any time. */
+function paceMs({ mover: { pace } }: Fleet): number {
+  if (pace === 'off') return Number.POSITIVE_INFINITY;
+  return pace === 'deadline' ? Number.MAX_SAFE_INTEGER : pace;
+}
+
+function relabelsSooner(from: Fleet, to: Fleet): boolean {
+  const isSooner = (bucket: string, revision: string): boolean =>
+    remutateAfterMs(to, bucket, revision) < remutateAfterMs(from, bucket, revision);
+  const buckets = ['', ...from.buckets.keys(), ...to.buckets.keys()];
+  const revisions = [...(to.revisions?.keys() ?? [])];
+  return buckets.some((bucket) => isSooner(bucket, '')) || revisions.some((revision) => isSooner('', revision));
+}
