@@ -194,15 +194,16 @@ test('status shows a hold with its end and reason, until it expires', async () =
   assert.equal((await status([hold, ...pods('1-25-2')], 5)).code, 0);
 });
 
+const gatewayOfCart = (name: string) => ({
+  apiVersion: 'gateway.networking.k8s.io/v1',
+  kind: 'Gateway',
+  metadata: { namespace: 'cart', name },
+  spec: { gatewayClassName: 'istio' },
+});
+
 test('status labels a Gateway before it changes the label of its namespace', async () => {
   const labels = { 'istio.io/rev': '1-24-5' };
-  const metadata = { namespace: 'cart', name: 'edge' };
-  const gateway = {
-    apiVersion: 'gateway.networking.k8s.io/v1',
-    kind: 'Gateway',
-    metadata,
-    spec: { gatewayClassName: 'istio' },
-  };
+  const gateway = gatewayOfCart('edge');
   const { stdout } = await status([namespace('cart', labels), pod('cart/a', 'Job/a', '1-24-5'), gateway], 1);
   assert.ok(
     stdout.includes('kubectl label -n cart gateways.gateway.networking.k8s.io edge istio.io/rev=1-24-5\n'),
@@ -228,13 +229,7 @@ test('--label-commands prints each command once, and no text that a tenant has w
 });
 
 test('--label-commands quotes names, which no API server has validated in a file', async () => {
-  const metadata = { namespace: 'cart', name: 'a;id' };
-  const gateway = {
-    apiVersion: 'gateway.networking.k8s.io/v1',
-    kind: 'Gateway',
-    metadata,
-    spec: { gatewayClassName: 'istio' },
-  };
+  const gateway = gatewayOfCart('a;id');
   const objects = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/a', 'Job/a', '1-24-5'), gateway];
   const { stdout } = await status(objects, 1, '--label-commands');
   assert.equal(stdout, "kubectl label -n cart gateways.gateway.networking.k8s.io 'a;id' istio.io/rev=1-24-5\n");
