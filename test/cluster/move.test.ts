@@ -40,11 +40,15 @@ const proxy = {
     { name: 'CA_ADDR', value: 'istiod-a-1:15012' },
     { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
     { name: 'OWN', valueFrom: { secretKeyRef: { name: 'own', key: 'a' } } },
+    { name: 'GOMAXPROCS', valueFrom: { resourceFieldRef: { resource: 'limits.cpu' } } },
+    { name: 'FIRST', value: 'a' },
+    { name: 'LAST', value: '$(FIRST)' },
   ],
   securityContext,
   volumeMounts: [
     { name: 'data', mountPath: '/var/lib/istio/data' },
     { name: 'podinfo', mountPath: '/etc/istio/pod', readOnly: true },
+    { name: 'certs', mountPath: '/var/run/secrets/workload-spiffe-credentials', readOnly: true },
     { name: 'token', mountPath: '/var/run/secrets/kubernetes.io/serviceaccount', readOnly: true },
   ],
 };
@@ -66,6 +70,7 @@ const podWith = (name: string, own: object = proxy, others: readonly object[] = 
     volumes: [
       { name: 'data', emptyDir: {} },
       { name: 'podinfo', emptyDir: {} },
+      { name: 'certs', emptyDir: {} },
       { name: 'token', emptyDir: {} },
       { name: 'host', hostPath: { path: '/' } },
     ],
@@ -78,6 +83,15 @@ const manyContainers = Array.from({ length: 20 }, (_, i) => ({
   image: 'example.test/app:1',
   env: Array.from({ length: 100 }, (_each, j) => ({ name: `V${j}`, value: 'x'.repeat(100) })),
 }));
+
+const withConfig = (value: string) => ({ name: 'PROXY_CONFIG', value });
+/** Of proxies without CA_ADDR. */
+const ownConfigs = [
+  '{}\n',
+  '{"discoveryAddress":"a:15012"}\n',
+  '{ "discoveryAddress": "a:15012", "statusPort": 15020, "concurrency": 2 }',
+  '{"tracing":{"zipkin":{"address":"$(HOST_IP):9411"}},"proxyAdminPort":15000,"proxyMetadata":{"A":"ä, b}"}}\n',
+];
 
 let admin: Connection | undefined;
 let mover: Connection;
@@ -98,6 +112,8 @@ before(async () => {
       addressType: 'IPv4',
     },
     podWith('privileged', { ...proxy, securityContext: { privileged: true } }),
+    podWith('env-from', { ...proxy, envFrom: [{ configMapRef: { name: 'a' } }] }),
+    ...ownConfigs.map((config, i) => podWith(`config-${i}`, { ...proxy, env: [withConfig(config)] })),
     podWith('large', proxy, manyContainers),
     { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web', namespace }, spec: service },
   );
@@ -172,6 +188,9 @@ test('the account can reach the ports of a pod', async () => {
 });
 
 const container = (changes: object, name = 'app') => ({ spec: { containers: [{ name, ...changes }] } });
+const withAddress = (address: string) => ({
+  metadata: { annotations: { 'sidecar.istio.io/discoveryAddress': address } },
+});
 const foreignImage = { name: 'istio-proxy', image: 'example.test/proxyv2-other:1' };
 const refusedChanges: readonly (readonly [what: string, path: string, body: object, message: RegExp])[] = [
   ['the image of the application', `${pods}/web`, container({ image: 'example.test/proxyv2:1' }), /pod's containers/],
@@ -185,6 +204,8 @@ const refusedChanges: readonly (readonly [what: string, path: string, body: obje
     { metadata: { annotations: { [startKey]: ',"a":1}' } } },
     /must be }/,
   ],
+  ['the control plane to a socket', `${pods}/web`, withAddress('unix:///a'), /must be HOST:PORT/],
+  ['the control plane to a CA without TLS', `${pods}/config-0`, withAddress('x.test:15010'), /must be HOST:PORT/],
   ['a finalizer', `${pods}/web`, { metadata: { finalizers: ['example.test/a'] } }, /pod's metadata/],
   ['the deadline of a pod', `${pods}/web`, { spec: { activeDeadlineSeconds: 1 } }, /pod's spec/],
   ['the selector of a Service', `${services}/web`, { spec: { selector: { app: 'other' } } }, /Service's spec/],
@@ -194,13 +215,15 @@ for (const [what, path, body, message] of refusedChanges)
   test(`the account cannot change ${what}`, async () => assertRefused(await patch(path, body), message));
 
 const secret = { name: 'A', valueFrom: { secretKeyRef: { name: 'other', key: 'a' } } };
-const withConfig = (value: string) => ({ name: 'PROXY_CONFIG', value });
 const refusedBridges: readonly (readonly [what: string, changes: object, message: RegExp])[] = [
   ['another name', { name: 'debugger' }, /name of an ephemeral/],
   ['a foreign image', { image: foreignImage.image }, /image of an ephemeral/],
   ['a command', { command: ['sh'] }, /only the fields/],
   ['the processes of the application', { targetContainerName: 'app' }, /only the fields/],
   ['privileged mode', { securityContext: { privileged: true } }, /must not be privileged/],
+  ['another file as its last message', { terminationMessagePath: '/etc/certs/key.pem' }, /termination message/],
+  ['its log as its last message', { terminationMessagePolicy: 'FallbackToLogsOnError' }, /termination message/],
+  ['fewer volumes', { volumeMounts: [] }, /mount all/],
   ['another user', { securityContext: { ...securityContext, runAsNonRoot: false, runAsUser: 0 } }, /the user/],
   [
     'a capability',
@@ -233,6 +256,57 @@ for (const [what, changes, message] of refusedBridges)
     const bridge = { ...bridgeFor(pod, pod), ...changes };
     assertRefused(await patch(`${pods}/web/ephemeralcontainers`, { spec: { ephemeralContainers: [bridge] } }), message);
   });
+
+const addBridge = (pod: string, bridge: object): Promise<ClusterResponse> =>
+  patch(`${pods}/${pod}/ephemeralcontainers?dryRun=All`, { spec: { ephemeralContainers: [bridge] } });
+
+for (const [i, config] of ownConfigs.entries())
+  test(`the account can add a bridge beside a proxy with the configuration ${config.trim()}`, async () => {
+    const pod = await readPod(`config-${i}`);
+    for (const injected of [pod, await readPod('web'), await readPod('config-0')]) {
+      const { status, body } = await addBridge(`config-${i}`, bridgeFor(pod, injected));
+      assert.equal(status, 200, JSON.stringify(body));
+    }
+  });
+
+/** Each row changes one text in the JSON of a bridge that is allowed. */
+const refusedEdits: readonly (readonly [what: string, pod: string, from: RegExp, to: string, message?: RegExp])[] = [
+  [
+    'YAML inside an address',
+    'config-0',
+    /\{\\"proxyAdminPort[^$]*/,
+    String.raw`{\"statusPort\":1\"discoveryAddress\":\", statusPort: 1, binaryPath: /bin/sh, z: z\"`,
+  ],
+  ['another variable', 'web', /"env":\[/, '$&{"name":"LD_PRELOAD","value":"/tmp/a.so"},'],
+  ['a CA without TLS', 'web', /"istiod-a-1:15012"/, '"x.test:15010"'],
+  ['another field', 'web', /,\\"concurrency/, String.raw`,\"binaryPath\":\"/bin/sh\"$&`],
+  ['joined fields', 'web', /,(\\"concurrency)/, '$1'],
+  ['a missing field', 'web', /,\\"concurrency[^$]*/, ''],
+  ['a changed value', 'config-3', /ä, b/, 'äb'],
+  ['a variable as its address', 'web', /istiod-a-1:15012\\/, '$(OWN).x.test:1\\'],
+  ['a control plane that is also its CA, without TLS', 'config-1', /a:15012/, 'x.test:15010'],
+  ['a CA that public roots verify', 'web', /"istiod-a-1:15012"/, '"googleapis.com.x.test:443"'],
+  ['a missing reference', 'web', /\{"name":"OWN".*?\}\}\},/, ''],
+  ['another order of variables', 'web', /(\{"name":"FIRST".*?\}),(.*?\})/, '$2,$1'],
+  [
+    'a read-only volume for its own files',
+    'web',
+    /"volumeMounts":\[/,
+    '$&{"name":"certs","mountPath":"/etc/istio/proxy"},',
+    /mount only/,
+  ],
+];
+for (const [what, name, from, to, message = /args and env/] of refusedEdits)
+  test(`the account cannot add a bridge with ${what}`, async () => {
+    const pod = await readPod(name);
+    const edited = JSON.stringify(bridgeFor(pod, pod)).replace(from, to);
+    assertRefused(await addBridge(name, JSON.parse(edited) as object), message);
+  });
+
+test('the account cannot add a bridge beside a proxy with envFrom', async () => {
+  const pod = await readPod('env-from');
+  assertRefused(await addBridge('env-from', bridgeFor(pod, pod)), /args and env/);
+});
 
 test('the account cannot add a bridge beside a privileged proxy', async () => {
   const pod = await readPod('privileged');

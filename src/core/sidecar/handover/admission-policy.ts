@@ -9,7 +9,7 @@ import {
 } from '../../std/account-policy.ts';
 import { revisionKey } from '../../workload/index.ts';
 import { apiTokenPath, sparePaths, startKey, startValue, writtenPaths } from './bridge.ts';
-import { hasSameEnvironment } from './bridge-environment.ts';
+import { hasSameEnvironment, isControlPlane } from './bridge-environment.ts';
 import { bridgePrefix, proxyName } from './pod.ts';
 import { publishedAtKey } from './publication.ts';
 import { addressKey, recordKey } from './record.ts';
@@ -85,7 +85,10 @@ const isUnprivileged = [
   `!${security}.?allowPrivilegeEscalation.orValue(true)`,
   `${security}.?capabilities.?add.orValue([]).size() == 0`,
 ].join(' && ');
-const dataMount = `o.mountPath in ${JSON.stringify(sparePaths)} && o.name == m.name && m.mountPath in ${JSON.stringify(writtenPaths)}`;
+const dataMount = [
+  `o.mountPath in ${JSON.stringify(sparePaths)} && o.name == m.name && m.mountPath in ${JSON.stringify(writtenPaths)}`,
+  '!o.?readOnly.orValue(false) && m.?mountPropagation.orValue("None") == "None"',
+].join(' && ');
 const isMountedByProxy = `m.mountPath != "${apiTokenPath}" && p.?volumeMounts.orValue([]).exists(o, o == m || ${dataMount})`;
 
 function bridgeRules(isAllowedImage: string): PolicyRules {
@@ -96,6 +99,10 @@ function bridgeRules(isAllowedImage: string): PolicyRules {
     'the image of an ephemeral container must be one of --image': onBridges(isAllowedImage),
     [`an ephemeral container may have only the fields ${bridgeFields.join(', ')}`]: onBridges(
       `c.all(k, k in ${JSON.stringify(bridgeFields)})`,
+    ),
+    // The kubelet mounts a file at this path, and copies that file or the log to the pod's status, which the account can read.
+    'an ephemeral container must have the default termination message': onBridges(
+      'c.terminationMessagePath == "/dev/termination-log" && c.terminationMessagePolicy == "File"',
     ),
   };
 }
@@ -110,10 +117,17 @@ function bridgeRights(): PolicyRules {
     [`an ephemeral container may mount only volumes of ${proxyName}, with the same rights`]: onBridgesAndProxy(
       `c.?volumeMounts.orValue([]).all(m, ${isMountedByProxy})`,
     ),
+    // Without a volume, an agent would use other settings or root certificates.
+    [`an ephemeral container must mount all paths of ${proxyName}, except for the token for the API server`]:
+      onBridgesAndProxy(
+        `p.?volumeMounts.orValue([]).all(o, o.mountPath == "${apiTokenPath}" || c.?volumeMounts.orValue([]).exists(m, m.mountPath == o.mountPath))`,
+      ),
     [`an ephemeral container must have the args and env of ${proxyName}, except for its ports and control plane`]:
       onBridgesAndProxy(hasSameEnvironment),
   };
 }
+
+const address = (pod: string): string => `variables.${pod}.metadata.?annotations[?"${addressKey}"]`;
 
 /** The API server itself does not let containers be added to a pod, or removed. */
 function podRules(isAllowedImage: string, otherKeys: MetadataKeys): PolicyRules {
@@ -129,6 +143,9 @@ function podRules(isAllowedImage: string, otherKeys: MetadataKeys): PolicyRules 
     // It becomes a part of the bridge's configuration.
     [`the annotation ${startKey} must be ${startValue}`]: onPod(
       `variables.after.metadata.?annotations[?"${startKey}"].orValue("${startValue}") == "${startValue}"`,
+    ),
+    [`the annotation ${addressKey} must be HOST:PORT, and must not lead to a CA without the mesh's TLS`]: onPod(
+      `!${address('after')}.hasValue() || ${address('after')} == ${address('before')} || variables.proxies.exists(p, ${isControlPlane(`${address('after')}.value()`)})`,
     ),
     [`of a pod's spec, only the image of ${proxyName} may change`]: onPod(
       isFieldSame('spec', ['containers', 'initContainers']),

@@ -30,7 +30,7 @@ export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spi
 /** The token for the API server, which a proxy does not need. */
 export const apiTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** The fields of PROXY_CONFIG that a bridge sets. */
+/** The fields of PROXY_CONFIG that a bridge sets, as regular expressions for JavaScript and CEL. */
 export const configFields = {
   discoveryAddress: '"discoveryAddress": *"[^"]*"',
   proxyAdminPort: '"proxyAdminPort": *[0-9]+',
@@ -118,7 +118,7 @@ function variableFor(variable: Variable, { own, wanted, ports }: Proxies): Varia
   return limit === undefined ? undefined : { name, value: limit };
 }
 
-/** Injectors write JSON. Only the text of these fields changes, so that the policy can compare the rest. */
+/** Injectors write JSON. The policy requires these fields in this order and spelling, and then the rest of the text unchanged. */
 function configWith(own: string, wanted: string, ports: BridgePorts): string {
   const rest = Object.values(configFields).reduce(
     (text, field) => text.replace(new RegExp(`${field},?`), ''),
@@ -126,7 +126,7 @@ function configWith(own: string, wanted: string, ports: BridgePorts): string {
   );
   const [address] = new RegExp(configFields.discoveryAddress).exec(wanted) ?? [];
   const fields = [
-    address,
+    address?.replace(/: +/, ':'),
     `"proxyAdminPort":${ports.admin}`,
     `"statusPort":${ports.status}`,
     rest.replace(/,\s*$/, ''),
