@@ -11,7 +11,6 @@ import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
  */
 export function asNewPod(pod: Pod, revision: string | undefined): object {
   const { generateName, name, labels = {}, annotations = {}, ownerReferences = [] } = pod.metadata;
-  const { nodeName: _nodeName, ephemeralContainers: _ephemeralContainers, ...spec } = pod.spec;
   const from = recordOf(pod)?.from;
   const label = revision ?? (from === undefined ? labels[revisionKey] : from.label);
   const original = { ...annotations, [addressKey]: from === undefined ? annotations[addressKey] : from.address };
@@ -25,11 +24,21 @@ export function asNewPod(pod: Pod, revision: string | undefined): object {
       annotations: { ...original, [recordKey]: revision === undefined ? undefined : '{}', ...unanswered(annotations) },
       ownerReferences: ownerReferences.map((owner) => ({ ...owner, blockOwnerDeletion: false })),
     },
-    spec,
+    spec: withoutResolved(pod.spec),
   };
 }
 
 /**
+/** Kubernetes sets these fields. It rejects a new pod whose values differ from those of its PriorityClass or RuntimeClass, which may have changed. */
+const resolvedFields = ['nodeName', 'ephemeralContainers', 'priority', 'preemptionPolicy', 'overhead'];
+/** The API server has merged these into the selectors of affinities and topology spreads. It rejects a key that is in both places. */
+const mergedFields = ['matchLabelKeys', 'mismatchLabelKeys'];
+
+function withoutResolved(spec: Pod['spec']): unknown {
+  const kept = Object.fromEntries(Object.entries(spec).filter(([key]) => !resolvedFields.includes(key)));
+  return JSON.parse(JSON.stringify(kept, (key, value: unknown) => (mergedFields.includes(key) ? undefined : value)));
+}
+
  * Whether the image that the pod was created with comes from the repository of its present proxy. Who may write annotations must not choose any
  * other image.
  */

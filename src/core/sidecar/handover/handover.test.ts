@@ -104,6 +104,23 @@ test('a moved pod has the revision of its proxy, and remembers what the injector
   assert.deepEqual({ ...back.metadata.annotations, ...temporary }, { ...old.metadata.annotations, ...temporary });
 });
 
+test('a dry run leaves out what the API server has resolved, and would reject in a new pod', () => {
+  const labelSelector = { matchExpressions: [{ key: 'hash', operator: 'In', values: ['1'] }] };
+  const specWith = (keys: object) => ({
+    ...old.spec,
+    topologySpreadConstraints: [{ labelSelector, ...keys }],
+    affinity: {
+      podAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [{ podAffinityTerm: { labelSelector, ...keys } }],
+      },
+      podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector, ...keys }] },
+    },
+  });
+  const fromClasses = { priority: 0, preemptionPolicy: 'Never', overhead: { cpu: '1' } };
+  const spec = { ...specWith({ matchLabelKeys: ['hash'], mismatchLabelKeys: ['team'] }), ...fromClasses };
+  assert.deepEqual((asNewPod({ ...old, spec }, '1-26-0') as Pod).spec, specWith({}));
+});
+
 test('a dry run without a revision creates the pod as its owner would', () => {
   const { metadata } = asNewPod(moved(old, destination), undefined) as Pod;
   assert.deepEqual(metadata.labels, old.metadata.labels);
