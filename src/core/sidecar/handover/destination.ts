@@ -2,6 +2,7 @@
 import { readYaml, YamlError } from '../../formats/yaml/index.ts';
 import { asObject, type JsonObject, parseObject, textAt } from '../../std/json.ts';
 import { injectedRevision, injectionStatusKey, revisionKey } from '../../workload/index.ts';
+import { proxyDefaults } from '../mesh/index.ts';
 import { type Container, type Pod, proxyName, proxyOf, variableOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
 
@@ -28,7 +29,6 @@ export function asNewPod(pod: Pod, revision: string | undefined): object {
   };
 }
 
-/**
 /** Kubernetes sets these fields. It rejects a new pod whose values differ from those of its PriorityClass or RuntimeClass, which may have changed. */
 const resolvedFields = ['nodeName', 'ephemeralContainers', 'priority', 'preemptionPolicy', 'overhead'];
 /** The API server has merged these into the selectors of affinities and topology spreads. It rejects a key that is in both places. */
@@ -39,6 +39,7 @@ function withoutResolved(spec: Pod['spec']): unknown {
   return JSON.parse(JSON.stringify(kept, (key, value: unknown) => (mergedFields.includes(key) ? undefined : value)));
 }
 
+/**
  * Whether the image that the pod was created with comes from the repository of its present proxy. Who may write annotations must not choose any
  * other image.
  */
@@ -73,8 +74,10 @@ function unanswered(annotations: Readonly<Record<string, string>>): Readonly<Rec
 /** Undefined if no injector added a proxy. */
 export function destinationOf(injected: Pod): Destination | undefined {
   const [revision, proxy] = [injectedRevision(injected.metadata), proxyOf(injected)];
-  const address = textAt(configOf(proxy), 'discoveryAddress');
-  if (revision === undefined || revision === noInjector) return undefined;
+  if (revision === undefined || revision === noInjector || variableOf(proxy, 'PROXY_CONFIG') === undefined)
+    return undefined;
+  // Injectors leave out defaults, such as the address of the revision `default`.
+  const address = textAt({ ...proxyDefaults, ...configOf(proxy) }, 'discoveryAddress');
   if (proxy?.image === undefined || address === undefined) return undefined;
   return { revision, image: proxy.image, address };
 }

@@ -126,6 +126,14 @@ test('a dry run without a revision creates the pod as its owner would', () => {
   assert.deepEqual(metadata.labels, old.metadata.labels);
 });
 
+test('the revision default is a destination, although injectors leave out its address', () => {
+  const withEnv = (env: NonNullable<Container['env']>): Pod =>
+    injectedPod('default', { spec: { initContainers: [], containers: [{ name: 'istio-proxy', image: 'a', env }] } });
+  const to = destinationOf(withEnv([{ name: 'PROXY_CONFIG', value: '{}\n' }]));
+  assert.deepEqual(to, { revision: 'default', image: 'a', address: 'istiod.istio-system.svc:15012' });
+  assert.equal(destinationOf(withEnv([])), undefined);
+});
+
 test('a proxy with other interception rules or another trust domain cannot take over', () => {
   const [, proxy] = next.spec.initContainers ?? [];
   assert.ok(proxy);
