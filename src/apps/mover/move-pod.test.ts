@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stepKey } from '../../core/sidecar/handover/index.ts';
+import { type Step, stepKey } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
@@ -34,6 +34,19 @@ test('a bridge that reports another control plane ends the move, and is not star
   assert.deepEqual(result, { kind: 'failed', open: [ownAdminPort], bridges: 1 });
 });
 
+test('the way back from a move that was killed before the old proxy closed restores the pod’s metadata', async () => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  const before = pod.metadata;
+  const kill = (): void => assert.ok(context.nowMs() < 5000);
+  await assert.rejects(movePod(context, pod.move, kill));
+  const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
+  const steps: Step[] = [];
+  const outcome = await movePod(context, { ...pod.move, destination }, (step) => steps.push(step));
+  assert.deepEqual([outcome, pod.open, pod.metadata], [{ kind: 'done', canGoBack: false }, [ownAdminPort], before]);
+  assert.ok(steps.every(({ kind }) => kind !== 'restart'));
+});
+
 test('a single request that fails does not end a drain', async () => {
   for (const failsMs of [1000, 5000, 12_000]) {
     const isCut = (port: number, nowMs: number): boolean => port === ownAdminPort && nowMs === failsMs;
@@ -51,7 +64,7 @@ test('the pod’s own proxy stays open if the bridge is gone while the status st
   await assert.rejects(movePod(pod.context(), pod.move, (step) => steps.add(stepKey(step))));
   assert.deepEqual(
     ['drain istio-proxy', 'close istio-proxy', 'restart'].filter((step) => steps.has(step)),
-    ['drain istio-proxy'],
+    [],
   );
 });
 

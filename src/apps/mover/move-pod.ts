@@ -5,6 +5,7 @@ import {
   type Destination,
   drainedMetadata,
   endOfBridge,
+  finishedMetadata,
   type HandoverFacts,
   type HandoverPolicy,
   isOriginal,
@@ -16,7 +17,6 @@ import {
   presentMetadata,
   proxyName,
   proxyOf,
-  recordKey,
   recordOf,
   restartedMetadata,
   type Step,
@@ -119,7 +119,7 @@ class Handover {
     }
     const hasSettled = own.isNew && own.readyMs >= clock.policy.settleMs && isPodReady(pod);
     if (hasSettled) await this.#context.gate.leave(this.#move.name);
-    if (step.kind === 'done') return { kind: 'done', canGoBack: !(await this.#forgetIfBack(pod)) };
+    if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
   }
 
@@ -184,12 +184,11 @@ class Handover {
     if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
   }
 
-  /** A pod that is back on its first revision and image needs no record. Returns whether it is. */
-  async #forgetIfBack(pod: Pod): Promise<boolean> {
-    const record = recordOf(pod);
-    const isBack = record === undefined || isOriginal(record, record);
-    if (record !== undefined && isBack) await this.#pod.patch({ metadata: { annotations: { [recordKey]: null } } });
-    return isBack;
+  /** Returns whether the pod can go back. */
+  async #finish(pod: Pod): Promise<boolean> {
+    const metadata = finishedMetadata(pod, this.#move.destination);
+    if (metadata !== undefined) await this.#pod.patch({ metadata });
+    return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
   }
 }
 

@@ -59,6 +59,10 @@ export class SimulatedPod {
     return this.#statuses.bridges.length;
   }
 
+  get metadata(): Pod['metadata'] {
+    return this.#object.metadata;
+  }
+
   get move(): PodMove {
     const destination = { revision: 'new', image: 'proxyv2:new', address: 'istiod-new:15012' };
     return { namespace: 'shop', name: this.#object.metadata.name, destination, injected: injectedPod('new') };

@@ -44,6 +44,7 @@ export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './
 export {
   type Destination,
   drainedMetadata,
+  finishedMetadata,
   hasLostBridge,
   isDrained,
   isGoingBack,

@@ -7,8 +7,8 @@ import { type Pod, podWithOldProxy, simulateHandover, startMs } from './testing/
 
 const complete = [
   'start-bridge',
-  'drain istio-proxy',
   'close istio-proxy',
+  'drain istio-proxy',
   'restart',
   'close fairway-proxy-1',
   'drain fairway-proxy-1',
@@ -31,8 +31,9 @@ test('a pod that already has the new proxy needs no step', () => {
 test('a new proxy that does not get ready, or that ends, leaves the old one in service', () => {
   for (const faults of [{ neverReady: true }, { bridgeDiesAtMs: startMs + 9000 }]) {
     const pod = podWithOldProxy();
-    const { last } = simulateHandover(pod, usualPolicy, faults);
+    const { last, steps } = simulateHandover(pod, usualPolicy, faults);
     assert.equal(last.kind, 'failed');
+    assert.deepEqual(steps, ['start-bridge', 'failed']);
     assert.deepEqual([pod.own.isOpen, pod.own.isNew], [true, false]);
   }
 });
@@ -97,8 +98,9 @@ test('whenever the bridge ends, the pod has a proxy that accepts connections at 
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 60_000 }), fc.integer({ min: 0, max: 1 }), (bridgeDiesAtMs, active) => {
       const pod = podWithOldProxy();
-      simulateHandover(pod, usualPolicy, { bridgeDiesAtMs, active });
+      const { steps } = simulateHandover(pod, usualPolicy, { bridgeDiesAtMs, active });
       assert.ok(serves(pod));
+      assert.ok(!steps.includes('drain istio-proxy') || steps.includes('restart') || steps.includes('recover'));
     }),
   );
 });

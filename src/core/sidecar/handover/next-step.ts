@@ -1,6 +1,6 @@
 // Decides the next step of a handover from what is observed in the pod, so that a later call can continue it.
 //
-//   the pod's own proxy    serves ─────────▶ drains ──▶ closed ──▶ restarts ──▶ serves (new)
+//   the pod's own proxy    serves ─────────▶ closed ──▶ drains ──▶ restarts ──▶ serves (new)
 //   the bridge             starts ──▶ serves ─────────────────────────────────▶ closed ──▶ drains ──▶ ends
 //
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
@@ -101,10 +101,9 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   return awaitProof(own, bridge, clock) ?? retire(own, clock) ?? retireAll(others, clock) ?? { kind: 'restart' };
 }
 
-/** The old proxy asks its clients to reconnect, but accepts connections until the bridge has run for some time. */
-function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { began, policy }: Clock): Step | undefined {
+/** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */
+function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { policy }: Clock): Step | undefined {
   if (!own.isReady || !own.isOpen || bridge.readyMs >= policy.proofMs) return undefined;
-  if (!began.has(`drain ${own.name}`)) return { kind: 'drain', proxy: own.name };
   return { kind: 'wait', until: `the new proxy has run for ${policy.proofMs / 1000} s` };
 }
 

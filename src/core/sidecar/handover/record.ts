@@ -105,6 +105,19 @@ export function movedMetadata(pod: Pod, { revision, image, address }: Destinatio
   };
 }
 
+/**
+ * What has to change at the end of a handover; undefined if nothing. A pod that is back on its first proxy needs no record. If the pod had the
+ * destination's proxy all the time, its metadata still names that of an interrupted call.
+ */
+export function finishedMetadata(pod: Pod, destination: Destination): Metadata | undefined {
+  const record = recordOf(pod);
+  if (record === undefined) return undefined;
+  const isBack = isOriginal(record, destination);
+  if (!isBack && record.revision === destination.revision && record.image === destination.image) return undefined;
+  const { labels, annotations } = movedMetadata(pod, destination);
+  return { labels, annotations: { ...annotations, [startKey]: null, ...(isBack ? { [recordKey]: null } : {}) } };
+}
+
 function textIn<K extends string>(
   map: Readonly<Record<string, string>>,
   key: string,
