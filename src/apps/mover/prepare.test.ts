@@ -31,9 +31,11 @@ interface Wanted {
   readonly tag?: string;
   /** Undefined: the namespace cannot be read. */
   readonly namespaceLabels?: object | undefined;
+  /** The objects of the namespace, by their plural. */
+  readonly lists?: Readonly<Record<string, readonly object[]>>;
 }
 
-async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, ...wanted }: Wanted) {
+async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists = {}, ...wanted }: Wanted) {
   const send = ({ method, path, body }: ClusterRequest) => {
     if (path === '/api/v1/namespaces/shop')
       return Promise.resolve({ status: namespaceLabels ? 200 : 403, body: { metadata: { labels: namespaceLabels } } });
@@ -41,7 +43,8 @@ async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, ...wa
       const items = [{ metadata: { labels: { 'istio.io/rev': revision } } }];
       return Promise.resolve({ status: 200, body: { items } });
     }
-    if (method !== 'POST') return Promise.resolve({ status: 200, body: {} });
+    if (method !== 'POST')
+      return Promise.resolve({ status: 200, body: { items: lists[path.split('/').at(-1) ?? ''] } });
     const { labels: asked } = (body as Pod).metadata;
     if (tag !== undefined && asked?.['istio.io/rev'] !== tag) return Promise.resolve({ status: 200, body });
     const created = injectedPod(revision);
@@ -206,3 +209,14 @@ for (const [what, spec, expected] of [
     assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
     assert.match(prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join(), expected);
   });
+
+test('it is known before the move that the bridge stays in the only pod of a ServiceEntry', async () => {
+  const serviceentries = [{ metadata: { name: 'details' }, spec: { workloadSelector: { labels: { app: 'web' } } } }];
+  const warningsWith = async (...pods: readonly Pod[]): Promise<string> => {
+    const prepared = await prepare(old, 'b-2', { isBack: false, lists: { serviceentries, pods } });
+    assert.ok(prepared.kind === 'moves');
+    return prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join();
+  };
+  assert.match(await warningsWith(old), /^bridge-stays: .*ServiceEntry details/);
+  assert.equal(await warningsWith(old, { ...old, metadata: { ...old.metadata, name: 'other' } }), '');
+});

@@ -35,6 +35,7 @@ import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-pod.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
 import { patchAt } from './pod-client.ts';
+import { readEntryObstacle } from './service-entries.ts';
 
 export type Prepared =
   | {
@@ -139,7 +140,9 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned =
     pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
-  const warnings = [...lost, ...undone, ...pinned, ...stayingBridge(pod, { namespace, image: destination.image })];
+  const obstacle = await readEntryObstacle(cluster, namespace, pod);
+  const staying = stayingBridge(pod, { namespace, image: destination.image }, obstacle);
+  const warnings = [...lost, ...undone, ...pinned, ...staying];
   return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
 }
 

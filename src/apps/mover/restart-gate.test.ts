@@ -119,6 +119,40 @@ test('a restart that begins long after the Service has published the pod delays 
   assert.deepEqual(sent, [{ metadata, spec: { publishNotReadyAddresses: true } }]);
 });
 
+const entry = { metadata: { name: 'details' }, spec: { workloadSelector: { labels: { app: 'web' } } } };
+const ownerReferences = [{ kind: 'ReplicaSet', name: 'web-abc', controller: true }];
+const replica = (name: string, more: object = {}, of = pod): Pod => ({
+  ...of,
+  metadata: { ...pod.metadata, name, ...more },
+});
+for (const [what, entries, pods, expected] of [
+  ['two pods of a ServiceEntry', [entry], [pod, replica('web-2')], ['now', 'later']],
+  ['the only pod of a ServiceEntry', [entry], [pod], ['never']],
+  ['a pod of a ServiceEntry beside an unready one', [entry], [pod, replica('web-2', {}, unready)], ['later', 'now']],
+  [
+    'a subset of a ServiceEntry',
+    [entry],
+    [replica('web-2', { labels: { app: 'web', v: '2' } }), pod],
+    ['never', 'now'],
+  ],
+  ['pods beside a ServiceEntry without a selector', [{ ...entry, spec: {} }], [pod, replica('web-2')], ['now', 'now']],
+  ['a pod without the right to list ServiceEntries', undefined, [pod], ['now']],
+  ['replicas without a Service', [], ['a', 'b'].map((name) => replica(name, { ownerReferences })), ['now', 'later']],
+] as const)
+  test(`the proxies of ${what} may restart: ${expected.join(', ')}`, async () => {
+    const send = ({ method, path }: ClusterRequest) => {
+      assert.equal(method, 'GET');
+      const items = { pods, services: [], serviceentries: entries }[path.split('/').at(-1) ?? ''];
+      return Promise.resolve({ status: items === undefined ? 403 : 200, body: { items } });
+    };
+    const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
+    const permissions = await Promise.all(pods.map((each) => gate.enter(each)));
+    assert.deepEqual(
+      permissions.map(({ kind }) => kind),
+      expected,
+    );
+  });
+
 test('no Service publishes a pod that was not ready before', async () => {
   const send = ({ method, path }: ClusterRequest) => {
     assert.equal(method, 'GET');

@@ -22,6 +22,7 @@ import type { Cluster } from '../../ports/cluster.ts';
 import { type EndpointSlice, isServingIn } from './endpoints.ts';
 import { listAt } from './list-at.ts';
 import { patchAt, sendTo } from './pod-client.ts';
+import { readEntries } from './service-entries.ts';
 
 export type Permission =
   | { readonly kind: 'now' }
@@ -70,8 +71,14 @@ export class RestartGate {
     if (blocked !== undefined && this.#restarting.has(blocked.busy)) return blocked;
     const obstacle = restartObstacle(pod, this.#nowMs());
     if (obstacle !== undefined) return { kind: 'never', because: obstacle };
-    const [pods, services] = await Promise.all([this.#list<Pod>('pods'), this.#list<Service>('services')]);
-    const permission = restartPermission(pod, { pods, services, restarting: this.#restarting, nowMs: this.#nowMs() });
+    const [pods, services, entries] = await Promise.all([
+      this.#list<Pod>('pods'),
+      this.#list<Service>('services'),
+      readEntries(this.#cluster, this.#namespace),
+    ]);
+    const state = { pods, services, entries, restarting: this.#restarting, nowMs: this.#nowMs() };
+    const permission = restartPermission(pod, state);
+    if (permission.kind === 'never') return permission;
     if (permission.kind === 'alone') return await this.#waitForOther(name, permission);
     if (permission.kind === 'publish') return await this.#publish(name, permission.services);
     if (permission.kind === 'later') {
@@ -93,7 +100,7 @@ export class RestartGate {
     const sinceMs = this.#waiting.get(pod) ?? this.#nowMs();
     this.#waiting.set(pod, sinceMs);
     if (this.#nowMs() - sinceMs < otherMs) return { kind: 'later', until: `${other} has started or ended` };
-    const because = `no other pod of Service ${service} can take its requests, and ${other} is still starting, ending or moving`;
+    const because = `no other pod of ${service} can take its requests, and ${other} is still starting, ending or moving`;
     return { kind: 'blocked', because };
   }
 

@@ -2,7 +2,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { controllerKey } from '../../workload/index.ts';
 import { bridgePrefix, type Pod } from './pod.ts';
-import { lastingObstacle } from './restart.ts';
+import { lastingObstacle } from './restart-obstacle.ts';
 
 interface Spec {
   readonly ephemeralContainers?: readonly { readonly name: string }[] | undefined;
@@ -24,12 +24,13 @@ export function bridgeRisks({ ephemeralContainers = [] }: Spec): readonly Proble
   ];
 }
 
-/** A warning if the bridge will stay after a move to this image. */
+/** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
 export function stayingBridge(
   pod: Pod,
   { namespace, image }: { readonly namespace: string; readonly image: string },
+  obstacle?: string,
 ): readonly Problem[] {
-  const because = lastingObstacle(pod, image);
+  const because = lastingObstacle(pod, image) ?? obstacle;
   if (because === undefined) return [];
   return [
     {

@@ -8,7 +8,8 @@ import { controlPlaneOf, readTraffic } from './envoy-facts.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
 import { bridgeRefusal, podRefusal } from './refusal.ts';
-import { publishedForKey, restartObstacle, restartPermission, type Service } from './restart.ts';
+import { publishedForKey, restartPermission, type Service } from './restart.ts';
+import { restartObstacle } from './restart-obstacle.ts';
 import { injectedPod } from './testing/pod.ts';
 
 const old = injectedPod('1-25-2');

@@ -58,11 +58,13 @@ export {
 } from './record.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
 export {
+  entriesOf,
   publishedForKey,
   type RestartPermission,
   restartedMetadata,
-  restartObstacle,
   restartPermission,
   type Service,
+  type ServiceEntry,
   servicesOf,
 } from './restart.ts';
+export { restartObstacle } from './restart-obstacle.ts';

@@ -1,19 +1,8 @@
 // Whether the pod's own proxy may restart while a bridge serves the pod. The pod is not ready for about a second then.
 
-import { parseTimestamp } from '../../std/rfc3339.ts';
-import { revisionKey, selects } from '../../workload/index.ts';
+import { controllerKey, type Labels, revisionKey, selects } from '../../workload/index.ts';
 import { startKey } from './bridge.ts';
-import {
-  type Container,
-  hasEnded,
-  isPodReady,
-  type Pod,
-  proxyListOf,
-  proxyName,
-  proxyOf,
-  proxyStatusOf,
-  variableOf,
-} from './pod.ts';
+import { hasEnded, isPodReady, type Pod } from './pod.ts';
 import { recordKey, recordOf } from './record.ts';
 
 /** Annotation of a Service whose `publishNotReadyAddresses` a move has set: the name of the pod. */
@@ -35,20 +24,32 @@ export interface Service {
   };
 }
 
+/** istiod sends requests only to the ready pods of its selector, and no setting changes that. */
+export interface ServiceEntry {
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly workloadSelector?: { readonly labels?: Labels } };
+}
+
 export type RestartPermission =
   | { readonly kind: 'now' }
   /** `busy` is a pod whose proxy restarts. */
   | { readonly kind: 'later'; readonly until: string; readonly busy: string }
-  /** No other pod can take the pod's requests, and its Service cannot publish it while `other` starts, ends or moves. */
+  /** No other pod can take the pod's requests, and `service` (kind and name) cannot publish it while `other` starts, ends or moves. */
   | { readonly kind: 'alone'; readonly service: string; readonly other: string }
+  | { readonly kind: 'never'; readonly because: string }
   /** First these Services have to publish the pod although it is not ready, because no other pod can take its requests. */
   | { readonly kind: 'publish'; readonly services: readonly Service[] };
 
 export function servicesOf(pod: Pod, services: readonly Service[]): readonly Service[] {
-  const { labels = {} } = pod.metadata;
-  return services.filter(({ spec: { selector = {} } = {} }) => {
-    return Object.keys(selector).length > 0 && selects({ matchLabels: selector }, labels);
-  });
+  return services.filter(({ spec }) => isSelected(pod, spec?.selector));
+}
+
+export function entriesOf(pod: Pod, entries: readonly ServiceEntry[]): readonly ServiceEntry[] {
+  return entries.filter(({ spec }) => isSelected(pod, spec?.workloadSelector?.labels));
+}
+
+function isSelected({ metadata: { labels = {} } }: Pod, selector: Labels = {}): boolean {
+  return Object.keys(selector).length > 0 && selects({ matchLabels: selector }, labels);
 }
 
 /** The most pods of a Service that are not ready because their proxies restart. One always may. */
@@ -58,36 +59,79 @@ interface NamespaceState {
   /** Those of the namespace. */
   readonly pods: readonly Pod[];
   readonly services: readonly Service[];
+  readonly entries?: readonly ServiceEntry[];
   /** The names of the pods whose proxies restart. */
   readonly restarting: ReadonlySet<string>;
   readonly nowMs: number;
 }
 
-/** Few pods of a Service restart their proxies at the same time. */
+/** Few pods of a Service or a ServiceEntry restart their proxies at the same time. */
 export function restartPermission(pod: Pod, state: NamespaceState): RestartPermission {
-  const permissions = servicesOf(pod, state.services).map((service) => permissionOf(service, pod, state));
-  const waiting = permissions.find(({ kind }) => kind === 'later' || kind === 'alone');
+  const { entries = [] } = state;
+  const permissions = [
+    ...servicesOf(pod, state.services).map((service) => permissionOf(service, pod, state)),
+    ...entriesOf(pod, entries).map((entry) => entryPermission(entry, pod, state)),
+  ];
+  if (permissions.length === 0) return replicaPermission(pod, state);
+  const waiting = permissions.find(({ kind }) => kind !== 'now' && kind !== 'publish');
   const services = permissions.flatMap((each) => (each.kind === 'publish' ? each.services : []));
   return waiting ?? (services.length === 0 ? { kind: 'now' } : { kind: 'publish', services });
 }
 
-function permissionOf(service: Service, pod: Pod, { pods, restarting, nowMs }: NamespaceState): RestartPermission {
+function entryPermission(entry: ServiceEntry, pod: Pod, state: NamespaceState): RestartPermission {
+  if (!isPodReady(pod)) return { kind: 'now' };
+  const others = othersOf(pod, state.pods).filter((each) => entriesOf(each, [entry]).length > 0);
+  const { later, hasSubstitute } = turnAmong(others, state, (each) => hasSameLabels(each, pod));
+  if (later !== undefined || hasSubstitute) return later ?? { kind: 'now' };
+  const other = others.find((each) => hasSameLabels(each, pod))?.metadata.name;
+  const service = `ServiceEntry ${entry.metadata.name}`;
+  if (other !== undefined) return { kind: 'alone', service, other };
+  return { kind: 'never', because: `no other pod can take its requests to ${service}` };
+}
+
+/** Other objects can send requests to the ready pods of a workload, for example an InferencePool. */
+function replicaPermission(pod: Pod, state: NamespaceState): RestartPermission {
+  const owner = controllerKey(pod.metadata);
+  if (owner === undefined || !isPodReady(pod)) return { kind: 'now' };
+  const others = othersOf(pod, state.pods).filter(({ metadata }) => controllerKey(metadata) === owner);
+  return turnAmong(others, state, () => true).later ?? { kind: 'now' };
+}
+
+function othersOf({ metadata }: Pod, pods: readonly Pod[]): readonly Pod[] {
+  return pods.filter((each) => each.metadata.name !== metadata.name && !hasEnded(each));
+}
+
+/** Whether one of the other pods can take the requests of a pod, and whether that has to wait for their restarts. */
+function turnAmong(
+  others: readonly Pod[],
+  { restarting, nowMs }: NamespaceState,
+  isSubstitute: (other: Pod) => boolean,
+): { readonly hasSubstitute: boolean; readonly later?: RestartPermission } {
+  const busy = others.filter((each) => restarting.has(each.metadata.name) || isRestarting(each, nowMs));
+  const serving = others.filter((each) => isServing(each) && !busy.includes(each));
+  const hasSubstitute = serving.some(isSubstitute);
+  const first = busy[0]?.metadata.name;
+  if (first === undefined || (hasSubstitute && busy.length < (serving.length + busy.length) * restartingShare))
+    return { hasSubstitute };
+  return { hasSubstitute, later: { kind: 'later', until: `the proxy of ${first} has restarted`, busy: first } };
+}
+
+function permissionOf(service: Service, pod: Pod, state: NamespaceState): RestartPermission {
   const { name } = pod.metadata;
   // The Service sends it no requests.
   if (!isPodReady(pod) && service.spec?.publishNotReadyAddresses !== true) return { kind: 'now' };
-  const others = pods.filter(
-    (each) => each.metadata.name !== name && !hasEnded(each) && servicesOf(each, [service]).length > 0,
-  );
-  const busy = others.filter((each) => restarting.has(each.metadata.name) || isRestarting(each, nowMs));
-  const serving = others.filter((each) => isServing(each) && !busy.includes(each));
-  const hasSubstitute = !hasLoadBalancer(pod, service) && serving.some((each) => getsSameRequests(each, pod, service));
-  const first = busy[0]?.metadata.name;
-  if (first !== undefined && (!hasSubstitute || busy.length >= (serving.length + busy.length) * restartingShare))
-    return { kind: 'later', until: `the proxy of ${first} has restarted`, busy: first };
+  const others = othersOf(pod, state.pods).filter((each) => servicesOf(each, [service]).length > 0);
+  const isSubstitute = (each: Pod): boolean => !hasLoadBalancer(pod, service) && getsSameRequests(each, pod, service);
+  const { later, hasSubstitute } = turnAmong(others, state, isSubstitute);
+  if (later !== undefined) return later;
   const isPublishing = service.spec?.publishNotReadyAddresses === true;
   const publishedFor = isPublishing ? service.metadata.annotations?.[publishedForKey] : undefined;
   if (hasSubstitute || (isPublishing && publishedFor === undefined)) return { kind: 'now' };
-  const waitFor = (other: string): RestartPermission => ({ kind: 'alone', service: service.metadata.name, other });
+  const waitFor = (other: string): RestartPermission => ({
+    kind: 'alone',
+    service: `Service ${service.metadata.name}`,
+    other,
+  });
   // A Service publishes all of its pods, so one that starts or ends would lose requests.
   const unready = others.find((each) => !isServing(each));
   if (unready !== undefined) return waitFor(unready.metadata.name);
@@ -123,6 +167,10 @@ function getsSameRequests(other: Pod, pod: Pod, { metadata, spec }: Service): bo
   if (pod.spec.subdomain === metadata.name) return false;
   const isLocal = spec?.internalTrafficPolicy === 'Local' || spec?.externalTrafficPolicy === 'Local';
   if (isLocal && other.spec.nodeName !== pod.spec.nodeName) return false;
+  return hasSameLabels(other, pod);
+}
+
+function hasSameLabels(other: Pod, pod: Pod): boolean {
   return Object.entries(pod.metadata.labels ?? {}).every(
     ([key, value]) => replicaKeys.includes(key) || other.metadata.labels?.[key] === value,
   );
@@ -139,51 +187,6 @@ function isRestarting(pod: Pod, nowMs: number): boolean {
 
 function isServing(pod: Pod): boolean {
   return isPodReady(pod) && pod.metadata.deletionTimestamp === undefined;
-}
-
-/** The kubelet waits longer before each restart within this time. */
-const backOffMs = 10 * 60_000;
-
-/** Why the pod's own proxy must not restart, so that the bridge has to stay; undefined if it may. */
-export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
-  const lasting = lastingObstacle(pod, recordOf(pod)?.image);
-  if (lasting !== undefined) return lasting;
-  const leftMs = Math.min(secondLastRestartMs(pod), nowMs) + backOffMs - nowMs;
-  // A pod whose proxy is in a crash loop is not ready anyway, so a delay does no harm.
-  if (leftMs > 0 && proxyStatusOf(pod)?.state?.waiting === undefined) {
-    const minutes = Math.ceil(leftMs / 60_000);
-    return `the kubelet would delay the third restart of the proxy within 10 minutes; run the command again in ${minutes} minutes`;
-  }
-  return undefined;
-}
-
-/** An obstacle to a restart with this image that lasts as long as the pod, and is known before the move. */
-export function lastingObstacle(pod: Pod, image: string | undefined): string | undefined {
-  const { restartPolicy = 'Always' } = pod.spec;
-  if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === image)
-    return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
-  const strict = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find(hasStrictProbe);
-  if (strict !== undefined)
-    return `the liveness probe of ${strict.name} passes through the proxy and can fail within ${restartSeconds} seconds, so the application could restart too`;
-  if (variableOf(proxyOf(pod), 'ISTIO_META_DNS_CAPTURE') === 'true')
-    return 'the proxy answers the DNS queries of the application, which would fail during its restart';
-  return undefined;
-}
-
-/** How long a proxy usually does not answer probes during its restart. */
-const restartSeconds = 5;
-
-/** The first of the failed probes can come at once. An `exec` probe runs in the container, and does not pass through the proxy. */
-function hasStrictProbe({ name, livenessProbe }: Container): boolean {
-  const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
-  return name !== proxyName && exec === undefined && (failureThreshold - 1) * periodSeconds < restartSeconds;
-}
-
-/** Reads the kubelet's status, because the record of a move lacks crashes and is deleted when the pod goes back. */
-function secondLastRestartMs(pod: Pod): number {
-  const { restartCount = 0, lastState } = proxyStatusOf(pod) ?? {};
-  const startedAt = restartCount < 2 ? undefined : lastState?.terminated?.startedAt;
-  return parseTimestamp(startedAt) ?? Number.NEGATIVE_INFINITY;
 }
 
 /** Records that a handover restarts the pod's own proxy now. */
