@@ -7,6 +7,7 @@ import {
   type Move,
   type MoveResult,
   type MoveRules,
+  markDraining,
   moverState,
   nextMoves,
   type Pending,
@@ -82,8 +83,11 @@ class Leader {
   async #run(move: Move, { fleet }: MoveRules): Promise<void> {
     const { log, nowMs } = this.#context;
     log.info(logFields(move), 'move begins');
+    const onDraining = (): void => {
+      if (this.#state !== undefined) this.#state.schedule = markDraining(this.#state.schedule, move);
+    };
     const result = await this.#mover
-      .move(move, fleet.mover.ways)
+      .move(move, { ...fleet.mover, onDraining })
       .catch((error: unknown): MoveResult => ({ kind: 'later', because: String(error) }));
     if (this.#state !== undefined) this.#state.schedule = endMove(this.#state.schedule, move, result, nowMs());
     await reportMove(this.#context, move, result);

@@ -1,7 +1,7 @@
 // Performs the moves of one leader, in place or by replacing pods.
 import { failureRemedy } from '../../../core/progress/index.ts';
 import { isUrgent, type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
-import type { Way } from '../../../core/rollout/fleet/index.ts';
+import type { FleetMover, Way } from '../../../core/rollout/fleet/index.ts';
 import {
   busyBecause,
   hasRunningBridge,
@@ -22,11 +22,16 @@ import { chooseWay, refused, type WayContext } from './choose-way.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'podHttp' | 'nowMs' | 'sleep'>;
 
+interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
+  /** Called repeatedly while the move waits for connections to end. */
+  readonly onDraining: () => void;
+}
+
 const gone: MoveResult = { kind: 'later', because: 'it has ended' };
 
 export class PodMover {
   readonly #context: PodMoverContext;
-  readonly #shared = { policy: usualPolicy, proven: new ProvenProxies(), starts: new StartLimit() };
+  readonly #shared = { proven: new ProvenProxies(), starts: new StartLimit() };
   /** For the namespaces in which pods are moving. */
   readonly #gates = new Map<string, { readonly gate: RestartGate; users: number }>();
 
@@ -35,35 +40,41 @@ export class PodMover {
   }
 
   /** @throws if the cluster does not answer; another call continues */
-  async move(move: Move, ways: readonly Way[]): Promise<MoveResult> {
+  async move(move: Move, options: MoveOptions): Promise<MoveResult> {
+    const { ways } = options;
     const { namespace, to } = move;
     const client = new PodClient(this.#context, { namespace, ...move.pod });
     const pod = await client.read();
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
     if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined);
-    if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move);
+    if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
-    if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move);
+    if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
     if (because !== undefined) return { kind: 'later', because };
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, to);
-    return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move) : choice;
+    return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : choice;
   }
 
   /** Finishes the move that the pod records, or takes it back. A move to a third revision has to wait for its turn. */
-  async #resume(client: PodClient, pod: Pod, { namespace, to: wanted }: Move): Promise<MoveResult> {
+  async #resume(
+    client: PodClient,
+    pod: Pod,
+    { namespace, to: wanted }: Move,
+    options: MoveOptions,
+  ): Promise<MoveResult> {
     const to = wanted === recordOf(pod)?.from.revision ? wanted : revisionName(proxyRevision(pod.metadata) ?? '');
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'], hasBegun: true });
-    if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move);
+    if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move, options);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
   }
 
-  async #inPlace(client: PodClient, move: PodMove): Promise<MoveResult> {
+  async #inPlace(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {
     await mark(client, 'moving');
-    const outcome = await this.#handOver(move);
+    const outcome = await this.#handOver(move, options);
     const after = await client.read();
     // A Job can end during a move. That is not a failure of the revision.
     if (after === undefined || isOver(after) || outcome.kind === 'gone') return gone;
@@ -72,13 +83,16 @@ export class PodMover {
     return failed('in-place', outcome.because);
   }
 
-  async #handOver(move: PodMove): Promise<Outcome> {
+  async #handOver(move: PodMove, { connectionsMs, onDraining }: MoveOptions): Promise<Outcome> {
     const { cluster, nowMs } = this.#context;
     const used = this.#gates.get(move.namespace) ?? { gate: new RestartGate(cluster, move.namespace, nowMs), users: 0 };
     this.#gates.set(move.namespace, used);
     try {
       if (used.users++ === 0) await used.gate.restoreAll();
-      return await movePod({ ...this.#context, ...this.#shared, gate: used.gate }, move, () => {});
+      const policy = { ...usualPolicy, connectionsMs };
+      return await movePod({ ...this.#context, ...this.#shared, policy, gate: used.gate }, move, (step) => {
+        if (step.kind === 'wait' && step.isForConnections === true) onDraining();
+      });
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
       throw error;

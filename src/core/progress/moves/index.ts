@@ -7,6 +7,7 @@ export {
   firstSchedule,
   forgetFailures,
   type MoveResult,
+  markDraining,
   moverState,
   nextMoves,
   passMs,

@@ -8,13 +8,17 @@ const fewestNamespaces = 25;
 /** A move that takes this long waits for connections, or does not end. */
 const slowMs = 120_000;
 
-export function hasRoom(move: Move, running: readonly Move[]): boolean {
+/** @param draining the uids of running pods that wait for connections */
+export function hasRoom(move: Move, running: readonly Move[], draining: ReadonlySet<string>): boolean {
   const { namespace, kind, name, pod, beganMs } = move;
   // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
   const counted = isUrgent(move) ? running.filter(isUrgent) : running;
   const isInNamespace = (each: Move): boolean => each.namespace === namespace;
+  // An upgrade waits, so that bridges never serve all pods of a workload, and their connections are not cut at the same time.
+  const mayOverlap = (each: Move): boolean =>
+    move.reason === 'crashed' || (isUrgent(move) && draining.has(each.pod.uid));
   const isSameWorkload = (each: Move): boolean =>
-    each.pod.uid === pod.uid || (each.name === name && each.kind === kind && move.reason !== 'crashed');
+    each.pod.uid === pod.uid || (each.name === name && each.kind === kind && !mayOverlap(each));
   const own = counted.filter(isInNamespace).length;
   if (own >= mostRunning / 2 || running.filter(isInNamespace).some(isSameWorkload)) return false;
   if (counted.length < mostRunning) return true;

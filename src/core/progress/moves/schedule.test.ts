@@ -18,6 +18,7 @@ import {
   type Move,
   type MoveResult,
   type MoveRules,
+  markDraining,
   moverState,
   nextMoves,
   PodIndex,
@@ -83,6 +84,11 @@ class Cluster {
     }
   }
 
+  /** All running moves wait for connections. */
+  drain(): void {
+    this.schedule = this.schedule.running.reduce(markDraining, this.schedule);
+  }
+
   /** Days from the start. */
   forecast(): readonly number[] {
     return forecastMoves(this.rules, this.schedule, this.pending, this.nowMs).map(
@@ -117,6 +123,35 @@ test('the pods of a workload move one after the other, and each pod without an o
   cluster.end(moved, cluster.schedule.running.slice(1));
   assert.deepEqual(cluster.pass(), []);
   cluster.end(moved);
+  assert.deepEqual(cluster.pass(), ['shop/a/1']);
+});
+
+for (const [what, namespace, from, to, expected] of [
+  ['an upgrade', 'shop', older, newer, ['0', '', '', '', '', '']],
+  ['a rollback', 'shop', newer, older, ['0', '', '1', '', '2', '']],
+  ['a hold', 'held', older, newer, ['0', '', '1', '', '2', '']],
+] as const)
+  for (const isWatchLate of [false, true])
+    test(`in ${what}, pods begin as [${expected}] while others wait for connections${isWatchLate ? ', with a late watch' : ''}`, () => {
+      const pods = [0, 1, 2].map((i) => `${namespace}/a/${i}`);
+      const cluster = new Cluster({}, pods, from);
+      cluster.wanted = to;
+      const begun = expected.map((_, i) => {
+        if (i % 2 === 0) cluster.drain();
+        const uids = cluster.pass();
+        if (!isWatchLate) for (const uid of uids) cluster.put(uid, to, { [moverKey]: 'moving' });
+        return uids.map((uid) => uid.at(-1)).join();
+      });
+      assert.deepEqual(begun, expected);
+      cluster.end(moved);
+      assert.equal(cluster.schedule.draining.size, 0);
+    });
+
+test('a new leader continues the moves of a workload that wait for connections at the same time', () => {
+  const cluster = new Cluster({}, []);
+  for (const pod of ['shop/a/0', 'shop/a/1']) cluster.put(pod, newer, { [moverKey]: 'moving' });
+  assert.deepEqual(cluster.pass(), ['shop/a/0']);
+  cluster.drain();
   assert.deepEqual(cluster.pass(), ['shop/a/1']);
 });
 

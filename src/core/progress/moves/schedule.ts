@@ -26,6 +26,8 @@ export interface Schedule {
   readonly waves: readonly Wave[];
   readonly stops: readonly Stop[];
   readonly running: readonly Move[];
+  /** The uids of the running pods that wait for connections to end. New connections already reach their new proxy. */
+  readonly draining: ReadonlySet<string>;
   /** Pods that were tried and are still pending, by `triedKey`. */
   readonly tried: ReadonlyMap<string, { readonly count: number; readonly againMs: number }>;
   /** The revisions to which a pod has moved. */
@@ -42,7 +44,7 @@ const backOff = { firstMs: 5000, longestMs: 3_600_000 };
 
 export function firstSchedule(saved: MoverState | undefined, nowMs: number): Schedule {
   const { waves = [], stops = [] } = saved ?? {};
-  return { waves, stops, running: [], tried: new Map(), proven: new Set(), spentUntilMs: nowMs };
+  return { waves, stops, running: [], draining: new Set(), tried: new Map(), proven: new Set(), spentUntilMs: nowMs };
 }
 
 export function nextMoves(
@@ -60,7 +62,7 @@ export function nextMoves(
   for (const move of candidates(rules, schedule, pending, nowMs)) {
     if (spentUntilMs + costMs > nowMs) break;
     const isFirstTry = !isUrgent(move) && !schedule.proven.has(move.to);
-    if (!hasRoom(move, running) || (isFirstTry && !mayFail(move, running, failures))) continue;
+    if (!hasRoom(move, running, schedule.draining) || (isFirstTry && !mayFail(move, running, failures))) continue;
     running.push(move);
     spentUntilMs += costMs;
   }
@@ -92,14 +94,16 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
 }
 
 /** One pod of each group that may move now, in the order of risk. */
-function candidates(rules: MoveRules, schedule: Schedule, pending: readonly Pending[], nowMs: number): readonly Move[] {
+function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[], nowMs: number): readonly Move[] {
+  const mayBegin = (uid: string): boolean => !schedule.draining.has(uid);
+  const pending = all.filter(({ pods }) => pods.keys().some(mayBegin));
   const beginMs = beginTimes(rules, schedule, pending, nowMs);
   const triedOf = (uid: string, of: Pending) => schedule.tried.get(triedKey(uid, of));
   const ranked = pending.flatMap((each) => {
     if (beginMs(each) > nowMs) return [];
     const [uid, name] =
-      each.pods.entries().find(([id]) => triedOf(id, each) === undefined) ??
-      each.pods.entries().find(([id]) => (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
+      each.pods.entries().find(([id]) => mayBegin(id) && triedOf(id, each) === undefined) ??
+      each.pods.entries().find(([id]) => mayBegin(id) && (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
       [];
     if (uid === undefined || name === undefined) return [];
     const rank = rankOf(each, triedOf(uid, each)?.count ?? 0, rules, schedule);
@@ -127,6 +131,10 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
   return (a[index] ?? 0) - (b[index] ?? 0);
 }
 
+export function markDraining(schedule: Schedule, { pod }: Move): Schedule {
+  return schedule.draining.has(pod.uid) ? schedule : { ...schedule, draining: new Set(schedule.draining).add(pod.uid) };
+}
+
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */
 export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
   const key = triedKey(move.pod.uid, move);
@@ -135,6 +143,7 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
   return {
     ...schedule,
     running: schedule.running.filter((each) => each !== move),
+    draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
     tried: new Map(schedule.tried).set(key, { count: count + 1, againMs }),
     proven: result.kind === 'moved' ? new Set(schedule.proven).add(move.to) : schedule.proven,
     stops: stopsAfter(schedule.stops, move, result),

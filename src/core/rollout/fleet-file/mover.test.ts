@@ -25,7 +25,19 @@ for (const [setting, time, expected] of times)
     assert.equal(mayBeginUpdates(fleet.value.mover, Date.parse(time)), expected);
   });
 
+for (const [setting, expected] of [
+  ['', 600_000],
+  ['waitForConnections: 30s', 30_000],
+  ['waitForConnections: 0', 0],
+] as const)
+  test(`with {${setting}}, the mover waits ${expected} ms for connections`, () => {
+    const fleet = parseFleet(`mover: {${setting}}`);
+    assert.ok(fleet.kind === 'valid');
+    assert.equal(fleet.value.mover.connectionsMs, expected);
+  });
+
 const mistakes = [
+  ['waitForConnections: 30', /expected a duration/],
   ['machines: {maxUnavailable: 0}', /from 1 on/],
   ['machines: {maxUnavailable: 0%}', /from 1 on/],
   ['windows: [{from: "9", to: "10:00"}]', /expected a time/],

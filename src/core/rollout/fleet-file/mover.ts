@@ -62,6 +62,9 @@ export const moverSchema = z.strictObject({
     .min(2)
     .optional()
     .describe('Most proxies that start in a cluster per minute. A move in place starts two. Default: 120.'),
+  waitForConnections: span
+    .optional()
+    .describe('How long connections that do not end, such as those to databases, keep a proxy. Default: 10m.'),
   windows: z.array(window).optional().describe('Times of the week at which updates may begin. Default: any.'),
   freezes: z.array(freeze).optional().describe('Periods in which no update begins.'),
   machines: machines.optional().describe('Limits for each group of virtual machines.'),
@@ -73,6 +76,7 @@ export function moverOf({
   pace = 'off',
   ways: allowed = [...defaultMover.ways],
   proxiesPerMinute = defaultMover.proxiesPerMinute,
+  waitForConnections,
   windows = [],
   freezes = [],
   machines: { spread, ...limits } = {},
@@ -82,6 +86,7 @@ export function moverOf({
     pace: namedPaces[pace] ?? spanMs(pace) ?? 'off',
     ways: allowed,
     proxiesPerMinute,
+    connectionsMs: spanMs(waitForConnections ?? '') ?? defaultMover.connectionsMs,
     windows: windows.map(({ days = weekdays, from, to, timeZone = 'UTC' }) => ({ days, from, to, timeZone })),
     freezes: freezes.map(({ from, to }) => ({ fromMs: startMs(from), toMs: endMs(to) })),
     machines: { ...defaultMover.machines, ...withoutUndefined({ ...limits, spreadMs }) },

@@ -21,6 +21,8 @@ export interface FleetMover {
   readonly ways: readonly Way[];
   /** The most proxies that the mover of this cluster starts in a minute. */
   readonly proxiesPerMinute: number;
+  /** How long each of the two proxies of a move in place keeps connections that do not end. */
+  readonly connectionsMs: number;
   /** Empty: at any time. */
   readonly windows: readonly UpdateWindow[];
   /** `toMs` is not part of the freeze. */
@@ -38,6 +40,7 @@ export const defaultMover: FleetMover = {
   pace: 'off',
   ways: ['in-place'],
   proxiesPerMinute: 120,
+  connectionsMs: 600_000,
   windows: [],
   freezes: [],
   machines: { maxUnavailable: '10%', stopAfterFailures: 2, spreadMs: 14 * dayMs },

@@ -47,7 +47,8 @@ export type Step =
   /** It restarts with the image and the control plane that it had before. */
   | { readonly kind: 'recover' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
-  | { readonly kind: 'wait'; readonly until: string }
+  /** `isForConnections`: that can take many minutes. */
+  | { readonly kind: 'wait'; readonly until: string; readonly isForConnections?: true }
   /** The pod has one proxy, and it is new. */
   | { readonly kind: 'done' }
   /** The bridge serves the pod until the pod is replaced or another call continues. */
@@ -173,7 +174,7 @@ function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
   if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
   if (active === 0 || !isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
-  return { kind: 'wait', until: `the last connections have ended (${active})` };
+  return { kind: 'wait', until: `the last connections have ended (${active})`, isForConnections: true };
 }
 
 /** Whether less than `ms` have passed since a step. The steps of an earlier call count from the start of this one. */
