@@ -44,6 +44,7 @@ export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './
 export {
   type Destination,
   drainedMetadata,
+  finishedMetadata,
   hasLostBridge,
   isDrained,
   isGoingBack,
@@ -57,11 +58,13 @@ export {
 } from './record.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
 export {
+  entriesOf,
   publishedForKey,
   type RestartPermission,
   restartedMetadata,
-  restartObstacle,
   restartPermission,
   type Service,
+  type ServiceEntry,
   servicesOf,
 } from './restart.ts';
+export { restartObstacle } from './restart-obstacle.ts';

@@ -1,6 +1,6 @@
 // Decides the next step of a handover from what is observed in the pod, so that a later call can continue it.
 //
-//   the pod's own proxy    serves ─────────▶ drains ──▶ closed ──▶ restarts ──▶ serves (new)
+//   the pod's own proxy    serves ─────────▶ closed ──▶ drains ──▶ restarts ──▶ serves (new)
 //   the bridge             starts ──▶ serves ─────────────────────────────────▶ closed ──▶ drains ──▶ ends
 //
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
@@ -47,7 +47,8 @@ export type Step =
   /** It restarts with the image and the control plane that it had before. */
   | { readonly kind: 'recover' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
-  | { readonly kind: 'wait'; readonly until: string }
+  /** `isForConnections`: that can take many minutes. */
+  | { readonly kind: 'wait'; readonly until: string; readonly isForConnections?: true }
   /** The pod has one proxy, and it is new. */
   | { readonly kind: 'done' }
   /** The bridge serves the pod until the pod is replaced or another call continues. */
@@ -101,10 +102,9 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   return awaitProof(own, bridge, clock) ?? retire(own, clock) ?? retireAll(others, clock) ?? { kind: 'restart' };
 }
 
-/** The old proxy asks its clients to reconnect, but accepts connections until the bridge has run for some time. */
-function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { began, policy }: Clock): Step | undefined {
+/** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */
+function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { policy }: Clock): Step | undefined {
   if (!own.isReady || !own.isOpen || bridge.readyMs >= policy.proofMs) return undefined;
-  if (!began.has(`drain ${own.name}`)) return { kind: 'drain', proxy: own.name };
   return { kind: 'wait', until: `the new proxy has run for ${policy.proofMs / 1000} s` };
 }
 
@@ -174,7 +174,7 @@ function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
   if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
   if (active === 0 || !isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
-  return { kind: 'wait', until: `the last connections have ended (${active})` };
+  return { kind: 'wait', until: `the last connections have ended (${active})`, isForConnections: true };
 }
 
 /** Whether less than `ms` have passed since a step. The steps of an earlier call count from the start of this one. */
