@@ -9,8 +9,8 @@ const onOld = JSON.stringify({ phase: { at: 'idle' }, requested: '1-25-2', servi
 const stateFile = '/var/lib/mxagent/state.json';
 const downloadError = '/var/lib/mxagent/versions/1-27-0/start.sh does not exist';
 
-/** A machine whose tag asks for another revision. */
-function machine({ isFull = false, isOnly = true }: { readonly isFull?: boolean; readonly isOnly?: boolean }) {
+/** A machine whose tag asks for another revision. `status` is what its proxies answer to a readiness check. */
+function machine({ isFull = false, isOnly = true, status = 200, interceptCode = 0 }) {
   const disk = { isFull };
   const fake = fakeHost({
     files: {
@@ -19,13 +19,13 @@ function machine({ isFull = false, isOnly = true }: { readonly isFull?: boolean;
       '/var/lib/mxagent/versions/1-26-0/start.sh': '',
       '/var/lib/mxagent/versions/1-26-0/discovery-address': 'istiod.test:15012',
     },
-    fetch: () => answer(200),
+    fetch: () => answer(status),
   });
   const write: typeof fake.files.write = (path, content) =>
     disk.isFull && path === stateFile ? `${path}: no space left on device` : fake.files.write(path, content);
   const spawn: typeof fake.processes.spawn = (program) => ({
     ...fake.processes.spawn(program),
-    ...(program.path.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: 0 }) }),
+    ...(program.path.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: interceptCode }) }),
   });
   const processes = { ...fake.processes, spawn, claim: () => Promise.resolve(isOnly) };
   const host = { ...fake, files: { ...fake.files, write }, processes };
@@ -161,3 +161,44 @@ test('a first proxy whose intercept.sh hangs is reported as failed', async () =>
   await fake.advance(70_000);
   assert.match(JSON.stringify((await fake.ask({ path: '/status' }))?.body), /intercept.sh did not end within 60 s/);
 });
+
+const changing = (at: string): object => ({ serving: '1-25-2', phase: { at, revision: '1-26-0', sinceMs: 0 } });
+const firstHasFailed = { phase: { at: 'idle' }, failed: { revision: '1-26-0', because: 'a fault' } };
+const boots: readonly (readonly [when: string, state: object, rules: string])[] = [
+  ['for the first time', { phase: { at: 'idle' } }, '1-26-0'],
+  ['after its first proxy has failed', firstHasFailed, '1-26-0'],
+  ['with a revision that serves', { serving: '1-26-0', phase: { at: 'idle' } }, '1-26-0'],
+  ['during a download', changing('downloading'), '1-25-2'],
+  ['during a trial', changing('testing'), '1-25-2'],
+  ['while a proxy joins', changing('joining'), '1-25-2'],
+  ['during a drain', changing('draining'), '1-25-2'],
+];
+for (const [when, state, rules] of boots)
+  test(`a machine that boots ${when} gets interception rules although no proxy gets ready`, async () => {
+    const { fake, start } = machine({ status: 503 });
+    fake.files.write(stateFile, JSON.stringify({ requested: '1-26-0', ...state }));
+    void start({}, 'run');
+    await fake.advance(20_000);
+    assert.deepEqual(intercepts(fake), [`/var/lib/mxagent/versions/${rules}/intercept.sh`]);
+    assert.doesNotMatch(fake.lines.join(), /serves/);
+  });
+
+test('a machine that boots with a full disk gets its interception rules and its proxy', async () => {
+  const { fake, start } = machine({ isFull: true, status: 503 });
+  void start({}, 'run');
+  await fake.advance(25_000);
+  assert.equal(intercepts(fake).length, 1);
+  assert.equal(fake.spawned.filter(({ args }) => args.at(-1)?.endsWith('1-25-2/start.sh')).length, 1);
+});
+
+test('interception rules that fail after a boot are tried again', async () => {
+  const { fake, start } = machine({ status: 503, interceptCode: 1 });
+  void start({}, 'run');
+  await fake.advance(12_000);
+  assert.equal(intercepts(fake).length, 3);
+  assert.match(fake.lines.join(), /cannot add the interception rules.*exit code 1/);
+});
+
+function intercepts({ spawned }: ReturnType<typeof fakeHost>): readonly string[] {
+  return spawned.map(({ path }) => path).filter((path) => path.endsWith('intercept.sh'));
+}

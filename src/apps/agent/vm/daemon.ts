@@ -6,6 +6,7 @@ import {
   type HostState,
   newHost,
   reportHost,
+  revisionOfRules,
   transition,
   usualHostPolicy,
 } from '../../../core/vm/host/index.ts';
@@ -16,6 +17,7 @@ import { replaceRules } from './interception.ts';
 import { versionPath } from './layout.ts';
 import { Proxies } from './proxies.ts';
 import { serveReport } from './report.ts';
+import { isReady } from './running.ts';
 import { readPin, readState, writeState } from './state-file.ts';
 import type { ReadTag } from './tag.ts';
 import { Trial, type TrialOptions } from './trial.ts';
@@ -23,6 +25,7 @@ import { Trial, type TrialOptions } from './trial.ts';
 /** After a state could not be written, for example because the disk is full. */
 const writeAgainMs = 10_000;
 const interceptAgainMs = 5000;
+const firstVersionPollMs = 200;
 
 export interface DaemonOptions extends TrialOptions {
   readonly versions: ArtifactSource;
@@ -42,6 +45,8 @@ export class Daemon {
   /** Why the last state could not be written. */
   #problem: string | undefined;
   #lastMessage = '';
+  /** Whether this daemon has written interception rules. */
+  #hasRules = false;
 
   constructor(options: DaemonOptions, context: Context) {
     const feed = (input: HostInput): void => this.#feed(input);
@@ -54,6 +59,7 @@ export class Daemon {
 
   /** Continues what an earlier daemon has begun, and runs until the process ends. */
   async run(): Promise<never> {
+    void this.#ensureRules();
     this.#feed({ kind: 'resume' });
     void this.#followTag();
     void serveReport(() => reportHost(this.#state, this.#pinned), this.#context);
@@ -64,6 +70,30 @@ export class Daemon {
         this.#feed({ kind: 'tick' });
       await pause(this.#context.host, pauseMs);
     }
+  }
+
+  /** A boot removes the rules. Without them, clients reach the application without any policy, so they do not wait for a ready proxy. */
+  async #ensureRules(): Promise<void> {
+    const { host } = this.#context;
+    while (revisionOfRules(this.#state) === undefined) await pause(host, firstVersionPollMs);
+    while (!this.#hasRules) {
+      this.#enqueue('rules', () => this.#addRules());
+      await this.#queues.rules;
+      await pause(host, interceptAgainMs);
+    }
+  }
+
+  async #addRules(): Promise<void> {
+    const { host, log } = this.#context;
+    const revision = revisionOfRules(this.#state);
+    if (this.#hasRules || revision === undefined) return;
+    const slot = this.#proxies.slotOf(revision);
+    if (slot !== undefined && (await isReady(host, slot))) return; // the effect `intercept` follows
+    const because = await replaceRules(host, this.#options.folders, { revision, slot: slot ?? 0 });
+    this.#hasRules = because === undefined;
+    if (because === undefined) return;
+    log('error', 'cannot add the interception rules', { problem: because });
+    if (this.#state.serving === undefined) this.#feed({ kind: 'exited', revision, because });
   }
 
   /** A pin replaces the tag. */
@@ -95,6 +125,9 @@ export class Daemon {
     if (this.#problem !== undefined) return;
     this.#problem = problem;
     log('error', 'cannot write the state, so the proxy stays as it is', { problem });
+    const { serving } = this.#state;
+    // After a boot, the rules would otherwise block all traffic until the disk has space.
+    if (serving !== undefined && this.#proxies.revisions().length === 0) this.#proxies.start(serving);
     host.clock.after(writeAgainMs, () => {
       this.#problem = undefined;
       this.#feed({ kind: 'resume' });
@@ -159,7 +192,8 @@ export class Daemon {
       await this.#queues.effects; // the last change of rules may have begun a drain
       if (slot === undefined || !isCurrent()) return;
       const because = await replaceRules(this.#context.host, this.#options.folders, { revision, slot });
-      if (because !== undefined) await pause(this.#context.host, interceptAgainMs);
+      if (because === undefined) this.#hasRules = true;
+      else await pause(this.#context.host, interceptAgainMs);
       if (!isCurrent()) return;
       this.#feed(because === undefined ? { kind: 'intercepted', revision } : { kind: 'exited', revision, because });
     });

@@ -8,6 +8,7 @@ export {
   type HostPolicy,
   type HostState,
   newHost,
+  revisionOfRules,
   type Phase,
   usualHostPolicy,
 } from './state.ts';

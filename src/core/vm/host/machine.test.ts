@@ -30,7 +30,7 @@ const downloaded: HostInput = { kind: 'downloaded', revision: '1-26-0' };
 const onOld: HostState = { ...newHost, serving: '1-25-2', requested: '1-25-2' };
 const toNew = [tag('1-26-0'), fetched('1-26-0'), tick, ready('1-26-0'), ready('1-26-0'), intercepted('1-26-0')];
 
-test('a new machine starts its first proxy, and takes over connections only when it is ready', () => {
+test('a new machine starts its first proxy, which counts as serving only when it is ready', () => {
   const [state, effects] = run(newHost, tag('1-25-2'), fetched('1-25-2'), tick, ready('1-25-2'), intercepted('1-25-2'));
   assert.deepEqual(effects, ['fetch 1-25-2', '', 'start 1-25-2', 'intercept 1-25-2', 'keep 1-25-2']);
   assert.deepEqual([state.serving, state.phase.at], ['1-25-2', 'idle']);

@@ -24,7 +24,9 @@ export function transition(policy: HostPolicy, state: HostState, input: HostInpu
   // A machine without any proxy has nothing to lose, and its control plane may only have been down.
   const isStuck = next !== state && next.phase.at === 'idle' && next.serving === undefined && next.failed !== undefined;
   const isRetried = isStuck && input.kind !== 'fetch-failed'; // a wrong artifact stays wrong
-  return [isRetried ? { ...next, phase: { at: 'idle', retryAtMs: nowMs + policy.startMs } } : next, effects];
+  // After a boot, the machine has no interception rules until this attempt.
+  const retryAtMs = input.kind === 'resume' ? nowMs : nowMs + policy.startMs;
+  return [isRetried ? { ...next, phase: { at: 'idle', retryAtMs } } : next, effects];
 }
 
 function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {

@@ -85,3 +85,8 @@ export function dueAtMs(policy: HostPolicy, { phase }: HostState): number | unde
   if (phase.at === 'staged') return phase.sinceMs;
   return phase.at === 'testing' || phase.at === 'joining' ? phase.sinceMs + policy.startMs : undefined;
 }
+
+/** Whose interception rules a machine needs while no proxy is ready; undefined on a new machine without a version. */
+export function revisionOfRules({ serving, phase }: HostState): string | undefined {
+  return serving ?? (phase.at === 'staged' || phase.at === 'joining' ? phase.revision : undefined);
+}
