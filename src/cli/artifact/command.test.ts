@@ -23,7 +23,7 @@ import { zstdDecompressSync } from 'node:zlib';
 import { sha256Hex } from '../../core/std/sha256.ts';
 import { capture } from '../testing/capture.ts';
 import { s3Store } from './repository/s3-store.ts';
-import { artifact, publishOne, signing, writeArtifactFiles } from './testing/published.ts';
+import { artifact, publishOne, publishRevision, signing, writeArtifactFiles } from './testing/published.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'fairway-artifact-'));
 const original = join(top, 'original');
@@ -170,6 +170,7 @@ test('an interrupted change of keys is finished by the next publish', async () =
   await artifact(`rotate targets online ${signing}`, folder);
   for (const name of readdirSync(metadata)) if (name !== '2.root.json') rmSync(join(metadata, name));
   for (const [name, bytes] of previous) writeFileSync(join(metadata, name), bytes);
+  cpSync(join(original, 'keys/list-version'), join(folder, 'keys/list-version'));
   const { code } = await run('verify --store store --root keys/root.json', folder);
   assert.equal(code, 1);
   await artifact(`publish ${signing}`, folder);
@@ -215,6 +216,35 @@ test('nothing is signed that others have written', async () => {
   assert.equal(code, 2);
   assert.match(stderr, /targets.json in .* is not signed by the keys/);
 });
+
+const replays: Readonly<Record<string, readonly [replay: (metadata: string) => void, message: RegExp]>> = {
+  'an old list under a newer name': [
+    (metadata) => cpSync(join(metadata, '2.targets.json'), join(metadata, '4.targets.json')),
+    /4.targets.json in .* has the version 2/,
+  ],
+  'an old snapshot under a newer name': [
+    (metadata) => cpSync(join(metadata, '2.snapshot.json'), join(metadata, '3.snapshot.json')),
+    /3.snapshot.json in .* has the version 2/,
+  ],
+  'an old state of the whole store': [
+    (metadata) => {
+      rmSync(metadata, { recursive: true });
+      cpSync(join(original, 'store/metadata'), metadata, { recursive: true });
+    },
+    /has version 2 of the list of artifacts, but it had version 3/,
+  ],
+};
+for (const [what, [replay, message]] of Object.entries(replays))
+  test(`${what} is not signed again`, async () => {
+    const folder = copy();
+    await publishRevision('1-26-0', folder);
+    replay(join(folder, 'store/metadata'));
+    for (const command of ['publish', 'rotate targets']) {
+      const { code, stderr } = await run(`${command} ${signing}`, folder);
+      assert.match(stderr, message);
+      assert.equal(code, 2);
+    }
+  });
 
 test('publish warns before root.json expires, and rotate renews it', async () => {
   const folder = copy();

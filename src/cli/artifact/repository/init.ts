@@ -7,6 +7,7 @@ import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { replaceFile } from '../../shared/replace-file.ts';
 import { createKey, type KeyKind, readKeys, rolesOf, signFor } from './keys.ts';
+import { recordList } from './list-version.ts';
 import type { StoreFlags } from './read.ts';
 import { storeAt } from './store-at.ts';
 import { commonFields, contentOf, fileOf, writeTargets } from './write.ts';
@@ -27,7 +28,8 @@ export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   const keys = readKeys(folder);
   signFor(root, 'root', root, keys);
   await store.create(...fileOf(root));
-  await writeTargets({ store, keys, root, versions: { targets: 0, snapshot: 0 } }, {}, nowMs);
+  const onList = (version: number): void => recordList(version, flags.keys, io);
+  await writeTargets({ store, keys, root, onList, versions: { targets: 0, snapshot: 0 } }, {}, nowMs);
   replaceFile(rootFile, contentOf(root).text, io);
   writeLine(io.stdout, relative(io.cwd, rootFile));
   writeLine(io.stderr, `machines need ${flags.keys}/root.json; keep each root key in another safe place`);

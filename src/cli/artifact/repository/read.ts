@@ -11,10 +11,11 @@ import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { replaceFile } from '../../shared/replace-file.ts';
 import { systemFailure } from '../../shared/system-error.ts';
-import { type Keys, readKeys } from './keys.ts';
+import { readKeys } from './keys.ts';
+import { recordList, requireNewestList } from './list-version.ts';
 import type { Store } from './store.ts';
 import { storeAt } from './store-at.ts';
-import { contentOf } from './write.ts';
+import { contentOf, type Signing } from './write.ts';
 
 export interface StoreFlags {
   readonly store: string;
@@ -22,13 +23,8 @@ export interface StoreFlags {
   readonly keys: string;
 }
 
-export interface Repository {
-  readonly store: Store;
-  readonly keys: Keys;
-  readonly root: Metadata<Root>;
+export interface Repository extends Signing {
   readonly targets: Metadata<Targets>;
-  /** The newest versions that exist. An interrupted command may have left newer files than timestamp.json names. */
-  readonly versions: { readonly targets: number; readonly snapshot: number };
   /** Of the timestamp, the snapshot and the list. */
   readonly hashes: readonly string[];
 }
@@ -52,6 +48,7 @@ export async function readRepository(flags: StoreFlags, io: Io): Promise<Reposit
   const { version } = timestamp.signed.snapshotMeta;
   const snapshot = Metadata.fromJSON(MetadataKind.Snapshot, await readJson(store, `${version}.snapshot`));
   requireSignature(store, root, snapshot);
+  requireVersion(store, snapshot, version);
   const listed = snapshot.signed.meta['targets.json']?.version ?? 1;
   const versions = {
     targets: await newestFrom(store, listed, 'targets'),
@@ -59,7 +56,11 @@ export async function readRepository(flags: StoreFlags, io: Io): Promise<Reposit
   };
   const targets = Metadata.fromJSON(MetadataKind.Targets, await readJson(store, `${versions.targets}.targets`));
   requireSignature(store, root, targets);
-  return { store, keys: readKeys(folder), root, targets, versions, hashes: [timestamp, snapshot, targets].map(hashOf) };
+  requireVersion(store, targets, versions.targets);
+  requireNewestList(store, versions.targets, flags.keys, io);
+  const onList = (written: number): void => recordList(written, flags.keys, io);
+  const hashes = [timestamp, snapshot, targets].map(hashOf);
+  return { store, keys: readKeys(folder), root, targets, versions, hashes, onList };
 }
 
 async function readTrustedRoot(folder: string): Promise<Metadata<Root>> {
@@ -95,8 +96,7 @@ async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Me
   if (text === undefined) return trusted;
   const next = Metadata.fromJSON(MetadataKind.Root, JSON.parse(text));
   requireSignature(store, trusted, next);
-  // An old root that is copied to this name has valid signatures too.
-  if (next.signed.version !== trusted.signed.version + 1) throw notSigned(store, next);
+  requireVersion(store, next, trusted.signed.version + 1);
   return await readNewestRoot(store, next);
 }
 
@@ -105,6 +105,13 @@ type Signed = Parameters<Metadata<Root>['verifyDelegate']>[1];
 function requireSignature(store: Store, root: Metadata<Root>, metadata: Signed): void {
   const carriedOver = asList(root.signed.unrecognizedFields[carriedOverField]);
   if (!(isSignedFor(root, metadata) || carriedOver.includes(hashOf(metadata)))) throw notSigned(store, metadata);
+}
+
+/** An old file that is copied to a newer name has valid signatures too. */
+function requireVersion(store: Store, { signed }: Signed, version: number): void {
+  if (signed.version === version) return;
+  const message = `${version}.${signed.type}.json in ${store.name} has the version ${signed.version}`;
+  throw new UsageError(message, { hint: restoreHint });
 }
 
 function hashOf(metadata: Signed): string {

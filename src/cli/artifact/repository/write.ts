@@ -9,8 +9,10 @@ export interface Signing {
   readonly store: Store;
   readonly keys: Keys;
   readonly root: Metadata<Root>;
-  /** The newest versions so far. */
+  /** The newest versions that exist. An interrupted command may have left newer files than timestamp.json names. */
   readonly versions: { readonly targets: number; readonly snapshot: number };
+  /** Called when the store has a new version of the list. */
+  readonly onList: (version: number) => void;
 }
 
 type TargetFiles = Readonly<Record<string, TargetFile>>;
@@ -34,6 +36,7 @@ export async function writeTargets(signing: Signing, files: TargetFiles, nowMs: 
   const targets = new Metadata(new Targets({ ...commonFields('targets', version, nowMs), targets: { ...files } }));
   signFor(signing.root, 'targets', targets, signing.keys);
   await signing.store.create(...fileOf(targets));
+  signing.onList(version);
   await writeSnapshot({ ...signing, versions: { ...signing.versions, targets: version } }, nowMs);
 }
 

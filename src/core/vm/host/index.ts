@@ -8,7 +8,7 @@ export {
   type HostPolicy,
   type HostState,
   newHost,
-  revisionOfRules,
   type Phase,
+  revisionOfRules,
   usualHostPolicy,
 } from './state.ts';

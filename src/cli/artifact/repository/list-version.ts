@@ -1,0 +1,31 @@
+// The newest version of the list of artifacts, in the folder of the keys. Old metadata has valid signatures, so only a file
+// outside the store shows that someone has deleted the newer files.
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { UsageError } from '../../../core/std/errors.ts';
+import type { Io } from '../../shared/io.ts';
+import { writeLine } from '../../shared/print.ts';
+import { replaceFile } from '../../shared/replace-file.ts';
+import type { Store } from './store.ts';
+
+const fileIn = (keys: string): string => join(keys, 'list-version');
+
+/** Also records a newer version. @throws UsageError if the store had a newer list before */
+export function requireNewestList(store: Store, version: number, keys: string, io: Io): void {
+  const path = resolve(io.cwd, fileIn(keys));
+  const known = existsSync(path) ? Number(readFileSync(path, 'utf8')) : 0;
+  if (version < known)
+    throw new UsageError(`${store.name} has version ${version} of the list of artifacts, but it had version ${known}`, {
+      hint: `restore the folder \`metadata\` from the newest backup; to accept the older list, delete ${fileIn(keys)}`,
+    });
+  if (version !== known) recordList(version, keys, io);
+}
+
+export function recordList(version: number, keys: string, io: Io): void {
+  try {
+    replaceFile(fileIn(keys), `${version}\n`, io);
+  } catch (error) {
+    // A job may have its keys in a read-only folder, and must still renew the store.
+    writeLine(io.stderr, `warning: ${(error as Error).message}; write ${version} into the original of that file`);
+  }
+}
