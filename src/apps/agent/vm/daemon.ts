@@ -65,21 +65,19 @@ export class Daemon {
     void serveReport(() => reportHost(this.#state, this.#pinned), this.#context);
     for (;;) {
       const pauseMs = await this.#proxies.poll();
-      const { clock } = this.#context.host;
-      if (clock.nowMs() >= (dueAtMs(usualHostPolicy, this.#state) ?? Number.POSITIVE_INFINITY))
-        this.#feed({ kind: 'tick' });
+      const tickAtMs = dueAtMs(usualHostPolicy, this.#state) ?? Number.POSITIVE_INFINITY;
+      if (this.#context.host.clock.nowMs() >= tickAtMs) this.#feed({ kind: 'tick' });
       await pause(this.#context.host, pauseMs);
     }
   }
 
   /** A boot removes the rules. Without them, clients reach the application without any policy, so they do not wait for a ready proxy. */
   async #ensureRules(): Promise<void> {
-    const { host } = this.#context;
-    while (revisionOfRules(this.#state) === undefined) await pause(host, firstVersionPollMs);
+    while (revisionOfRules(this.#state) === undefined) await pause(this.#context.host, firstVersionPollMs);
     while (!this.#hasRules) {
       this.#enqueue('rules', () => this.#addRules());
       await this.#queues.rules;
-      await pause(host, interceptAgainMs);
+      await pause(this.#context.host, interceptAgainMs);
     }
   }
 

@@ -1,5 +1,5 @@
 // The newest version of the list of artifacts, in the folder of the keys. Old metadata has valid signatures, so only a file
-// outside the store shows that someone has deleted the newer files.
+// outside the store shows that the newer files were deleted.
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../../core/std/errors.ts';

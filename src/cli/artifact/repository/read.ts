@@ -49,14 +49,8 @@ export async function readRepository(flags: StoreFlags, io: Io): Promise<Reposit
   const snapshot = Metadata.fromJSON(MetadataKind.Snapshot, await readJson(store, `${version}.snapshot`));
   requireSignature(store, root, snapshot);
   requireVersion(store, snapshot, version);
-  const listed = snapshot.signed.meta['targets.json']?.version ?? 1;
-  const versions = {
-    targets: await newestFrom(store, listed, 'targets'),
-    snapshot: await newestFrom(store, version, 'snapshot'),
-  };
-  const targets = Metadata.fromJSON(MetadataKind.Targets, await readJson(store, `${versions.targets}.targets`));
-  requireSignature(store, root, targets);
-  requireVersion(store, targets, versions.targets);
+  const targets = await readNewestList(store, root, snapshot.signed.meta['targets.json']?.version ?? 1);
+  const versions = { targets: targets.signed.version, snapshot: await newestFrom(store, version, 'snapshot') };
   requireNewestList(store, versions.targets, flags.keys, io);
   const onList = (written: number): void => recordList(written, flags.keys, io);
   const hashes = [timestamp, snapshot, targets].map(hashOf);
@@ -98,6 +92,14 @@ async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Me
   requireSignature(store, trusted, next);
   requireVersion(store, next, trusted.signed.version + 1);
   return await readNewestRoot(store, next);
+}
+
+async function readNewestList(store: Store, root: Metadata<Root>, listed: number): Promise<Metadata<Targets>> {
+  const version = await newestFrom(store, listed, 'targets');
+  const targets = Metadata.fromJSON(MetadataKind.Targets, await readJson(store, `${version}.targets`));
+  requireSignature(store, root, targets);
+  requireVersion(store, targets, version);
+  return targets;
 }
 
 type Signed = Parameters<Metadata<Root>['verifyDelegate']>[1];
