@@ -9,5 +9,6 @@ export {
   type HostState,
   newHost,
   type Phase,
+  revisionOfRules,
   usualHostPolicy,
 } from './state.ts';
