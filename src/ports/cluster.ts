@@ -27,6 +27,8 @@ export interface ClusterRequest {
   readonly skipsManagedFields?: boolean;
   /** A longer response is an error, whose cause is a RangeError. */
   readonly maxBytes?: number;
+  /** Like `maxBytes`, for the number of maps, lists and commas in the response. */
+  readonly maxValues?: number;
 }
 
 /** Responses with an error status are returned as well; `send` rejects only if there is no response. */

@@ -93,20 +93,24 @@ for (const [name, script] of Object.entries(scripts))
     assert.equal(follower.synced(), true);
   });
 
-test('follow: a page with very large objects is not read completely, and the next one is smaller', async () => {
-  const sizes: (string | null)[] = [];
-  const reply = (response: ServerResponse): void => {
-    sizes.push(new URL(response.req.url ?? '', 'http://x').searchParams.get('limit'));
-    if (sizes.length === 1) response.write(' '.repeat(33 * 2 ** 20));
-    list.reply(response);
-  };
-  const turn = { expect: 'LIST', reply };
-  const { requests, done, follower } = await play([turn, turn, { ...last, expect: 'WATCH rv=100' }]);
-  await done;
-  follower.stop();
-  assert.deepEqual(requests, ['LIST', 'LIST', 'WATCH rv=100']);
-  assert.deepEqual(sizes, ['500', '125']);
-});
+for (const [what, text] of [
+  ['very large objects is not read completely', ' '.repeat(33 * 2 ** 20)],
+  ['very many values is not parsed', `[${'{},'.repeat(1_100_000)}`],
+] as const)
+  test(`follow: a page with ${what}, and the next one is smaller`, async () => {
+    const sizes: (string | null)[] = [];
+    const reply = (response: ServerResponse): void => {
+      sizes.push(new URL(response.req.url ?? '', 'http://x').searchParams.get('limit'));
+      if (sizes.length === 1) response.write(text);
+      list.reply(response);
+    };
+    const turn = { expect: 'LIST', reply };
+    const { requests, done, follower } = await play([turn, turn, { ...last, expect: 'WATCH rv=100' }]);
+    await done;
+    follower.stop();
+    assert.deepEqual(requests, ['LIST', 'LIST', 'WATCH rv=100']);
+    assert.deepEqual(sizes, ['500', '125']);
+  });
 
 test('follow: after an outage, the follower reconnects with one connection', async () => {
   const refused = 4;

@@ -6,8 +6,8 @@ import {
   type Input,
   initialState,
   isTooLong,
-  maxPageBytes,
   type Policy,
+  pageLimits,
   type State,
   transition,
 } from '../../core/admission/reflector/index.ts';
@@ -83,6 +83,8 @@ class ResourceFollower {
     if (before !== next.at)
       this.options.log('watch', { resource: this.resource.plural, at: next.at, failures: next.failures });
     for (const effect of effects) this.perform(effect);
+    // Otherwise each follower would keep a whole page.
+    this.objects = new Map();
   }
 
   private perform(effect: Effect): void {
@@ -125,7 +127,7 @@ class ResourceFollower {
     this.running = { abort: () => (isActive = false) };
     const path = pathOf(this.resource, query);
     const accept = this.what === 'metadata' ? metadataList : 'application/json';
-    const request = { method: 'GET', path, accept, maxBytes: maxPageBytes } as const;
+    const request = { method: 'GET', path, accept, ...pageLimits(effect.limit) } as const;
     const response = await this.options.transport.send(request).catch((error: Error) => error);
     if (!isActive) return;
     if (response instanceof Error) return this.fail({ kind: 'failed', message: String(response) }, isTooLong(response));

@@ -12,6 +12,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { createGunzip } from 'node:zlib';
 import { TransientError } from '../../core/std/errors.ts';
+import { nestsBeyond } from '../../core/std/nesting.ts';
 import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { emptyManagedFields } from './empty-managed-fields.ts';
 import { hintFor } from './failure-hint.ts';
@@ -92,7 +93,7 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server): 
     const after = retryAfter(response);
     return {
       status: response.statusCode ?? 0,
-      body: parse(request.skipsManagedFields === true ? emptyManagedFields(text) : text),
+      body: parse(request.skipsManagedFields === true ? emptyManagedFields(text) : text, request.maxValues),
       ...(after === undefined ? {} : { retryAfterMs: after }),
     };
   } catch (cause) {
@@ -182,7 +183,10 @@ function retryAfter({ headers }: IncomingMessage): number | undefined {
   return Number.isInteger(seconds) && seconds > 0 ? Math.min(seconds, 120) * 1000 : undefined;
 }
 
-function parse(text: string): unknown {
+/** @throws RangeError if the text has too many values */
+function parse(text: string, maxValues = Number.POSITIVE_INFINITY): unknown {
+  if (text.length > maxValues && nestsBeyond(text, Number.POSITIVE_INFINITY, maxValues))
+    throw new RangeError(`the response has more than ${maxValues} values`);
   try {
     return JSON.parse(text) as unknown;
   } catch {

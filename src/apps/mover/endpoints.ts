@@ -9,6 +9,11 @@ export interface EndpointSlice {
 }
 
 export function isServingIn(slices: readonly EndpointSlice[], pod: string): boolean {
-  const own = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ targetRef }) => targetRef?.name === pod);
+  const own = slices.flatMap((slice) => withOnly(slice, pod).endpoints ?? []);
   return own.length > 0 && own.every(({ conditions }) => conditions?.serving === true);
+}
+
+/** The slice without the endpoints of other pods. */
+export function withOnly({ endpoints }: EndpointSlice, pod: string): EndpointSlice {
+  return { endpoints: (endpoints ?? []).filter(({ targetRef }) => targetRef?.name === pod) };
 }

@@ -1,42 +1,56 @@
-// Lists whole objects of one namespace. If they are too large, only the moves of that namespace fail.
-import { isTooLong, maxPageBytes } from '../../core/admission/reflector/index.ts';
+// Lists objects of one namespace, and keeps a small part of each. If that is too large, only the moves of that namespace fail.
+import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { asObject, type JsonObject } from '../../core/std/json.ts';
-import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
+import { type JsonObject, nameOf, objectAt } from '../../core/std/json.ts';
+import { keptBytes } from '../../core/std/kept-bytes.ts';
+import type { Cluster, ClusterResponse } from '../../ports/cluster.ts';
 import { Pager } from '../shared/pager.ts';
-import { bodyOf, sendTo } from './pod-client.ts';
+import { bodyOf } from './pod-client.ts';
 
-interface List<T> {
-  readonly items?: readonly T[];
+interface List {
+  readonly items?: readonly JsonObject[];
   readonly metadata?: { readonly continue?: string };
 }
 
-/** Without their managedFields, this is enough for several thousand pods. */
+/** Returns what is needed of an object; undefined if nothing is. */
+export type Keep<T> = (object: JsonObject) => T | undefined;
+
+/** This is enough for several thousand pods. */
 const maxListMiB = 64;
+/** Many moves keep lists at the same time, so a few objects must not fill a list. */
+const maxObjectKiB = 64;
 
 /** Empty if the cluster does not serve the type. Throws as `sendTo` does. */
-export async function listAt<T>(cluster: Cluster, path: string): Promise<readonly T[]> {
+export async function listAt<T>(cluster: Cluster, path: string, keep: Keep<T>): Promise<readonly T[]> {
   const request = { method: 'GET', path } as const;
+  const objects: T[] = [];
+  let bytes = 0;
+  // Returns the token of the next page. A page in a variable would stay in memory during the next request.
+  const take = (response: ClusterResponse): string => {
+    const { items, metadata } = (bodyOf(request, response) ?? {}) as List;
+    for (const item of items ?? []) {
+      const kept = keep(item);
+      if (kept === undefined) continue;
+      const own = keptBytes(kept);
+      bytes += own;
+      if (own > maxObjectKiB * 2 ** 10)
+        throw new TransientError(
+          `GET ${path}: ${nameOf(objectAt(item, 'metadata'))} needs more than ${maxObjectKiB} KiB`,
+        );
+      if (bytes > maxListMiB * 2 ** 20)
+        throw new TransientError(`GET ${path}: the objects have more than ${maxListMiB} MiB`);
+      objects.push(kept);
+    }
+    return metadata?.continue ?? '';
+  };
   try {
-    return (await sendTo<List<T>>(cluster, { ...request, maxBytes: maxPageBytes }))?.items ?? [];
+    await cluster.send({ ...request, ...pageLimits(Number.POSITIVE_INFINITY) }).then(take);
   } catch (error) {
     if (!isTooLong(error)) throw error;
-    return (await listInPages(cluster, request)) as readonly T[];
+    const pager = new Pager((each) => cluster.send(each), request);
+    let token = '';
+    do token = await pager.read(token).then(take);
+    while (token !== '');
   }
-}
-
-async function listInPages(cluster: Cluster, request: ClusterRequest): Promise<readonly unknown[]> {
-  const pager = new Pager((each) => cluster.send(each), request);
-  const objects: JsonObject[] = [];
-  let [token, length] = ['', 0];
-  do {
-    const { items = [], metadata } = (bodyOf(request, await pager.read(token)) ?? {}) as List<JsonObject>;
-    for (const item of items) delete asObject(item['metadata'])['managedFields'];
-    length += JSON.stringify(items).length;
-    if (length > maxListMiB * 2 ** 20)
-      throw new TransientError(`GET ${request.path}: the objects have more than ${maxListMiB} MiB`);
-    objects.push(...items);
-    token = metadata?.continue ?? '';
-  } while (token !== '');
   return objects;
 }

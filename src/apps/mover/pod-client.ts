@@ -31,7 +31,7 @@ export class PodClient {
 
   /** Undefined if the pod has gone. */
   async read(): Promise<Pod | undefined> {
-    const pod = await sendTo<Pod>(this.#access.cluster, { method: 'GET', path: this.#path });
+    const pod = await readAt<Pod>(this.#access.cluster, this.#path);
     const { uid } = this.#pod;
     return uid !== undefined && pod?.metadata.uid !== uid ? undefined : pod;
   }
@@ -47,6 +47,14 @@ export class PodClient {
     if (status < 300) return body;
     throw new TransientError(`${namespace}/${pod}:${port}${path}: HTTP ${status} ${body.slice(0, 200)}`);
   }
+}
+
+/** Large pods have some thousand values. Each running move keeps a few objects. */
+const maxValues = 50_000;
+
+/** Reads an object that the caller keeps. Returns and throws as `sendTo` does. */
+export async function readAt<T>(cluster: Cluster, path: string): Promise<T | undefined> {
+  return await sendTo<T>(cluster, { method: 'GET', path, maxValues });
 }
 
 export async function patchAt(cluster: Cluster, path: string, body: object): Promise<void> {

@@ -89,7 +89,7 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
   return (
     workloadRefusal(observed) ??
     (await readClaims(cluster, wanted.namespace, set)).map(claimRefusal).find(Boolean) ??
-    selectingRefusal(pod, await readSelecting(cluster, wanted.namespace)) ??
+    selectingRefusal(pod, await readSelecting(cluster, wanted.namespace, pod)) ??
     (await newPodRefusal(cluster, set, wanted))
   );
 }

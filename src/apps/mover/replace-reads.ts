@@ -6,13 +6,15 @@ import {
   type Replacement,
   type ReplicaSet,
   type Replicas,
+  selectingRefusal,
 } from '../../core/progress/replace/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import { configuringTypes, listPath, ownerOf, selectingTypes } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { leanBudget, leanPod, leanSet } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
-import { sendTo } from './pod-client.ts';
+import { readAt } from './pod-client.ts';
 
 /** Undefined if the pod does not belong to a Deployment. */
 export async function readOwners(cluster: Cluster, namespace: string, pod: Pod): Promise<Observed | undefined> {
@@ -39,10 +41,14 @@ export async function readClaims(cluster: Cluster, namespace: string, set: Repli
   return claims.filter((claim) => claim !== undefined);
 }
 
-export async function readSelecting(cluster: Cluster, namespace: string): Promise<readonly JsonObject[]> {
+/** The budgets, and the objects that prevent the replacement of the pod. */
+export async function readSelecting(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly JsonObject[]> {
   const lists = [...selectingTypes, ...configuringTypes].map(async (type) => {
     const [, kind] = type;
-    return (await listAt<JsonObject>(cluster, listPath(type, namespace))).map((object) => ({ ...object, kind }));
+    return await listAt(cluster, listPath(type, namespace), (item) => {
+      const object = { ...(kind === 'PodDisruptionBudget' ? leanBudget(item) : item), kind };
+      return kind === 'PodDisruptionBudget' || selectingRefusal(pod, [object]) !== undefined ? object : undefined;
+    });
   });
   return (await Promise.all(lists)).flat();
 }
@@ -52,8 +58,8 @@ async function readReplicas(cluster: Cluster, namespace: string, name?: string):
   if (deployment === undefined) return undefined;
   const labels = Object.entries(deployment.spec.selector.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
   const query = `?labelSelector=${encodeURIComponent(labels.join(','))}`;
-  const sets = await listAt<ReplicaSet>(cluster, `${apps(namespace)}/replicasets${query}`);
-  return { deployment, sets, pods: await listAt<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods${query}`) };
+  const sets = await listAt(cluster, `${apps(namespace)}/replicasets${query}`, leanSet);
+  return { deployment, sets, pods: await listAt(cluster, `/api/v1/namespaces/${namespace}/pods${query}`, leanPod) };
 }
 
 function apps(namespace: string): string {
@@ -62,5 +68,5 @@ function apps(namespace: string): string {
 
 /** The API server does not validate the names in owner references and volumes. */
 async function read<T>(cluster: Cluster, path: string, name = ''): Promise<T | undefined> {
-  return await sendTo<T>(cluster, { method: 'GET', path: `${path}/${encodeURIComponent(name)}` });
+  return await readAt<T>(cluster, `${path}/${encodeURIComponent(name)}`);
 }

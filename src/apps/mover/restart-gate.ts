@@ -19,8 +19,9 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { type EndpointSlice, isServingIn } from './endpoints.ts';
-import { listAt } from './list-at.ts';
+import { isServingIn, withOnly } from './endpoints.ts';
+import { leanPod, leanService } from './lean-objects.ts';
+import { type Keep, listAt } from './list-at.ts';
 import { patchAt, sendTo } from './pod-client.ts';
 import { readEntries } from './service-entries.ts';
 
@@ -72,8 +73,8 @@ export class RestartGate {
     const obstacle = restartObstacle(pod, this.#nowMs());
     if (obstacle !== undefined) return { kind: 'never', because: obstacle };
     const [pods, services, entries] = await Promise.all([
-      this.#list<Pod>('pods'),
-      this.#list<Service>('services'),
+      this.#list('pods', leanPod),
+      this.#list('services', leanService),
       readEntries(this.#cluster, this.#namespace),
     ]);
     const state = { pods, services, entries, restarting: this.#restarting, nowMs: this.#nowMs() };
@@ -129,9 +130,9 @@ export class RestartGate {
    * if it continues that.
    */
   async restoreAll(): Promise<void> {
-    const changed = (await this.#list<Service>('services')).filter((each) => publishedFor(each) !== undefined);
+    const changed = (await this.#list('services', leanService)).filter((each) => publishedFor(each) !== undefined);
     if (changed.length === 0) return;
-    const pods = await this.#list<Pod>('pods');
+    const pods = await this.#list('pods', leanPod);
     for (const service of changed) {
       const name = publishedFor(service) ?? '';
       const pod = pods.find(({ metadata }) => metadata.name === name);
@@ -175,7 +176,11 @@ export class RestartGate {
   /** Whether the Service's endpoints say that the pod is ready. */
   async #isServing({ metadata }: Service, pod: string): Promise<boolean> {
     const query = `?labelSelector=kubernetes.io/service-name%3D${metadata.name}`;
-    const slices = await this.#list<EndpointSlice>(`endpointslices${query}`, '/apis/discovery.k8s.io/v1');
+    const slices = await this.#list(
+      `endpointslices${query}`,
+      (slice) => withOnly(slice, pod),
+      '/apis/discovery.k8s.io/v1',
+    );
     return isServingIn(slices, pod);
   }
 
@@ -183,8 +188,8 @@ export class RestartGate {
     await patchAt(this.#cluster, `/api/v1/namespaces/${this.#namespace}/services/${metadata.name}`, patch);
   }
 
-  async #list<T>(plural: string, group = '/api/v1'): Promise<readonly T[]> {
-    return await listAt<T>(this.#cluster, `${group}/namespaces/${this.#namespace}/${plural}`);
+  async #list<T>(plural: string, keep: Keep<T>, group = '/api/v1'): Promise<readonly T[]> {
+    return await listAt(this.#cluster, `${group}/namespaces/${this.#namespace}/${plural}`, keep);
   }
 }
 

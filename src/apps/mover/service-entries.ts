@@ -2,11 +2,12 @@
 import { entriesOf, type Pod, restartPermission, type ServiceEntry } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { leanEntry, leanPod } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
 
 export async function readEntries(cluster: Cluster, namespace: string): Promise<readonly ServiceEntry[]> {
   try {
-    return await listAt(cluster, `/apis/networking.istio.io/v1beta1/namespaces/${namespace}/serviceentries`);
+    return await listAt(cluster, `/apis/networking.istio.io/v1beta1/namespaces/${namespace}/serviceentries`, leanEntry);
   } catch (error) {
     // RBAC also forbids a type that the cluster does not serve. If it is served, no move begins without this right.
     if (error instanceof UsageError) return [];
@@ -18,7 +19,7 @@ export async function readEntries(cluster: Cluster, namespace: string): Promise<
 export async function readEntryObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
   const entries = entriesOf(pod, await readEntries(cluster, namespace));
   if (entries.length === 0) return undefined;
-  const pods = await listAt<Pod>(cluster, `/api/v1/namespaces/${namespace}/pods`);
+  const pods = await listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod);
   const permission = restartPermission(pod, { pods, services: [], entries, restarting: new Set(), nowMs: 0 });
   return permission.kind === 'never' ? permission.because : undefined;
 }

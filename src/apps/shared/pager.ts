@@ -1,5 +1,5 @@
 // Requests the pages of one list, with fewer objects where these are large.
-import { isTooLong, maxPageBytes } from '../../core/admission/reflector/index.ts';
+import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
 import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 
 const pageSize = 500;
@@ -21,11 +21,9 @@ export class Pager {
     const { path } = this.#request;
     const limit = this.#limit;
     const query = new URLSearchParams({ limit: String(limit), ...(token === '' ? {} : { continue: token }) });
-    // One object always fits, but a server may ignore the limit.
-    const size = limit > 1 ? { maxBytes: maxPageBytes } : {};
     try {
       const paged = `${path}${path.includes('?') ? '&' : '?'}${query}`;
-      const response = await this.#send({ ...this.#request, path: paged, ...size });
+      const response = await this.#send({ ...this.#request, path: paged, ...pageLimits(limit) });
       this.requested += limit;
       this.#limit = Math.min(pageSize, 2 * limit);
       return response;

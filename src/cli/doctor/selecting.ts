@@ -18,8 +18,8 @@ export async function readLost(
   cluster: Cluster,
   { workloads, rules, versions }: LostOptions,
 ): Promise<readonly Problem[]> {
-  const objects = await readSelecting(cluster);
-  return selectingFindings({ objects, templates: templateLabels(workloads), rules, versions });
+  const selecting = await readSelecting(cluster);
+  return selectingFindings({ selecting, templates: templateLabels(workloads), rules, versions });
 }
 
 /** The labels of the workloads that are in the mesh. */

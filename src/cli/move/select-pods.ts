@@ -1,5 +1,4 @@
 // Selects the pods that a call of `fairway move` names: by their workloads, by labels, or all of a namespace.
-import { selectingOf } from '../../core/admission/injectors/index.ts';
 import { isOver, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { controllerKey, proxyRevision, type Selecting } from '../../core/workload/index.ts';
@@ -123,6 +122,5 @@ export function revisionSelectors(cluster: Cluster, nowMs: () => number): ReadSe
       throw error;
     });
   };
-  return async (namespace) =>
-    (await readSelectingFor(cluster, namespace, controllers, readShared)).flatMap(selectingOf);
+  return async (namespace) => await readSelectingFor(cluster, namespace, controllers, readShared);
 }

@@ -9,15 +9,17 @@ import { leadMachines } from '../../apps/mover/machines/serve.ts';
 import { createMoverMetrics, type MoverMetrics, serveMetrics } from '../../apps/mover/metrics.ts';
 import { startCaches } from '../../apps/mover/pods/caches.ts';
 import { leadPods } from '../../apps/mover/pods/lead.ts';
+import { holdsPath } from '../../core/rollout/hold/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
-import { configurationsOf, holdConfigMapsOf } from '../shared/cluster-objects.ts';
+import { configurationsOf } from '../shared/cluster-objects.ts';
 import type { ClusterRulesFlags } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import { processElector } from '../shared/elector.ts';
 import type { Io } from '../shared/io.ts';
+import { list, metadataOnly } from '../shared/list-objects.ts';
 import { writeProblems } from '../shared/print.ts';
 import { openClouds } from './clouds.ts';
 import { printForecast } from './print.ts';
@@ -70,7 +72,7 @@ export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
 
 /** Watches retry without a limit, so this first checks that the cluster answers and that the account has the rights. */
 async function dryRunOnce(mover: Mover, io: Io): Promise<void> {
-  await Promise.all([configurationsOf(mover.cluster), holdConfigMapsOf(mover.cluster)]);
+  await Promise.all([configurationsOf(mover.cluster), list(mover.cluster, holdsPath, metadataOnly, () => undefined)]);
   while (!mover.caches.isSynced()) await wait(100);
   await printMoves(mover, io);
 }

@@ -69,10 +69,10 @@ async function readPages<T>(
   const pages: (readonly T[])[] = [];
   let next = '';
   while (pager.requested < mostObjects) {
-    const response = await pager.read(next);
-    if (response.status === 404) return undefined;
-    const page = pageOf(path, response);
-    pages.push(page.items.map(keep));
+    // A whole page in a variable would stay in memory during the next request.
+    const page = await pager.read(next).then((each) => (each.status === 404 ? undefined : pageOf(path, each, keep)));
+    if (page === undefined) return undefined;
+    pages.push(page.items);
     if (page.next === '') return pages.flat();
     if (page.next === next) break;
     next = page.next;
@@ -80,20 +80,20 @@ async function readPages<T>(
   throw new TransientError(`GET ${path}: the list does not end`, { hint: notAnApiServer });
 }
 
-interface Page {
-  readonly items: readonly unknown[];
+interface Page<T> {
+  readonly items: readonly T[];
   /** The token for the next page, or "". */
   readonly next: string;
 }
 
 /** A proxy in front of the API server may answer with its own page, for example for a login. */
-function pageOf(path: string, { status, body }: ClusterResponse): Page {
+function pageOf<T>(path: string, { status, body }: ClusterResponse, keep: Keep<T>): Page<T> {
   if (status !== 200) throw failedRead(path, status, body);
   // Some servers write null for an empty list.
   const { items, metadata } = asObject(body);
   if (!(items === null || Array.isArray(items)) || !asList(items).every(isNamed))
     throw new TransientError(`GET ${path}: the answer is not a list of objects`, { hint: notAnApiServer });
-  return { items: asList(items), next: textAt(asObject(metadata), 'continue') ?? '' };
+  return { items: asList(items).map(keep), next: textAt(asObject(metadata), 'continue') ?? '' };
 }
 
 function isNamed(item: unknown): boolean {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { selectingOf } from '../../core/admission/injectors/index.ts';
+import { keptBytes } from '../../core/std/kept-bytes.ts';
 import { lostSelections } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readSelecting, readSelectingFor } from './selecting-objects.ts';
@@ -55,7 +55,7 @@ for (const [plural, namespace, spec, count] of [
     const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
     const versions = { versionOf: () => undefined, matches: () => false };
     for (const objects of [await readSelectingFor(cluster, 'shop', []), await readSelecting(cluster)])
-      assert.equal(lostSelections(objects.flatMap(selectingOf), pods, versions).length, count);
+      assert.equal(lostSelections(objects, pods, versions).length, count);
   });
 
 /** RBAC answers before the API server looks for the type. */
@@ -83,3 +83,26 @@ test('a forbidden type does not hide the objects of other types', async () => {
   const objects = await readSelecting(forbidding(serving('trafficextensions')), ([, kind]) => skipped.push(kind));
   assert.deepEqual([objects.map(({ kind }) => kind), skipped], [['EnvoyFilter'], ['TrafficExtension']]);
 });
+
+const many = (count: number, item: object): readonly object[] => Array.from({ length: count }, () => item);
+
+for (const [what, plural, spec, isTooLarge] of [
+  [
+    'many empty rules',
+    'networkpolicies',
+    { podSelector: { matchLabels: labels }, ingress: many(20_000, {}) },
+    undefined,
+  ],
+  ['many selectors', 'networkpolicies', { ingress: [{ from: many(2000, peer) }] }, true],
+  ['many patches', 'envoyfilters', { configPatches: many(2000, { match: { proxy: { proxyVersion: '1' } } }) }, true],
+] as const)
+  test(`little is kept of an object with ${what}, and it still loses pods`, async () => {
+    const kept = await readSelectingFor(clusterWith(plural, 'shop', spec), 'shop', []);
+    assert.ok(keptBytes(kept) < 4096);
+    const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
+    const lost = lostSelections(kept, pods, { versionOf: () => undefined, matches: () => false });
+    assert.deepEqual(
+      lost.map(({ selecting }) => selecting.isTooLarge),
+      [isTooLarge],
+    );
+  });

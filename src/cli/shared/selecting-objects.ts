@@ -1,5 +1,5 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
-import { type SelectingObject, selectingOf } from '../../core/admission/injectors/index.ts';
+import { leanSelectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import {
@@ -9,6 +9,7 @@ import {
   type ObjectType,
   revisionKey,
   rootNamespaceOf,
+  type Selecting,
   selectingTypes,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -53,10 +54,7 @@ export function configurationRules(): Role['rules'] {
 type OnForbidden = (type: ObjectType) => void;
 
 /** In all namespaces. */
-export async function readSelecting(
-  cluster: ApiServer,
-  onForbidden?: OnForbidden,
-): Promise<readonly SelectingObject[]> {
+export async function readSelecting(cluster: ApiServer, onForbidden?: OnForbidden): Promise<readonly Selecting[]> {
   const [roots, ...lists] = await Promise.all([
     readRoots(cluster),
     readTypes(cluster, selectingTypes, { onForbidden }),
@@ -74,17 +72,17 @@ export async function readSelectingFor(
   namespace: string,
   controllers: readonly ObjectType[],
   readShared = () => readMeshWide(cluster),
-): Promise<readonly SelectingObject[]> {
+): Promise<readonly Selecting[]> {
   const [shared, ...own] = await Promise.all([
     readShared(),
     readTypes(cluster, [...selectingTypes, ...controllers], { namespace }),
     readConfiguration(cluster, { namespace }),
   ]);
-  return unique([...own.flat(), ...shared.filter(({ metadata }) => metadata.namespace !== namespace)]);
+  return unique([...own.flat(), ...shared.filter((each) => each.namespace !== namespace)]);
 }
 
 /** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
-export async function readMeshWide(cluster: ApiServer): Promise<readonly SelectingObject[]> {
+export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecting[]> {
   const roots = await readRoots(cluster);
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = (): void => {};
@@ -114,12 +112,12 @@ async function readConfiguredRoots(cluster: ApiServer, namespace: string): Promi
   return (configMaps ?? []).flatMap((each) => rootNamespaceOf(each) ?? []);
 }
 
-function withRoots(objects: readonly SelectingObject[], roots: readonly string[]): readonly SelectingObject[] {
-  return objects.map((object) => ({ ...object, isInRoot: roots.includes(object.metadata.namespace ?? '') }));
+function withRoots(objects: readonly Selecting[], roots: readonly string[]): readonly Selecting[] {
+  return objects.map((object) => ({ ...object, isInRoot: roots.includes(object.namespace ?? '') }));
 }
 
-function unique(objects: readonly SelectingObject[]): readonly SelectingObject[] {
-  const keyOf = ({ kind, metadata }: SelectingObject): string => `${metadata.namespace}/${kind}/${metadata.name}`;
+function unique(objects: readonly Selecting[]): readonly Selecting[] {
+  const keyOf = ({ namespace, kind, name, path }: Selecting): string => JSON.stringify([namespace, kind, name, path]);
   return [...new Map(objects.map((object) => [keyOf(object), object])).values()];
 }
 
@@ -134,7 +132,7 @@ interface ListOptions {
   readonly onForbidden?: OnForbidden | undefined;
 }
 
-async function readConfiguration(cluster: ApiServer, options: ListOptions): Promise<readonly SelectingObject[]> {
+async function readConfiguration(cluster: ApiServer, options: ListOptions): Promise<readonly Selecting[]> {
   const lists = [
     readTypes(cluster, configuringTypes, options),
     readTypes(cluster, bound, { ...options, query: labelled }),
@@ -142,19 +140,18 @@ async function readConfiguration(cluster: ApiServer, options: ListOptions): Prom
   return (await Promise.all(lists)).flat();
 }
 
-/** Keeps only the objects that depend on the revision. */
+/** Keeps only the selectors that depend on the revision. */
 async function readTypes(
   cluster: ApiServer,
   types: readonly ObjectType[],
   { namespace, query = '', onForbidden }: ListOptions,
-): Promise<readonly SelectingObject[]> {
+): Promise<readonly Selecting[]> {
   const lists = types.map(async (type) => {
     const [apiVersion, kind] = type;
     const path = listPath(type, namespace) + query;
-    const keep = (item: unknown): readonly SelectingObject[] => {
+    const keep = (item: unknown): readonly Selecting[] => {
       const metadata = leanMetadata(objectAt(asObject(item), 'metadata'));
-      const object = { ...asObject(item), apiVersion, kind, metadata };
-      return selectingOf(object).length === 0 ? [] : [object];
+      return leanSelectingOf({ ...asObject(item), apiVersion, kind, metadata });
     };
     try {
       return ((await listIfServed(cluster, path, undefined, keep)) ?? []).flat();

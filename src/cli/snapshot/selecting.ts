@@ -1,5 +1,4 @@
 // Finds the objects that lose the pods of a workload with another revision. A snapshot has only the result, without labels of pods.
-import { selectingOf } from '../../core/admission/injectors/index.ts';
 import { type ClusterInventory, type InventoryWorkload, resolveTag } from '../../core/rollout/inventory/index.ts';
 import {
   isConfiguration,
@@ -29,11 +28,11 @@ export async function readLostFinder(
   planned: readonly string[] = [],
 ): Promise<FindLost> {
   const skipped = new Set<string>();
-  const objects = await readSelecting(cluster, ([, kind]) => skipped.add(kind));
+  const selecting = await readSelecting(cluster, ([, kind]) => skipped.add(kind));
   const kinds = [...skipped].sort().join(', ');
   if (kinds !== '')
     warn(`the account may not list these kinds, so they are not checked for selectors by revision: ${kinds}`);
-  return lostFinder(objects.flatMap(selectingOf), versions, planned);
+  return lostFinder(selecting, versions, planned);
 }
 
 function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {

@@ -10,6 +10,8 @@ export interface Selecting extends PodSelector {
   readonly name: string;
   /** Whether its namespace is Istio's root namespace. This is assumed for istio-system. */
   readonly isInRoot?: boolean | undefined;
+  /** It stands for selectors that are too large to keep, and is assumed to lose all pods that they could select. */
+  readonly isTooLarge?: true;
 }
 
 /** Pods whose revision label changes. */
@@ -94,6 +96,7 @@ function stemFinder(all: readonly Selecting[], versions: ProxyVersions): Others[
 }
 
 function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boolean {
+  if (selecting.isTooLarge === true) return isNear(selecting, pods.namespace);
   if (!isNear(selecting, pods.namespace) || !loses(withRevisions(selecting, pods, others.versions), pods)) return false;
   return !isReplaced(selecting, pods, others);
 }
@@ -118,7 +121,8 @@ function stemOf({ name }: Selecting): string {
 }
 
 /** Equal for an object and its copy for another revision. Undefined for selectors that no copy replaces. */
-function purposeOf({ path, versions, kind, namespace }: Selecting): string | undefined {
+function purposeOf({ path, versions, kind, namespace, isTooLarge }: Selecting): string | undefined {
+  if (isTooLarge === true) return undefined;
   if (versions !== undefined) return `${namespace} ${versions.applyTo}`;
   return path === boundPath ? `${namespace} ${kind}` : undefined;
 }

@@ -27,19 +27,21 @@ export function selectorsByRevision(object: JsonObject): readonly PodSelector[] 
   const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
   if (exportTo.length === 0 || exportTo.includes('*')) return all;
   // Istio's configuration applies only to clients in the namespaces that it is exported to.
-  return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces: ['.', ...exportTo] } : each));
+  const namespaces = ['.', ...exportTo];
+  return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces } : each));
 }
 
 export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
   const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
   const isGlobal = globalKinds.has(textAt(object, 'kind'));
-  return selectorsBelow(object, [], isCalico)
-    .map(({ selector, crossesNamespaces, ...rest }) => ({
-      ...rest,
-      selector: withPodKeys(selector),
-      crossesNamespaces: crossesNamespaces || isGlobal,
-    }))
-    .filter(({ selector }) => keysOf(selector).includes(key));
+  const all: PodSelector[] = [];
+  // One at a time, because an object can have 500,000 selectors without the key.
+  for (const found of selectorsBelow(object, [], isCalico)) {
+    const selector = withPodKeys(found.selector);
+    if (keysOf(selector).includes(key))
+      all.push({ ...found, selector, crossesNamespaces: found.crossesNamespaces || isGlobal });
+  }
+  return all;
 }
 
 const globalKinds: ReadonlySet<string | undefined> = new Set(['CiliumClusterwideNetworkPolicy', 'GlobalNetworkPolicy']);
@@ -61,23 +63,22 @@ function withPodKeys({ matchLabels = {}, matchExpressions = [] }: Selector): Sel
 /** API servers accept thousands of levels in custom resources, which would overflow the stack. */
 const maxDepth = 50;
 
-function selectorsBelow(value: unknown, path: readonly string[], isCalico: boolean): readonly PodSelector[] {
-  if (path.length > maxDepth) return [];
+function* selectorsBelow(value: unknown, path: readonly string[], isCalico: boolean): Iterable<PodSelector> {
+  if (path.length > maxDepth) return;
   if (Array.isArray(value))
-    return value.flatMap((item, index) => selectorsBelow(item, [...path, String(index)], isCalico));
-  if (!isObject(value)) return [];
+    for (const [index, item] of value.entries()) yield* selectorsBelow(item, [...path, String(index)], isCalico);
+  if (!isObject(value)) return;
   const keys = Object.keys(value);
   const crossesNamespaces = keys.some((key) => ofNamespaces.has(key));
-  return keys.flatMap((key) => {
+  for (const key of keys.filter((each) => !ofNamespaces.has(each))) {
     const inner = value[key];
     const at = [...path, key];
-    if (ofNamespaces.has(key)) return [];
-    if (ofPeers.has(key)) return peerSelectors(inner, at);
-    if (isCalico && key === 'selector' && typeof inner === 'string')
-      return [{ path: at, selector: calicoSelector(inner), crossesNamespaces }];
-    if (!isObject(inner) || !isSelector(at)) return selectorsBelow(inner, at, isCalico);
-    return [{ path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) }];
-  });
+    if (ofPeers.has(key)) yield* peerSelectors(inner, at);
+    else if (isCalico && key === 'selector' && typeof inner === 'string')
+      yield { path: at, selector: calicoSelector(inner), crossesNamespaces };
+    else if (!isObject(inner) || !isSelector(at)) yield* selectorsBelow(inner, at, isCalico);
+    else yield { path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) };
+  }
 }
 
 /** Other labels of namespaces are not known here, so they are assumed to match. */
@@ -86,10 +87,10 @@ function namedNamespaces({ namespaceSelector, namespaces }: JsonObject): readonl
   return name === undefined ? undefined : [name, ...asList(namespaces).map(labelText)];
 }
 
-function peerSelectors(value: unknown, path: readonly string[]): readonly PodSelector[] {
-  if (path.length > maxDepth) return [];
-  if (Array.isArray(value)) return value.flatMap((item, index) => peerSelectors(item, [...path, String(index)]));
-  return [{ path, selector: workloadSelector(value), crossesNamespaces: true }];
+function* peerSelectors(value: unknown, path: readonly string[]): Iterable<PodSelector> {
+  if (path.length > maxDepth) return;
+  if (!Array.isArray(value)) yield { path, selector: workloadSelector(value), crossesNamespaces: true };
+  else for (const [index, item] of value.entries()) yield* peerSelectors(item, [...path, String(index)]);
 }
 
 /** A subset of a DestinationRule selects by a plain map of labels. */

@@ -19,6 +19,7 @@ export type { PolicyFacts } from './policy-findings.ts';
 export type { Probe } from './probe-findings.ts';
 export type { RunningProxies } from './proxy-findings.ts';
 export {
+  leanSelectingOf,
   lostProblem,
   type SelectingObject,
   selectingFindings,

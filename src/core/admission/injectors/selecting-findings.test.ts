@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { proxyVersions } from '../../rollout/fleet/index.ts';
-import { type SelectingObject, selectingFindings } from './selecting-findings.ts';
+import { type SelectingObject, selectingFindings, selectingOf } from './selecting-findings.ts';
 
 const templates = [{ namespace: 'shop', labels: { app: 'web', 'istio.io/rev': 'a-1' } }];
 const rules = { revisionOf: () => 'b-2' };
@@ -59,15 +59,21 @@ const rows: readonly (readonly [what: string, objects: readonly SelectingObject[
 for (const [what, objects, found] of rows)
   test(`selecting: ${what}`, () =>
     assert.deepEqual(
-      selectingFindings({ objects, templates, rules, versions }).map(({ code, path }) => `${code} ${path}`),
+      selectingFindings({ selecting: objects.flatMap(selectingOf), templates, rules, versions }).map(
+        ({ code, path }) => `${code} ${path}`,
+      ),
       found,
     ));
 
 test('selecting: without rules, the revision in the template is the current one', () => {
   const found = ['a-1', 'b-2'].map(
     (revision) =>
-      selectingFindings({ objects: [service({ 'istio.io/rev': revision })], templates, rules: undefined, versions })
-        .length,
+      selectingFindings({
+        selecting: selectingOf(service({ 'istio.io/rev': revision })),
+        templates,
+        rules: undefined,
+        versions,
+      }).length,
   );
   assert.deepEqual(found, [0, 1]);
 });

@@ -1,9 +1,11 @@
 // Services, policies and other objects that select pods by their revision, and so lose pods that get the current revision of their namespace.
 import type { Problem } from '../../std/errors.ts';
 import type { JsonObject } from '../../std/json.ts';
+import { keptBytes } from '../../std/kept-bytes.ts';
 import {
   boundPath,
   type ChangedPods,
+  isConfiguration,
   type Labels,
   type LostSelection,
   lostSelections,
@@ -19,7 +21,6 @@ export interface SelectingObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly isInRoot?: Selecting['isInRoot'];
 }
 
 /** The labels in the pod template of a workload of the mesh. */
@@ -29,15 +30,14 @@ export interface TemplateLabels {
 }
 
 export interface SelectingFacts {
-  readonly objects: readonly SelectingObject[];
+  readonly selecting: readonly Selecting[];
   readonly templates: readonly TemplateLabels[];
   /** Without rules, the revision in a template is the current one. */
   readonly rules: Pick<RuleFacts, 'revisionOf'> | undefined;
   readonly versions: ProxyVersions;
 }
 
-export function selectingFindings({ objects, templates, rules, versions }: SelectingFacts): readonly Problem[] {
-  const selecting = objects.flatMap(selectingOf);
+export function selectingFindings({ selecting, templates, rules, versions }: SelectingFacts): readonly Problem[] {
   if (selecting.length === 0) return [];
   const pods = templates.flatMap(({ namespace, labels: { [revisionKey]: present, ...before } }) => {
     const revision = rules?.revisionOf(namespace) ?? present;
@@ -50,9 +50,24 @@ export function selectingFindings({ objects, templates, rules, versions }: Selec
 
 /** The selectors of an object that depend on the revision. */
 export function selectingOf(object: SelectingObject): readonly Selecting[] {
-  const { kind, metadata, isInRoot } = object;
-  const names = { kind, name: metadata.name, namespace: metadata.namespace ?? '', isInRoot };
+  const { kind, metadata } = object;
+  const names = { kind, name: metadata.name, namespace: metadata.namespace ?? '' };
   return selectorsByRevision(object as unknown as JsonObject).map((found) => ({ ...found, ...names }));
+}
+
+/** About 200 usual selectors. */
+const maxKeptKiB = 256;
+
+/** Like `selectingOf`, with a limited size, for callers that keep the selectors of all namespaces. */
+export function leanSelectingOf(object: SelectingObject): readonly Selecting[] {
+  const all = selectingOf(object);
+  let bytes = 0;
+  const last = all.find((each) => (bytes += keptBytes(each)) > maxKeptKiB * 2 ** 10);
+  if (last === undefined) return all;
+  const { kind, name, namespace } = last;
+  const path = all.every(isConfiguration) ? boundPath : [];
+  const crossesNamespaces = all.some((each) => each.crossesNamespaces);
+  return [{ kind, name, namespace, path, selector: {}, crossesNamespaces, isTooLarge: true }];
 }
 
 /** `pods` says which pods it loses. */
@@ -63,6 +78,11 @@ export function lostProblem(
 ): Problem {
   const { path, kind, name, namespace, versions: wanted } = selecting;
   const place = { severity: 'warning', path: `${namespace}/${kind}/${name}` } as const;
+  if (selecting.isTooLarge === true) {
+    const message = `its selectors by revision need more than ${maxKeptKiB} KiB, so it is assumed to lose ${pods}`;
+    const code = isConfiguration(selecting) ? 'config-loses-pods' : 'selector-loses-pods';
+    return { ...place, code, message, hint: 'split it into several objects' };
+  }
   if (wanted !== undefined) {
     const version = versions.versionOf(after[revisionKey] ?? '');
     const isKnown = version !== undefined && versions.matches(wanted.pattern, version, namespace) !== undefined;

@@ -9,4 +9,4 @@ export {
   type State,
   transition,
 } from './machine.ts';
-export { isTooLong, maxPageBytes } from './page-bytes.ts';
+export { isTooLong, pageLimits } from './page-bytes.ts';

@@ -1,9 +1,14 @@
 // Limits the pages of lists. The JSON of one object can have 9 MB, and several resources are listed at the same time.
 
-/** After a longer page, the next request is for fewer objects. */
-export const maxPageBytes = 32 * 2 ** 20;
+/**
+ * After a larger page, the next request is for fewer objects. Bytes alone do not limit the memory, because the parser needs 64 bytes
+ * for each `{},`. A page of one object has no limit, because etcd limits the object.
+ */
+export function pageLimits(objects: number): { readonly maxBytes?: number; readonly maxValues?: number } {
+  return objects > 1 ? { maxBytes: 32 * 2 ** 20, maxValues: 2_000_000 } : {};
+}
 
-/** Whether a request has failed because the response is longer than its limit. */
+/** Whether a request has failed because the response exceeds one of its limits. */
 export function isTooLong(error: unknown): boolean {
   return error instanceof Error && error.cause instanceof RangeError;
 }

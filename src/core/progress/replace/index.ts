@@ -1,6 +1,6 @@
 // Public API of replace: how a pod of a Deployment is replaced before it is evicted.
 
 export { nextStep, type Outcome, type Step } from './next-step.ts';
-export type { Deployment, Observed, ReplicaSet, Replicas } from './observed.ts';
+export type { Deployment, ListedSet, Observed, ReplicaSet, Replicas } from './observed.ts';
 export { hashKey, notPruned, type Replacement, releasePatch, replacementOf } from './record.ts';
 export { claimRefusal, claimsOf, newPodOf, notDeployment, selectingRefusal, workloadRefusal } from './refusal.ts';

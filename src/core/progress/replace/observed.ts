@@ -28,10 +28,13 @@ export interface ReplicaSet {
   readonly status?: { readonly availableReplicas?: number };
 }
 
+/** What is read of the other ReplicaSets of a Deployment. */
+export type ListedSet = Omit<ReplicaSet, 'spec'> & { readonly spec: Pick<ReplicaSet['spec'], 'replicas'> };
+
 /** A Deployment with at least the ReplicaSets and pods that it selects. */
 export interface Replicas {
   readonly deployment: Deployment;
-  readonly sets: readonly ReplicaSet[];
+  readonly sets: readonly ListedSet[];
   readonly pods: readonly Pod[];
 }
 
@@ -42,11 +45,11 @@ export interface Observed {
   readonly replicas: Replicas;
 }
 
-export function setsOf({ deployment, sets }: Replicas): readonly ReplicaSet[] {
+export function setsOf({ deployment, sets }: Replicas): readonly ListedSet[] {
   return sets.filter((set) => isOwnedBy(set, 'Deployment', deployment));
 }
 
-export function podsOf(set: ReplicaSet, { pods }: Replicas): readonly Pod[] {
+export function podsOf(set: ListedSet, { pods }: Replicas): readonly Pod[] {
   return pods.filter((pod) => isOwnedBy(pod, 'ReplicaSet', set));
 }
 
