@@ -161,3 +161,24 @@ test('no Service publishes a pod that was not ready before', async () => {
   const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
   assert.equal((await gate.enter(unready)).kind, 'now');
 });
+
+for (const [what, isOwn, expected] of [
+  ['a restart that only an annotation reports', false, 'blocked'],
+  ['the restarts of the same call', true, 'later'],
+] as const)
+  test(`after ten minutes, a pod that waits for ${what} gets: ${expected}`, async () => {
+    let nowMs = 0;
+    const other = (): Pod => {
+      const record = { revision: 'b', image: 'b', from: { revision: 'a', image: 'a' }, restartsMs: [nowMs] };
+      return replica('web-2', { annotations: { 'fairway.dev/moved-proxy': JSON.stringify(record) } }, unready);
+    };
+    const send = ({ path }: ClusterRequest) =>
+      Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [pod, other()] : services } });
+    const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => nowMs);
+    if (isOwn) await gate.enter(other());
+    assert.equal((await gate.enter(pod)).kind, 'later');
+    nowMs += 10 * 60_000;
+    assert.equal((await gate.enter(pod)).kind, expected);
+    await gate.finish('web-1');
+    assert.equal((await gate.enter(pod)).kind, 'later', 'the next move of the pod waits again');
+  });

@@ -34,10 +34,11 @@ export type Permission =
 /** The time in which the control plane learns of a changed Service. */
 const settleMs = 1000;
 
-/** How long a pod waits for another one of its Service that starts or ends. */
+/** How long a pod waits for another one of its Service that starts or ends, or that another call restarts. */
 const otherMs = 5 * 60_000;
 
 type Alone = Extract<RestartPermission, { readonly kind: 'alone' }>;
+type Later = Extract<RestartPermission, { readonly kind: 'later' }>;
 
 export class RestartGate {
   readonly #cluster: Cluster;
@@ -45,7 +46,7 @@ export class RestartGate {
   readonly #nowMs: () => number;
   readonly #restarting = new Set<string>();
   /** The pods that others of this call wait for, so that these need not list all pods meanwhile. By the name of the waiting pod. */
-  readonly #blocked = new Map<string, Extract<RestartPermission, { readonly kind: 'later' }>>();
+  readonly #blocked = new Map<string, Later>();
   /** Since when pods wait for another one, by name. */
   readonly #waiting = new Map<string, number>();
   /** The Services that publish a pod, by the pod's name. */
@@ -82,11 +83,7 @@ export class RestartGate {
     if (permission.kind === 'never') return permission;
     if (permission.kind === 'alone') return await this.#waitForOther(name, permission);
     if (permission.kind === 'publish') return await this.#publish(name, permission.services);
-    if (permission.kind === 'later') {
-      this.#waiting.delete(name);
-      this.#blocked.set(name, permission);
-      return permission;
-    }
+    if (permission.kind === 'later') return this.#waitForRestart(name, permission);
     const published = this.#published.get(name);
     if (published !== undefined && this.#nowMs() - published.sinceMs < settleMs) return publishing(published.services);
     for (const service of services.filter((each) => needsRenewal(each, name, this.#nowMs())))
@@ -98,11 +95,24 @@ export class RestartGate {
   /** A Service that already publishes the pod would publish the other one too. */
   async #waitForOther(pod: string, { service, other }: Alone): Promise<Permission> {
     await this.#restore(pod);
-    const sinceMs = this.#waiting.get(pod) ?? this.#nowMs();
-    this.#waiting.set(pod, sinceMs);
-    if (this.#nowMs() - sinceMs < otherMs) return { kind: 'later', until: `${other} has started or ended` };
+    if (this.#mayWait(pod)) return { kind: 'later', until: `${other} has started or ended` };
     const because = `no other pod of ${service} can take its requests, and ${other} is still starting, ending or moving`;
     return { kind: 'blocked', because };
+  }
+
+  /** The restarts of this call end by themselves. Others are known only from an annotation, which the owner of a pod can renew for ever. */
+  #waitForRestart(pod: string, later: Later): Permission {
+    this.#blocked.set(pod, later);
+    if (this.#restarting.has(later.busy)) this.#waiting.delete(pod);
+    else if (!this.#mayWait(pod)) return { kind: 'blocked', because: `the proxy of ${later.busy} is still restarting` };
+    return later;
+  }
+
+  /** The time begins with the first call for a pod. */
+  #mayWait(pod: string): boolean {
+    const sinceMs = this.#waiting.get(pod) ?? this.#nowMs();
+    this.#waiting.set(pod, sinceMs);
+    return this.#nowMs() - sinceMs < otherMs;
   }
 
   /**
@@ -119,6 +129,7 @@ export class RestartGate {
   /** If the pod is not ready at the end of its move, it stays published, and a later call restores its Services. */
   async finish(pod: string): Promise<void> {
     this.#restarting.delete(pod);
+    this.#waiting.delete(pod);
     if (!this.#published.has(pod)) return;
     const path = `/api/v1/namespaces/${this.#namespace}/pods/${pod}`;
     const found = await sendTo<Pod>(this.#cluster, { method: 'GET', path });
