@@ -1,6 +1,9 @@
 // What the EndpointSlices of a Service say about a pod.
+import type { Service } from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { listAt } from './list-at.ts';
 
-export interface EndpointSlice {
+interface EndpointSlice {
   readonly endpoints?: readonly {
     readonly targetRef?: { readonly name?: string };
     /** `ready` is true for all pods of a Service that publishes them, but `serving` is not. */
@@ -8,12 +11,19 @@ export interface EndpointSlice {
   }[];
 }
 
-export function isServingIn(slices: readonly EndpointSlice[], pod: string): boolean {
-  const own = slices.flatMap((slice) => withOnly(slice, pod).endpoints ?? []);
+/** Whether the Service's endpoints say that the pod is ready. */
+export async function readIsServing(cluster: Cluster, namespace: string, of: Service, pod: string): Promise<boolean> {
+  const query = `?labelSelector=kubernetes.io/service-name%3D${of.metadata.name}`;
+  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices${query}`;
+  return allServe(await listAt(cluster, path, (slice) => withOnly(slice, pod)));
+}
+
+function allServe(slices: readonly EndpointSlice[]): boolean {
+  const own = slices.flatMap(({ endpoints }) => endpoints ?? []);
   return own.length > 0 && own.every(({ conditions }) => conditions?.serving === true);
 }
 
 /** The slice without the endpoints of other pods. */
-export function withOnly({ endpoints }: EndpointSlice, pod: string): EndpointSlice {
+function withOnly({ endpoints }: EndpointSlice, pod: string): EndpointSlice {
   return { endpoints: (endpoints ?? []).filter(({ targetRef }) => targetRef?.name === pod) };
 }

@@ -3,7 +3,7 @@ import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt } from '../../core/std/json.ts';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
-import type { Cluster, ClusterResponse } from '../../ports/cluster.ts';
+import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { Pager } from '../shared/pager.ts';
 import { bodyOf } from './pod-client.ts';
 
@@ -31,18 +31,25 @@ export async function listAt<T>(cluster: Cluster, path: string, keep: Keep<T>): 
     for (const item of items ?? []) {
       const kept = keep(item);
       if (kept === undefined) continue;
-      const own = keptBytes(kept);
-      bytes += own;
-      if (own > maxObjectKiB * 2 ** 10)
-        throw new TransientError(
-          `GET ${path}: ${nameOf(objectAt(item, 'metadata'))} needs more than ${maxObjectKiB} KiB`,
-        );
+      bytes += checkedBytes(kept, `GET ${path}: ${nameOf(objectAt(item, 'metadata'))}`);
       if (bytes > maxListMiB * 2 ** 20)
         throw new TransientError(`GET ${path}: the objects have more than ${maxListMiB} MiB`);
       objects.push(kept);
     }
     return metadata?.continue ?? '';
   };
+  await readPages(cluster, request, take);
+  return objects;
+}
+
+function checkedBytes(kept: unknown, title: string): number {
+  const bytes = keptBytes(kept);
+  if (bytes > maxObjectKiB * 2 ** 10) throw new TransientError(`${title} needs more than ${maxObjectKiB} KiB`);
+  return bytes;
+}
+
+/** Most lists need only one request. */
+async function readPages(cluster: Cluster, request: ClusterRequest, take: (page: ClusterResponse) => string) {
   try {
     await cluster.send({ ...request, ...pageLimits(Number.POSITIVE_INFINITY) }).then(take);
   } catch (error) {
@@ -52,5 +59,4 @@ export async function listAt<T>(cluster: Cluster, path: string, keep: Keep<T>): 
     do token = await pager.read(token).then(take);
     while (token !== '');
   }
-  return objects;
 }

@@ -19,7 +19,7 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { isServingIn, withOnly } from './endpoints.ts';
+import { readIsServing } from './endpoints.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
 import { patchAt, sendTo } from './pod-client.ts';
@@ -100,7 +100,7 @@ export class RestartGate {
     return { kind: 'blocked', because };
   }
 
-  /** The restarts of this call end by themselves. Others are known only from an annotation, which the owner of a pod can renew for ever. */
+  /** The restarts of this call end by themselves. Others are known only from an annotation, which the owner of a pod can renew. */
   #waitForRestart(pod: string, later: Later): Permission {
     this.#blocked.set(pod, later);
     if (this.#restarting.has(later.busy)) this.#waiting.delete(pod);
@@ -110,9 +110,8 @@ export class RestartGate {
 
   /** The time begins with the first call for a pod. */
   #mayWait(pod: string): boolean {
-    const sinceMs = this.#waiting.get(pod) ?? this.#nowMs();
-    this.#waiting.set(pod, sinceMs);
-    return this.#nowMs() - sinceMs < otherMs;
+    if (!this.#waiting.has(pod)) this.#waiting.set(pod, this.#nowMs());
+    return this.#nowMs() - (this.#waiting.get(pod) ?? 0) < otherMs;
   }
 
   /**
@@ -122,7 +121,7 @@ export class RestartGate {
   async leave(pod: string): Promise<void> {
     this.#restarting.delete(pod);
     const { services = [] } = this.#published.get(pod) ?? {};
-    for (const service of services) if (!(await this.#isServing(service, pod))) return;
+    for (const each of services) if (!(await readIsServing(this.#cluster, this.#namespace, each, pod))) return;
     await this.#restore(pod);
   }
 
@@ -158,8 +157,7 @@ export class RestartGate {
 
   /** The next call of `enter` finds the Services changed, unless something has changed them back. */
   async #publish(pod: string, services: readonly Service[]): Promise<Permission> {
-    const [first] = services;
-    const only = `no other pod can take its requests to Service ${first?.metadata.name}, `;
+    const only = `no other pod can take its requests to Service ${services[0]?.metadata.name}, `;
     if (this.#published.has(pod))
       return { kind: 'never', because: `${only}and something has reverted its publishNotReadyAddresses` };
     const changed: Service[] = [];
@@ -184,23 +182,12 @@ export class RestartGate {
     this.#published.delete(pod);
   }
 
-  /** Whether the Service's endpoints say that the pod is ready. */
-  async #isServing({ metadata }: Service, pod: string): Promise<boolean> {
-    const query = `?labelSelector=kubernetes.io/service-name%3D${metadata.name}`;
-    const slices = await this.#list(
-      `endpointslices${query}`,
-      (slice) => withOnly(slice, pod),
-      '/apis/discovery.k8s.io/v1',
-    );
-    return isServingIn(slices, pod);
-  }
-
   async #change({ metadata }: Service, patch: object): Promise<void> {
     await patchAt(this.#cluster, `/api/v1/namespaces/${this.#namespace}/services/${metadata.name}`, patch);
   }
 
-  async #list<T>(plural: string, keep: Keep<T>, group = '/api/v1'): Promise<readonly T[]> {
-    return await listAt(this.#cluster, `${group}/namespaces/${this.#namespace}/${plural}`, keep);
+  async #list<T>(plural: string, keep: Keep<T>): Promise<readonly T[]> {
+    return await listAt(this.#cluster, `/api/v1/namespaces/${this.#namespace}/${plural}`, keep);
   }
 }
 

@@ -78,11 +78,7 @@ export function lostProblem(
 ): Problem {
   const { path, kind, name, namespace, versions: wanted } = selecting;
   const place = { severity: 'warning', path: `${namespace}/${kind}/${name}` } as const;
-  if (selecting.isTooLarge === true) {
-    const message = `its selectors by revision need more than ${maxKeptKiB} KiB, so it is assumed to lose ${pods}`;
-    const code = isConfiguration(selecting) ? 'config-loses-pods' : 'selector-loses-pods';
-    return { ...place, code, message, hint: 'split it into several objects' };
-  }
+  if (selecting.isTooLarge === true) return { ...place, ...tooLarge(selecting, pods) };
   if (wanted !== undefined) {
     const version = versions.versionOf(after[revisionKey] ?? '');
     const isKnown = version !== undefined && versions.matches(wanted.pattern, version, namespace) !== undefined;
@@ -96,4 +92,10 @@ export function lostProblem(
   }
   const message = `its selector contains ${revisionKey} and does not select ${pods}`;
   return { ...place, code: 'selector-loses-pods', message, hint: `remove ${revisionKey} from the selector` };
+}
+
+function tooLarge(selecting: Selecting, pods: string): Pick<Problem, 'code' | 'message' | 'hint'> {
+  const message = `its selectors by revision need more than ${maxKeptKiB} KiB, so it is assumed to lose ${pods}`;
+  const code = isConfiguration(selecting) ? 'config-loses-pods' : 'selector-loses-pods';
+  return { code, message, hint: 'split it into several objects' };
 }
