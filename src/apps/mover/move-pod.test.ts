@@ -104,3 +104,57 @@ for (const [closed, waits] of [
     const { kind } = await movePod({ ...context, podHttp }, pod.move, () => {});
     assert.deepEqual([kind, context.nowMs() > context.policy.connectionsMs], ['done', waits]);
   });
+
+/** What the closed old proxy reports, by the seconds since it has closed. */
+interface Closed {
+  readonly kilobytes: (seconds: number) => number;
+  readonly connections?: number;
+  readonly requests?: (seconds: number) => number;
+  readonly lines?: (seconds: number) => string;
+}
+
+const download = (seconds: number): number => Math.max(0, 7000 - 150 * seconds);
+const clientRequests = (name: string) => (seconds: number) =>
+  `http.${name}.downstream_rq_active: ${seconds < 100 ? 1 : 0}\n`;
+
+const closedProxies: readonly (readonly [string, Closed, number])[] = [
+  ['has no connections', { kilobytes: () => 0, connections: 0 }, 5],
+  ['has idle connections', { kilobytes: (seconds) => (seconds % 2) * 15 }, 10],
+  ['sends a response to a slow client', { kilobytes: download }, 65],
+  ['sends a response in bursts', { kilobytes: (seconds) => download(15 * Math.ceil((seconds - 5) / 15)) }, 70],
+  [
+    'buffers the response to a late request',
+    {
+      kilobytes: (seconds) => (seconds < 7 ? 0 : download(seconds - 7)),
+      requests: (seconds) => (seconds < 7 ? 0 : 1),
+    },
+    70,
+  ],
+  ['gets new configuration all the time', { kilobytes: (seconds) => (seconds % 2) * 900 }, 25],
+  ['counts a request to a changed cluster', { kilobytes: () => 0, lines: clientRequests('inbound_0.0.0.0_80;') }, 110],
+  ['counts a request to its admin port', { kilobytes: () => 0, lines: clientRequests('admin') }, 10],
+];
+for (const [what, closed, expectedSeconds] of closedProxies)
+  test(`an old proxy that ${what} restarts after ${expectedSeconds} s`, async () => {
+    const pod = new SimulatedPod();
+    const context = pod.context();
+    const began = new Map<string, number>();
+    const podHttp: PodHttp = async (request) => {
+      const closedMs = began.get('close istio-proxy');
+      const isOld = closedMs !== undefined && !began.has('restart') && request.port === ownAdminPort;
+      const body = isOld ? answerOf(closed, request.path, (context.nowMs() - closedMs) / 1000) : undefined;
+      return body === undefined ? await context.podHttp(request) : { status: 200, body };
+    };
+    await movePod({ ...context, podHttp }, pod.move, (step) => began.set(stepKey(step), context.nowMs()));
+    const waitedMs = (began.get('restart') ?? 0) - (began.get('close istio-proxy') ?? 0);
+    assert.equal(Math.floor(waitedMs / 1000), expectedSeconds);
+  });
+
+function answerOf({ kilobytes, connections = 1, requests, lines }: Closed, path: string, seconds: number) {
+  if (path.startsWith('/clusters')) return `inbound|80||::10.0.0.1:80::rq_total::${requests?.(seconds) ?? 0}\n`;
+  if (!path.includes('memory_allocated')) return undefined;
+  const uptime = seconds - (seconds % 5);
+  const server = { uptime, memory_allocated: 6e6 + 1000 * kilobytes(uptime), total_connections: connections };
+  const gauges = Object.entries(server).map(([name, value]) => `server.${name}: ${value}\n`);
+  return gauges.join('') + (lines?.(seconds) ?? '');
+}

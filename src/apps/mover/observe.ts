@@ -1,8 +1,10 @@
 // Observes the proxies of a pod: their containers in the pod's status, and Envoy's answers on its admin port.
 import {
+  type Buffers,
   bridgePorts,
   bridgeStatusOf,
   bridgesOf,
+  buffersQuery,
   type Container,
   type ContainerStatus,
   connectionsQuery,
@@ -17,6 +19,8 @@ import {
   proxyName,
   proxyOf,
   proxyStatusOf,
+  readBuffers,
+  readClientRequests,
   readConnections,
   readEnvoy,
   readTraffic,
@@ -36,7 +40,7 @@ const slowMs = 1000;
 /** A proxy whose traffic is not known may have connections, so it gets all the time that these would get. */
 const unknownTraffic = { active: 1, quietMs: 0 };
 
-type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs'>;
+type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs' | 'isSending'>;
 
 export function adminPortOf(container: string): number {
   return container === proxyName ? adminPort : bridgePorts({ name: container }).admin;
@@ -52,6 +56,8 @@ export class Observer {
   readonly #readySince = new Map<string, number>();
   /** The requests of closed proxies, and since when their number is the same. */
   readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
+  /** The buffers of closed proxies, since their last request has ended. */
+  readonly #buffers = new Map<string, Buffers>();
   /** When the traffic of closed proxies may be read again. */
   readonly #againMs = new Map<string, number>();
 
@@ -116,12 +122,22 @@ export class Observer {
 
   async #readTraffic(name: string): Promise<TrafficFacts> {
     const { active: listed, total } = await this.#sum(name, trafficQuery, readTraffic);
-    const active = listed > 0 ? listed : Math.max(0, await this.#sum(name, connectionsQuery, readConnections));
+    const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
+    const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
+    if (work.active > 0) this.#buffers.delete(name);
     const nowMs = this.#nowMs();
     const before = this.#requests.get(name);
     const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };
     this.#requests.set(name, { total, sinceMs });
-    return { active, quietMs: nowMs - sinceMs };
+    return { ...work, quietMs: nowMs - sinceMs };
+  }
+
+  /** What a proxy without upstream requests still does for its clients. */
+  async #readClients(name: string, requests: number): Promise<Omit<TrafficFacts, 'quietMs'>> {
+    const text = await this.#ports('GET', adminPortOf(name), buffersQuery);
+    const buffers = readBuffers(text, requests, this.#buffers.get(name));
+    this.#buffers.set(name, buffers);
+    return { active: readClientRequests(text), isSending: buffers.isSending };
   }
 
   /** Adds up a long answer while it arrives. */

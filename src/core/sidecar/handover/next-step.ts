@@ -25,6 +25,8 @@ export interface ProxyFacts {
   readonly active: number;
   /** How long no request has begun; known when the proxy is closed. */
   readonly quietMs: number;
+  /** Whether it may still have responses in its buffers; known when the proxy is closed. */
+  readonly isSending?: boolean;
   /** How long Envoy has not answered; undefined if it answers. The other facts are from its last answer. */
   readonly silentMs?: number | undefined;
   /** Why its container does not run; undefined while it starts or runs. */
@@ -164,7 +166,7 @@ function retireAll(bridges: readonly ProxyFacts[], clock: Clock): Step | undefin
 
 /** Drains and closes a proxy; undefined when it serves nothing more or its time is over. */
 function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
-  const { name, isReady, isServing = isReady, isOpen, active, quietMs } = proxy;
+  const { name, isReady, isServing = isReady, isOpen, active, quietMs, isSending = false } = proxy;
   const { began, policy } = clock;
   if (!isServing) return undefined;
   if (isOpen && !began.has(`close ${name}`)) return { kind: 'close', proxy: name };
@@ -173,8 +175,12 @@ function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   // A closing port loses connections that Envoy has not accepted yet. There are fewer before it asks its clients to reconnect.
   if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
   if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
-  if (active === 0 || !isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
-  return { kind: 'wait', until: `the last connections have ended (${active})`, isForConnections: true };
+  if (!isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
+  if (active > 0) return { kind: 'wait', until: `the last connections have ended (${active})`, isForConnections: true };
+  if (!isSending) return undefined;
+  // A proxy with idle connections needs up to `drainMs` to show that it sends nothing.
+  const isLong = !isWithin(`close ${name}`, 2 * policy.drainMs, clock);
+  return { kind: 'wait', until: 'clients have their last responses', ...(isLong ? { isForConnections: true } : {}) };
 }
 
 /** Whether less than `ms` have passed since a step. The steps of an earlier call count from the start of this one. */

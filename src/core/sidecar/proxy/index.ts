@@ -38,4 +38,4 @@ export {
   type StatsAnswer,
 } from './readiness.ts';
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
-export { countActive, countQuery, type OwnListeners, type Reading } from './stats.ts';
+export { countActive, countQuery, type OwnListeners, parseStats, type Reading } from './stats.ts';

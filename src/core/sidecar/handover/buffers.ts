@@ -1,0 +1,57 @@
+// Whether a closed proxy still sends responses from its buffers, which can hold many megabytes for a slow client.
+//
+// Istio's default statistics do not count such responses. Envoy's number of connections includes idle ones, which a drain does not close.
+// But Envoy's memory shrinks while it sends, and stays the same while its connections are idle.
+import { countActive, parseStats } from '../proxy/index.ts';
+
+export const buffersQuery = `/stats?usedonly&filter=${encodeURIComponent(
+  '^server.(uptime|memory_allocated|total_connections)$|downstream_rq_active$',
+)}`;
+
+export interface Buffers {
+  readonly isSending: boolean;
+  /** Envoy updates the statistics of `server` together, by default every five seconds. A new uptime shows an update. */
+  readonly uptime: number | undefined;
+  /** The number of requests that had begun at that update. */
+  readonly requests: number;
+  /** The memory that later updates are compared with. */
+  readonly bytes?: number;
+  /** How many more updates must show no change. */
+  readonly updatesLeft: number;
+}
+
+/** An idle Envoy's memory varies by about 15 KB. */
+const noiseBytes = 100_000;
+/** Clients read in bursts, and the kernel still has the end of a response when Envoy's buffer is empty. */
+const updatesAfterChange = 3;
+
+/**
+ * Reads the answer to `buffersQuery`.
+ * @param requests the number of requests that have begun
+ * @param before the last result since the proxy had an upstream request
+ */
+export function readBuffers(text: string, requests: number, before?: Buffers): Buffers {
+  const { values } = parseStats(text);
+  const uptime = values.get('server.uptime');
+  // The first values can be older than the last request.
+  if (before === undefined) return { isSending: uptime !== undefined, uptime, requests, updatesLeft: 1 };
+  if (uptime === before.uptime) return before;
+  const memory = compareMemory(before, values.get('server.memory_allocated') ?? 0, requests);
+  const isSending = memory.updatesLeft > 0 && values.get('server.total_connections') !== 0;
+  return { ...memory, isSending, uptime, requests };
+}
+
+/** Only a new request can raise the level. Otherwise the memory for configuration, which rises and falls, could prolong the wait without end. */
+function compareMemory(before: Buffers, bytes: number, requests: number): { bytes: number; updatesLeft: number } {
+  if (before.bytes === undefined) return { bytes, updatesLeft: before.updatesLeft };
+  const hasShrunk = bytes < before.bytes - noiseBytes;
+  const hasBuffered = bytes > before.bytes + noiseBytes && requests !== before.requests;
+  if (hasShrunk || hasBuffered) return { bytes, updatesLeft: updatesAfterChange };
+  return { bytes: before.bytes, updatesLeft: before.updatesLeft - 1 };
+}
+
+/** The clients' requests that have not ended, from the answer to `buffersQuery`; 0 unless `proxyStatsMatcher` includes their statistic. */
+export function readClientRequests(text: string): number {
+  const reading = countActive(text, 'requests', { by: 'name', ports: [] });
+  return reading.kind === 'active' ? reading.count : 0;
+}
