@@ -110,6 +110,7 @@ interface Closed {
   readonly kilobytes: (seconds: number) => number;
   readonly connections?: number;
   readonly requests?: (seconds: number) => number;
+  readonly active?: (seconds: number) => number;
   readonly lines?: (seconds: number) => string;
 }
 
@@ -130,8 +131,9 @@ const closedProxies: readonly (readonly [string, Closed, number])[] = [
     },
     70,
   ],
+  ['ends a long request', { kilobytes: () => 0, active: (seconds) => (seconds < 32 ? 1 : 0) }, 50],
   ['gets new configuration all the time', { kilobytes: (seconds) => (seconds % 2) * 900 }, 25],
-  ['counts a request to a changed cluster', { kilobytes: () => 0, lines: clientRequests('inbound_0.0.0.0_80;') }, 110],
+  ['counts a request to a changed cluster', { kilobytes: () => 0, lines: clientRequests('inbound_0.0.0.0_80;') }, 120],
   ['counts a request to its admin port', { kilobytes: () => 0, lines: clientRequests('admin') }, 10],
 ];
 for (const [what, closed, expectedSeconds] of closedProxies)
@@ -150,8 +152,9 @@ for (const [what, closed, expectedSeconds] of closedProxies)
     assert.equal(Math.floor(waitedMs / 1000), expectedSeconds);
   });
 
-function answerOf({ kilobytes, connections = 1, requests, lines }: Closed, path: string, seconds: number) {
-  if (path.startsWith('/clusters')) return `inbound|80||::10.0.0.1:80::rq_total::${requests?.(seconds) ?? 0}\n`;
+function answerOf({ kilobytes, connections = 1, requests, active, lines }: Closed, path: string, seconds: number) {
+  const host = (name: string, count = 0): string => `inbound|80||::10.0.0.1:80::rq_${name}::${count}\n`;
+  if (path.startsWith('/clusters')) return host('total', requests?.(seconds)) + host('active', active?.(seconds));
   if (!path.includes('memory_allocated')) return undefined;
   const uptime = seconds - (seconds % 5);
   const server = { uptime, memory_allocated: 6e6 + 1000 * kilobytes(uptime), total_connections: connections };

@@ -4,6 +4,7 @@ import {
   bridgePorts,
   bridgeStatusOf,
   bridgesOf,
+  buffersDuringRequest,
   buffersQuery,
   type Container,
   type ContainerStatus,
@@ -124,12 +125,13 @@ export class Observer {
     const { active: listed, total } = await this.#sum(name, trafficQuery, readTraffic);
     const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
     const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
-    if (work.active > 0) this.#buffers.delete(name);
     const nowMs = this.#nowMs();
     const before = this.#requests.get(name);
     const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };
     this.#requests.set(name, { total, sinceMs });
-    return { ...work, quietMs: nowMs - sinceMs };
+    const quietMs = nowMs - sinceMs;
+    if (work.active > 0) this.#buffers.set(name, buffersDuringRequest(quietMs));
+    return { ...work, quietMs };
   }
 
   /** What a proxy without upstream requests still does for its clients. */

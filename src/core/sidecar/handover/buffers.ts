@@ -3,6 +3,7 @@
 // Istio's default statistics do not count such responses. Envoy's number of connections includes idle ones, which a drain does not close.
 // But Envoy's memory shrinks while it sends, and stays the same while its connections are idle.
 import { countActive, parseStats } from '../proxy/index.ts';
+import { usualPolicy } from './policy.ts';
 
 export const buffersQuery = `/stats?usedonly&filter=${encodeURIComponent(
   '^server.(uptime|memory_allocated|total_connections)$|downstream_rq_active$',
@@ -25,16 +26,22 @@ const noiseBytes = 100_000;
 /** Clients read in bursts, and the kernel still has the end of a response when Envoy's buffer is empty. */
 const updatesAfterChange = 3;
 
+/** The state while requests are active. The end of a long one is most likely to fill a buffer, so its client gets time for the next burst. */
+export function buffersDuringRequest(quietMs: number): Buffers {
+  const updatesLeft = quietMs >= usualPolicy.quietMs ? updatesAfterChange : 1;
+  return { isSending: true, uptime: undefined, requests: 0, updatesLeft };
+}
+
 /**
  * Reads the answer to `buffersQuery`.
  * @param requests the number of requests that have begun
- * @param before the last result since the proxy had an upstream request
+ * @param before the last result, or `buffersDuringRequest`
  */
-export function readBuffers(text: string, requests: number, before?: Buffers): Buffers {
+export function readBuffers(text: string, requests: number, before = buffersDuringRequest(0)): Buffers {
   const { values } = parseStats(text);
   const uptime = values.get('server.uptime');
   // The first values can be older than the last request.
-  if (before === undefined) return { isSending: uptime !== undefined, uptime, requests, updatesLeft: 1 };
+  if (before.uptime === undefined) return { ...before, isSending: uptime !== undefined, uptime, requests };
   if (uptime === before.uptime) return before;
   const memory = compareMemory(before, values.get('server.memory_allocated') ?? 0, requests);
   const isSending = memory.updatesLeft > 0 && values.get('server.total_connections') !== 0;
