@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../core/admission/injectors/index.ts';
 import { type Hold } from '../../core/rollout/hold/index.ts';
-import { movedMetadata, type Pod } from '../../core/sidecar/handover/index.ts';
+import { movedMetadata, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Selecting } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
@@ -135,17 +135,24 @@ test('a pod moves to the revision of a tag', async () => {
   assert.equal(prepared.move.destination.revision, 'b-2');
 });
 
-test('a full quota refuses the dry run, with a way out', async () => {
-  const body = {
-    message: 'pods "web-1" is forbidden: exceeded quota: team, requested: pods=1, used: pods=20, limited: pods=20',
-  };
-  const cluster = { send: () => Promise.resolve({ status: 403, body }), follow: () => assert.fail() };
-  const wanted = { namespace: 'shop', revision: 'b-2', isBack: false, selecting: [], metrics: new Map() };
-  const prepared = await preparePod(cluster, old, wanted);
-  assert.ok(prepared.kind === 'refused');
-  assert.match(prepared.refusal.because, /exceeded quota: team/);
-  assert.match(prepared.refusal.hint ?? '', /room for one more pod/);
-});
+for (const [what, status, message, hint] of [
+  [
+    'a full quota',
+    403,
+    'pods "web-1" is forbidden: exceeded quota: team, requested: pods=1, used: pods=20, limited: pods=20',
+    /room for one more pod/,
+  ],
+  ['an invalid pod', 422, 'Pod "web-1" is invalid: spec.containers[1].env[3].valueFrom: …', /^check this field/],
+  ['a policy', 422, 'pods "web-1" is forbidden: ValidatingAdmissionPolicy denied: x is invalid', /administrator/],
+] as const)
+  test(`${what} refuses the dry run, with a way out`, async () => {
+    const cluster = { send: () => Promise.resolve({ status, body: { message } }), follow: () => assert.fail() };
+    const wanted = { namespace: 'shop', revision: 'b-2', isBack: false, selecting: [], metrics: new Map() };
+    const prepared = await preparePod(cluster, old, wanted);
+    assert.ok(prepared.kind === 'refused');
+    assert.equal(prepared.refusal.because, message);
+    assert.match(prepared.refusal.hint ?? '', hint);
+  });
 
 const toRetired: readonly (readonly [how: string, pod: Pod, wanted: Wanted, retired: string])[] = [
   ['by its name', old, { to: 'b-2', isBack: false }, 'b-2'],
@@ -177,6 +184,16 @@ test('a pod that keeps its own image moves with a warning', async () => {
   assert.deepEqual(prepared.kind === 'moves' && prepared.warnings.map(({ code }) => code), ['proxy-pinned']);
 });
 
+test('a pod whose settings differ from those of new pods moves with a warning', async () => {
+  const pod = JSON.parse(JSON.stringify(old).replace('concurrency', 'statNameLength')) as Pod;
+  const prepared = await prepare(pod, 'b-2', { isBack: false });
+  assert.ok(prepared.kind === 'moves');
+  assert.deepEqual(
+    prepared.warnings.map(({ code }) => code),
+    ['settings-stay'],
+  );
+});
+
 test('the pod of a Gateway is refused, unless it has the revision', async () => {
   const own = { 'gateway.istio.io/managed': 'istio', 'sidecar.istio.io/inject': 'false' };
   const pod = { ...old, metadata: { name: 'web-istio-0', labels: own, annotations: { 'istio.io/rev': 'a-1' } } };
@@ -197,7 +214,10 @@ test('the pod of a Job is refused only if it has to move', async () => {
 });
 
 const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'true' }] };
-const classic = (image: string) => ({ containers: [{ name: 'istio-proxy', image }], restartPolicy: 'Never' });
+const classic = (image: string) => ({
+  containers: [{ ...proxyOf(old), name: 'istio-proxy', image }],
+  restartPolicy: 'Never',
+});
 const [init = { name: '' }] = old.spec.initContainers ?? [];
 for (const [what, spec, expected] of [
   ['captures DNS', { containers: [capturing] }, /^bridge-stays: .*DNS queries/],

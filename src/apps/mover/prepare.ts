@@ -21,6 +21,7 @@ import {
   recordOf,
   selectorRefusal,
   stayingBridge,
+  stayingSettings,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import {
@@ -42,7 +43,7 @@ export type Prepared =
       readonly kind: 'moves';
       readonly from: string;
       readonly move: PodMove;
-      /** Istio's configuration that will not apply to the pod, what will undo the move, and an image or a bridge that stays. */
+      /** Istio's configuration that will not apply to the pod, what will undo the move, and an image, a bridge or settings that stay. */
       readonly warnings: readonly Problem[];
     }
   /** The pod already has the proxy that it should get. */
@@ -97,8 +98,13 @@ function isRescue({ isBack, isUrgent, hold }: Wanted): boolean {
   return isBack || isUrgent === true || hold !== undefined;
 }
 
-/** Quotas count new pods of dry runs too. */
+/** Adds a hint to the API server's reason for rejecting a dry run. Quotas count new pods of dry runs too. */
 export function withWayOut(because: string): Refusal {
+  if (/^Pod "[^"]*" is invalid/.test(because))
+    return {
+      because,
+      hint: "check this field in the workload and in the revision's injection template; if new pods are valid, restart the pod instead",
+    };
   if (!because.includes('exceeded quota'))
     return { because, hint: "ask the cluster's administrator to allow the request, or restart the pod instead" };
   return {
@@ -142,7 +148,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
   const obstacle = await readEntryObstacle(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image }, obstacle);
-  const warnings = [...lost, ...undone, ...pinned, ...staying];
+  const warnings = [...lost, ...undone, ...pinned, ...staying, ...stayingSettings(pod, injected, namespace)];
   return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
 }
 

@@ -61,7 +61,7 @@ export {
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
 export { controllerKey, controllerReference } from './owner.ts';
-export { pinnedImage, pinnedImageOf } from './pinned-image.ts';
+export { overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel, selectorsByRevision } from './pod-selectors.ts';
 export {

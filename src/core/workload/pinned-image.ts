@@ -4,6 +4,9 @@ import { injectionStatusKey } from './labels.ts';
 
 type Reader = (path: readonly string[]) => unknown;
 
+/** The annotation in which an injector saves the pod's own containers. */
+export const overridesKey = 'proxy.istio.io/overrides';
+
 const proxyName = 'istio-proxy';
 const lists = ['containers', 'initContainers'];
 /** Each read by index walks the list of a manifest, so a hostile list would take quadratic time. */
@@ -13,7 +16,7 @@ const mostContainers = 100;
 export function pinnedImage(at: Reader): string | undefined {
   const annotation = (key: string) => at(['metadata', 'annotations', key]);
   const isInjected = annotation(injectionStatusKey) !== undefined;
-  const own = isInjected ? savedImage(annotation('proxy.istio.io/overrides')) : containerImage(at);
+  const own = isInjected ? savedImage(annotation(overridesKey)) : containerImage(at);
   return [own, annotation('sidecar.istio.io/proxyImage')].find(isImage);
 }
 
@@ -21,7 +24,6 @@ export function pinnedImageOf(pod: object): string | undefined {
   return pinnedImage((path) => valueAt(pod as JsonValue, path));
 }
 
-/** An injector saves the pod's own containers in an annotation. */
 function savedImage(annotation: unknown): unknown {
   return typeof annotation === 'string' ? pinnedImageOf({ spec: parseObject(annotation) }) : undefined;
 }

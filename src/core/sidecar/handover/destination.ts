@@ -1,10 +1,10 @@
 // Where a pod moves to. The injector of the new revision says it: a server-side dry run creates the pod as a new one.
-import { readYaml, YamlError } from '../../formats/yaml/index.ts';
-import { asObject, type JsonObject, parseObject, textAt } from '../../std/json.ts';
+import { parseObject, textAt } from '../../std/json.ts';
 import { injectedRevision, injectionStatusKey, revisionKey } from '../../workload/index.ts';
 import { proxyDefaults } from '../mesh/index.ts';
-import { type Container, type Pod, proxyName, proxyOf, variableOf } from './pod.ts';
+import { type Container, configOf, type Pod, proxyName, proxyOf, variableOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
+import { withoutInjectedVariables } from './settings.ts';
 
 /**
  * The pod as a new one, for a dry run.
@@ -25,7 +25,7 @@ export function asNewPod(pod: Pod, revision: string | undefined): object {
       annotations: { ...original, [recordKey]: revision === undefined ? undefined : '{}', ...unanswered(annotations) },
       ownerReferences: ownerReferences.map((owner) => ({ ...owner, blockOwnerDeletion: false })),
     },
-    spec: withoutResolved(pod.spec),
+    spec: withoutResolved(withoutInjectedVariables(pod)),
   };
 }
 
@@ -80,16 +80,6 @@ export function destinationOf(injected: Pod): Destination | undefined {
   const address = textAt({ ...proxyDefaults, ...configOf(proxy) }, 'discoveryAddress');
   if (proxy?.image === undefined || address === undefined) return undefined;
   return { revision, image: proxy.image, address };
-}
-
-/** Empty if it is invalid: an owner may have written it into the pod. */
-export function configOf(proxy: Container | undefined): JsonObject {
-  try {
-    return asObject(readYaml(variableOf(proxy, 'PROXY_CONFIG') ?? ''));
-  } catch (error) {
-    if (error instanceof YamlError) return {};
-    throw error;
-  }
 }
 
 /** Variables that must be the same for both proxies, with what they set. */

@@ -68,3 +68,4 @@ export {
   servicesOf,
 } from './restart.ts';
 export { restartObstacle } from './restart-obstacle.ts';
+export { stayingSettings } from './settings.ts';

@@ -1,4 +1,6 @@
 // The parts of a pod that a handover reads, as the API server returns them.
+import { readYaml, YamlError } from '../../formats/yaml/index.ts';
+import { asObject, type JsonObject } from '../../std/json.ts';
 
 export interface Pod {
   readonly metadata: PodMetadata;
@@ -152,6 +154,16 @@ export function isPodReady({ status }: Pod): boolean {
 
 export function variableOf(container: Container | undefined, name: string): string | undefined {
   return container?.env?.find((each) => each.name === name)?.value;
+}
+
+/** Empty if it is invalid: an owner may have written it into the pod. */
+export function configOf(proxy: Container | undefined): JsonObject {
+  try {
+    return asObject(readYaml(variableOf(proxy, 'PROXY_CONFIG') ?? ''));
+  } catch (error) {
+    if (error instanceof YamlError) return {};
+    throw error;
+  }
 }
 
 /** Whether all containers have ended, and none restarts. */

@@ -3,11 +3,11 @@ import type { JsonObject } from '../../std/json.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
 import { writtenPaths } from './bridge.ts';
-import { configOf } from './destination.ts';
 import { memoryRefusal, type PodMetrics, type Refusal } from './memory.ts';
 import {
   bridgeStatusOf,
   bridgesOf,
+  configOf,
   hasEnded,
   hasRunningBridge,
   isPodReady,

@@ -5,10 +5,10 @@
 import { encode } from '../../formats/gotypes/index.ts';
 import { maxAnnotationBytes } from '../../std/annotation-limit.ts';
 import { clone, isObject, type JsonObject, marshalJson, nameOf, objectAt, textAt } from '../../std/json.ts';
-import { injectionStatusKey } from '../../workload/index.ts';
+import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
 import { type ContainerList, containersOf, findContainer, findProxy, initName, validationName } from './container.ts';
 import { strategicMerge } from './merge.ts';
-import { type Overrides, overridesKey, previousStatus } from './previous-injection.ts';
+import { type Overrides, previousStatus } from './previous-injection.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
 import { limitCopy } from './size.ts';

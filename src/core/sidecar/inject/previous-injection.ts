@@ -2,14 +2,12 @@
 // containers. Also removes the injected containers, so that templates get the original pod.
 
 import { clone, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { injectionStatusKey } from '../../workload/index.ts';
+import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
 import { type ContainerList, containersOf, setContainers } from './container.ts';
 import { InjectError } from './error.ts';
 import { clearPrometheus, prometheusPort } from './prometheus.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType } from './schema/schema.ts';
-
-export const overridesKey = 'proxy.istio.io/overrides';
 
 export interface Status {
   readonly containers: readonly string[];

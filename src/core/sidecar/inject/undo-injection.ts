@@ -2,9 +2,9 @@
 // probes and metrics. So a second injection, even with another revision, gives the same result as the first.
 
 import { clone, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { injectionStatusKey } from '../../workload/index.ts';
+import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
 import { type ContainerList, containersOf, findProxy, proxyName, setContainers } from './container.ts';
-import { annotationsOf, overridesKey, previousStatus, savedOverrides } from './previous-injection.ts';
+import { annotationsOf, previousStatus, savedOverrides } from './previous-injection.ts';
 import { restoreProbes } from './probes.ts';
 import { restorePrometheus } from './prometheus.ts';
 import { normalize } from './schema/normalize.ts';
