@@ -112,9 +112,13 @@ interface Closed {
   readonly requests?: (seconds: number) => number;
   readonly active?: (seconds: number) => number;
   readonly lines?: (seconds: number) => string;
+  /** The connections to the host: those that are open or opening, that have failed, and that have begun. */
+  readonly upstream?: (seconds: number) => readonly [number, number, number];
 }
 
 const download = (seconds: number): number => Math.max(0, 7000 - 150 * seconds);
+/** Attempts to connect time out every 10 s, and the first began 3 s before the proxy closed. */
+const timeouts = (seconds: number, most: number): number => Math.min(most, Math.floor((seconds + 3) / 10));
 const clientRequests = (name: string) => (seconds: number) =>
   `http.${name}.downstream_rq_active: ${seconds < 100 ? 1 : 0}\n`;
 
@@ -135,6 +139,41 @@ const closedProxies: readonly (readonly [string, Closed, number])[] = [
   ['gets new configuration all the time', { kilobytes: (seconds) => (seconds % 2) * 900 }, 25],
   ['counts a request to a changed cluster', { kilobytes: () => 0, lines: clientRequests('inbound_0.0.0.0_80;') }, 120],
   ['counts a request to its admin port', { kilobytes: () => 0, lines: clientRequests('admin') }, 10],
+  ['has idle upstream connections', { kilobytes: () => 0, requests: () => 2, upstream: () => [2, 0, 2] }, 10],
+  ['once could not connect', { kilobytes: () => 0, requests: () => 1, upstream: () => [1, 30, 31] }, 10],
+  ['is refused by a host', { kilobytes: () => 0, upstream: (seconds) => [0, 2 * seconds, 2 * seconds] }, 10],
+  [
+    'connects quickly',
+    {
+      kilobytes: () => 0,
+      requests: (seconds) => (seconds < 2 ? 0 : 1),
+      upstream: (seconds) => (seconds < 1.5 ? [0, 0, 0] : [1, 0, 1]),
+    },
+    10,
+  ],
+  [
+    'connects to a slow host at the third attempt',
+    {
+      kilobytes: () => 0,
+      requests: (seconds) => (seconds < 26 ? 100 : 101),
+      upstream: (seconds) => [1, timeouts(seconds, 2), 5 + timeouts(seconds, 2)],
+    },
+    45,
+  ],
+  [
+    'gives up on a host that does not answer',
+    {
+      kilobytes: () => 0,
+      upstream: (seconds) => [seconds < 27 ? 1 : 0, timeouts(seconds, 3), 1 + timeouts(seconds, 2)],
+    },
+    45,
+  ],
+  ['has a connection whose request was cancelled', { kilobytes: () => 0, upstream: () => [1, 0, 1] }, 35],
+  [
+    'never stops connecting',
+    { kilobytes: () => 0, upstream: (seconds) => [1, timeouts(seconds, 999), 1 + timeouts(seconds, 999)] },
+    600,
+  ],
 ];
 for (const [what, closed, expectedSeconds] of closedProxies)
   test(`an old proxy that ${what} restarts after ${expectedSeconds} s`, async () => {
@@ -152,9 +191,15 @@ for (const [what, closed, expectedSeconds] of closedProxies)
     assert.equal(Math.floor(waitedMs / 1000), expectedSeconds);
   });
 
-function answerOf({ kilobytes, connections = 1, requests, active, lines }: Closed, path: string, seconds: number) {
-  const host = (name: string, count = 0): string => `inbound|80||::10.0.0.1:80::rq_${name}::${count}\n`;
-  if (path.startsWith('/clusters')) return host('total', requests?.(seconds)) + host('active', active?.(seconds));
+function clustersOf({ requests, active, upstream }: Closed, seconds: number): string {
+  const counts = [...(upstream?.(seconds) ?? [0, 0, 0]), active?.(seconds), requests?.(seconds)];
+  const names = ['cx_active', 'cx_connect_fail', 'cx_total', 'rq_active', 'rq_total'];
+  return names.map((name, index) => `inbound|80||::10.0.0.1:80::${name}::${counts[index] ?? 0}\n`).join('');
+}
+
+function answerOf(closed: Closed, path: string, seconds: number) {
+  const { kilobytes, connections = 1, lines } = closed;
+  if (path.startsWith('/clusters')) return clustersOf(closed, seconds);
   if (!path.includes('memory_allocated')) return undefined;
   const uptime = seconds - (seconds % 5);
   const server = { uptime, memory_allocated: 6e6 + 1000 * kilobytes(uptime), total_connections: connections };

@@ -14,6 +14,7 @@ import {
   type EnvoyFacts,
   envoyQuery,
   type HandoverFacts,
+  type Handshakes,
   isDrained,
   type Pod,
   type ProxyFacts,
@@ -25,7 +26,9 @@ import {
   readConnections,
   readEnvoy,
   readTraffic,
+  trackHandshakes,
   trafficQuery,
+  withPendingRequests,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodClient } from './pod-client.ts';
@@ -59,6 +62,8 @@ export class Observer {
   readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
   /** The buffers of closed proxies, since their last request has ended. */
   readonly #buffers = new Map<string, Buffers>();
+  /** The upstream connections of closed proxies that are not established yet. */
+  readonly #handshakes = new Map<string, Handshakes>();
   /** When the traffic of closed proxies may be read again. */
   readonly #againMs = new Map<string, number>();
 
@@ -122,7 +127,10 @@ export class Observer {
   }
 
   async #readTraffic(name: string): Promise<TrafficFacts> {
-    const { active: listed, total } = await this.#sum(name, trafficQuery, readTraffic);
+    const traffic = await this.#sum(name, trafficQuery, readTraffic);
+    const handshakes = trackHandshakes(traffic, this.#handshakes.get(name), this.#nowMs());
+    this.#handshakes.set(name, handshakes);
+    const { active: listed, total } = withPendingRequests(traffic, handshakes);
     const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
     const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
     const nowMs = this.#nowMs();

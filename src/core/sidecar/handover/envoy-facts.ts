@@ -40,16 +40,67 @@ export interface Traffic {
   readonly active: number;
   /** All that have begun. */
   readonly total: number;
+  /** The hosts that the proxy has used, by cluster and address. */
+  readonly hosts: ReadonlyMap<string, Host>;
 }
 
+type HostStatistic = 'cx_active' | 'cx_connect_fail' | 'cx_total' | 'rq_active' | 'rq_total';
+type Host = Readonly<Record<HostStatistic, number>>;
+
+const unusedHost: Host = { cx_active: 0, cx_connect_fail: 0, cx_total: 0, rq_active: 0, rq_total: 0 };
+
 /** Adds lines of the answer to `trafficQuery`, which has 1.7 KB for each endpoint that the proxy knows. */
-export function readTraffic(text: string, before: Traffic = { active: 0, total: 0 }): Traffic {
-  const sums = { ...before };
+export function readTraffic(text: string, before?: Traffic): Traffic {
+  let { active = 0, total = 0 } = before ?? {};
+  const hosts = new Map(before?.hosts);
   const counts = text.matchAll(
-    /^(?:(?:in|out)bound[|_.]|(?:Inbound)?PassthroughCluster::).*::rq_(active|total)::(\d+)$/gm,
+    /^((?:(?:in|out)bound[|_.]|(?:Inbound)?PassthroughCluster::).*)::(cx_connect_fail|(?:cx|rq)_(?:active|total))::([1-9]\d*)$/gm,
   );
-  for (const [, name, count] of counts) sums[name as keyof Traffic] += Number(count);
-  return sums;
+  for (const [, key = '', name = '', count] of counts) {
+    const host = hosts.get(key) ?? unusedHost;
+    hosts.set(key, { ...host, [name]: host[name as HostStatistic] + Number(count) });
+    if (name === 'rq_active') active += Number(count);
+    if (name === 'rq_total') total += Number(count);
+  }
+  return { active, total, hosts };
+}
+
+/** For each host: its connections that wait for their first request, and when the last connection began. */
+export type Handshakes = ReadonlyMap<string, HostHandshakes>;
+
+interface HostHandshakes {
+  readonly host: Host;
+  readonly count: number;
+  readonly sinceMs: number;
+}
+
+/** Longer than Istio's `connectTimeout` of 10 s. A connection that is still unused after that is idle, because its request was cancelled. */
+const handshakeMs = 15_000;
+
+/**
+ * A host does not count a request while Envoy connects to it, which can take three timeouts if the host is overloaded. But it counts the
+ * connection from its beginning, and Envoy connects only for a request. So a connection that has neither failed nor got a request shows one.
+ */
+export function trackHandshakes({ hosts }: Traffic, before: Handshakes | undefined, nowMs: number): Handshakes {
+  return new Map([...hosts].map(([key, host]) => [key, trackHost(host, before?.get(key), nowMs)]));
+}
+
+function trackHost(host: Host, before: HostHandshakes | undefined, nowMs: number): HostHandshakes {
+  const limit = (count: number): number => Math.max(0, Math.min(count, host.cx_active));
+  // A host that was removed and added again counts from zero.
+  if (before === undefined || host.rq_total < before.host.rq_total)
+    return { host, count: limit(host.cx_total - host.cx_connect_fail - host.rq_total), sinceMs: nowMs };
+  const added = (name: HostStatistic): number => host[name] - before.host[name];
+  const sinceMs = added('cx_total') > 0 ? nowMs : before.sinceMs;
+  // A failed connection may be one that was not counted, and must not cancel out the next attempt.
+  const count = Math.max(0, before.count - added('cx_connect_fail')) + added('cx_total') - added('rq_total');
+  return { host, count: nowMs - sinceMs < handshakeMs ? limit(count) : 0, sinceMs };
+}
+
+/** Adds one request for each handshake. */
+export function withPendingRequests(traffic: Traffic, handshakes: Handshakes): Traffic {
+  const pending = [...handshakes.values()].reduce((sum, { count }) => sum + count, 0);
+  return { ...traffic, active: traffic.active + pending, total: traffic.total + pending };
 }
 
 /**

@@ -4,7 +4,7 @@ import { readYaml, YamlError } from '../../formats/yaml/index.ts';
 import { proxyRevision } from '../../workload/index.ts';
 import { bridgeFor, bridgePorts, startKey, startVariable } from './bridge.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
-import { controlPlaneOf, readTraffic } from './envoy-facts.ts';
+import { controlPlaneOf, readTraffic, trackHandshakes } from './envoy-facts.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
 import { bridgeRefusal, podRefusal } from './refusal.ts';
@@ -388,5 +388,23 @@ test('only the application’s traffic counts', () => {
     'xds-grpc::./etc/istio/proxy/XDS::rq_total::1',
     'xds-grpc::./etc/istio/proxy/XDS::rq_active::1',
   ];
-  assert.deepEqual(readTraffic(`${lines.join('\n')}\n`), { active: 6, total: 42 });
+  const { active, total, hosts } = readTraffic(`${lines.join('\n')}\n`);
+  assert.deepEqual({ active, total, hosts: hosts.size }, { active: 6, total: 42, hosts: 3 });
+});
+
+test('requests to one host do not hide a handshake with another, and a host that returns has none', () => {
+  const read = (...hosts: readonly (readonly [number, number])[]) =>
+    hosts
+      .flatMap(([connections, requests], index) =>
+        [`cx_active::${connections}`, `cx_total::${connections}`, `rq_total::${requests}`].map(
+          (count) => `outbound|80||a::10.0.0.${index}:80::${count}\n`,
+        ),
+      )
+      .reduce((sum, line) => readTraffic(line, sum), readTraffic(''));
+  const before = trackHandshakes(read([1, 10], [1, 10], [2, 10]), undefined, 0);
+  const after = trackHandshakes(read([1, 50], [2, 10], [1, 1]), before, 500);
+  assert.deepEqual(
+    [...after.values()].map(({ count }) => count),
+    [0, 1, 0],
+  );
 });

@@ -16,10 +16,13 @@ export {
   controlPlaneOf,
   type EnvoyFacts,
   envoyQuery,
+  type Handshakes,
   readConnections,
   readEnvoy,
   readTraffic,
+  trackHandshakes,
   trafficQuery,
+  withPendingRequests,
 } from './envoy-facts.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
 export { type Began, type HandoverFacts, nextStep, type ProxyFacts, type Step, stepKey } from './next-step.ts';
