@@ -88,7 +88,7 @@ function applyManifests({ revision, settings }: Mesh): void {
  * address.
  */
 function createService(revision: string, address: string): void {
-  const service = `istiod-${revision}`;
+  const service = objectName('istiod', revision);
   const ports = { 'grpc-xds': 15010, 'https-dns': 15012, 'https-webhook': 15017, 'http-monitoring': 15014 };
   const endpointPorts = Object.entries(ports).map(([name, port]) => ({ name, port, protocol: 'TCP' }));
   const servicePorts = endpointPorts.map((each) => ({
@@ -125,8 +125,8 @@ function startIstiod({ revision, environment }: Mesh, address: string): void {
     CLUSTER_ID: 'Kubernetes',
     JWT_POLICY: 'third-party-jwt',
     PILOT_CERT_PROVIDER: 'istiod',
-    ISTIOD_ADDR: `istiod-${revision}.${namespace}.svc:15012`,
-    INJECTION_WEBHOOK_CONFIG_NAME: `istio-sidecar-injector-${revision}`,
+    ISTIOD_ADDR: `${objectName('istiod', revision)}.${namespace}.svc:15012`,
+    INJECTION_WEBHOOK_CONFIG_NAME: objectName('istio-sidecar-injector', revision),
     VALIDATION_WEBHOOK_CONFIG_NAME: '',
     ...forUpstreamEnvoy.environment,
     ...Object.fromEntries(environment.map((pair) => pair.split(/=(.*)/s).slice(0, 2))),
@@ -151,6 +151,11 @@ async function isOk(url: string): Promise<boolean> {
 
 function nameOf(revision: string): string {
   return `istiod-${revision}`;
+}
+
+/** The name of a revision's object in Istio's charts. */
+function objectName(base: string, revision: string): string {
+  return revision === 'default' ? base : `${base}-${revision}`;
 }
 
 function apply(...objects: readonly object[]): void {

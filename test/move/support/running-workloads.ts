@@ -8,7 +8,7 @@ import { traffics, type Workload } from './workloads.ts';
 
 interface Place {
   readonly namespace: string;
-  readonly revision: Revision;
+  readonly revision: Revision | 'default';
 }
 
 /** Creates workloads with their Services, and a client, and waits until all pods are ready. */
