@@ -35,6 +35,6 @@ test('pods of the revision default move to another one and back, and lose no req
     const images = podsIn(namespace).map((pod) => proxyOf(pod)?.image);
     assert.deepEqual(images, [`rig.test/proxyv2:${revision}`, `rig.test/proxyv2:${revision}`]);
   }
-  const losses = (await stopLoads(namespace, workloads)).flatMap(([, { lost }]) => lost);
+  const losses = [...(await stopLoads(namespace, workloads))].flatMap(([, { lost }]) => lost);
   assert.deepEqual(losses, []);
 });
