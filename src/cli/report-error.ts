@@ -6,8 +6,9 @@ import type { ExitCode, Io } from './shared/io.ts';
 import { writeLine, writeProblems } from './shared/print.ts';
 import { describeSystemError } from './shared/system-error.ts';
 import { version } from './shared/version.ts';
+import { type Access, withAccess } from './shared/with-access.ts';
 
-export function reportError(error: unknown, io: Io): number {
+export function reportError(error: unknown, io: Io, access: Access = {}): number {
   // Commander has written its message. It also throws after it has printed help, with exit code 0.
   if (error instanceof CommanderError) return error.exitCode === 0 ? io.exitCode : 2;
   if (error instanceof SpecError || error instanceof ManifestError) {
@@ -16,7 +17,7 @@ export function reportError(error: unknown, io: Io): number {
   }
   if (error instanceof UsageError || error instanceof TransientError) {
     writeLine(io.stderr, `error: ${error.message}`);
-    if (error.hint !== undefined) writeLine(io.stderr, `  hint: ${error.hint}`);
+    if (error.hint !== undefined) writeLine(io.stderr, `  hint: ${withAccess(error.hint, access)}`);
     return error instanceof UsageError ? 2 : 69;
   }
   const systemError = describeSystemError(error);

@@ -6,16 +6,21 @@ import { connect } from './help.ts';
 import { reportError } from './report-error.ts';
 import type { Io } from './shared/io.ts';
 import { version } from './shared/version.ts';
+import type { Access } from './shared/with-access.ts';
 
 /** Resolves to the exit code and never rejects. */
 export async function runCommandLine(args: readonly string[], io: Io): Promise<number> {
+  let access: Access = {};
   try {
     const line = withoutHelpCommand(args);
     const program = await buildProgram(line, io);
+    program.hook('preAction', (_, command) => {
+      access = command.optsWithGlobals();
+    });
     await program.parseAsync([...line], { from: 'user' });
     return io.exitCode;
   } catch (error) {
-    return reportError(error, io);
+    return reportError(error, io, access);
   }
 }
 

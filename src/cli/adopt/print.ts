@@ -1,22 +1,23 @@
 // Prints the next step of each namespace.
 import { type Adoption, nextCommand, type Step } from '../../core/admission/adoption/index.ts';
 import { table } from '../shared/print.ts';
+import { type Access, withAccess } from '../shared/with-access.ts';
 
 const header = ['NAMESPACE', 'LABEL', 'LABELLED', 'REVISION', 'NEXT STEP'];
 
 export function adoptionTable(
   adoptions: readonly Adoption[],
-  context: string | undefined,
+  access: Access,
   columns: number | undefined,
 ): string {
   if (adoptions.length === 0) return 'no namespace has sidecars\n';
-  return table([header, ...adoptions.map((each) => row(each, context))], columns);
+  return table([header, ...adoptions.map((each) => row(each, access))], columns);
 }
 
-function row(adoption: Adoption, context: string | undefined): readonly string[] {
+function row(adoption: Adoption, access: Access): readonly string[] {
   const { namespace, namespaceLabels, labelled, workloads } = adoption;
   const labels = namespaceLabels.length === 0 ? '-' : namespaceLabels.join(', ');
-  return [namespace, labels, `${labelled} of ${workloads}`, revisions(adoption), nextCommand(adoption, context)];
+  return [namespace, labels, `${labelled} of ${workloads}`, revisions(adoption), withAccess(nextCommand(adoption), access)];
 }
 
 /** The revisions of new pods, with an arrow if the step after which the namespace has no label changes them. */

@@ -12,6 +12,7 @@ import { readLabelUsers } from '../shared/label-users.ts';
 import { printData, writeProblems } from '../shared/print.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
+import { withAccess } from '../shared/with-access.ts';
 import { readWorkloads, workloadFacts } from '../shared/workloads.ts';
 import { adoptionTable, notes } from './print.ts';
 
@@ -30,12 +31,12 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
     return flags.manifests === undefined ? await readAdoptions(cluster, facts) : adopt(facts);
   });
   if (flags.namespace !== undefined && found.length === 0) throw unknownNamespace(flags.namespace);
-  if (flags.output === 'table') io.stdout.write(adoptionTable(found, flags.context, io.columns));
+  if (flags.output === 'table') io.stdout.write(adoptionTable(found, flags, io.columns));
   else
     await printData(
       io,
       flags.output,
-      found.map((each) => ({ ...each, next: nextCommand(each, flags.context) })),
+      found.map((each) => ({ ...each, next: withAccess(nextCommand(each), flags) })),
     );
   writeProblems(problems, io);
   io.stderr.write(notes(found, missing));

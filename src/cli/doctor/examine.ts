@@ -11,6 +11,7 @@ import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { notAnApiServer } from '../shared/list-objects.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
+import { problemWithAccess } from '../shared/with-access.ts';
 import { readSnapshot } from './snapshot.ts';
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
@@ -25,7 +26,8 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const options = { cluster, namespace: flags.namespace, read, nowMs: io.nowMs() };
     const skipped = missing === undefined ? [] : [withoutRules(missing)];
     const snapshot = await readSnapshot(options);
-    return [...diagnose(snapshot, await readNextSteps(cluster, snapshot, flags.context)), ...problems, ...skipped];
+    const found = diagnose(snapshot, await readNextSteps(cluster, snapshot));
+    return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
   } finally {
@@ -34,11 +36,11 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
 }
 
 /** What `fairway adopt` prints for the namespaces with a label. */
-async function readNextSteps(cluster: ApiServer, snapshot: Snapshot, context: string | undefined) {
+async function readNextSteps(cluster: ApiServer, snapshot: Snapshot) {
   const namespaces = snapshot.namespaces.filter(({ labels }) => overridingLabel(labels) !== undefined);
   const facts = adoptionFacts({ ...snapshot, namespaces }, snapshot.policy?.isBound === true);
   const adoptions = await readAdoptions(cluster, { ...facts, ...(await readLabelUsers(cluster, namespaces)) });
-  return new Map(adoptions.map((each) => [each.namespace, `next safe step: ${nextCommand(each, context)}`]));
+  return new Map(adoptions.map((each) => [each.namespace, `next safe step: ${nextCommand(each)}`]));
 }
 
 function withoutRules(path: string): Problem {

@@ -20,6 +20,7 @@ import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table, writeLine } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
+import { withAccess } from '../shared/with-access.ts';
 import { deleteHold, placeHold } from './place-hold.ts';
 
 export interface HoldFlags extends ClusterAccess {
@@ -51,11 +52,9 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
       io.exitCode = 1;
     }
     writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');
-    writeLine(
-      io.stdout,
-      `Otherwise run \`fairway move -n ${namespace}\`${warning === undefined ? ', or restart them' : ''}.`,
-    );
-    writeLine(io.stdout, `To end the hold early: ${releaseCommand(namespace)}`);
+    const move = withAccess(`fairway move -n ${namespace}`, flags);
+    writeLine(io.stdout, `Otherwise run \`${move}\`${warning === undefined ? ', or restart them' : ''}.`);
+    writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
 }
 

@@ -5,9 +5,12 @@ import type { Step } from '../../core/sidecar/handover/index.ts';
 import { formatProblem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
-import { revisionName } from '../../core/workload/index.ts';
+import { shellFlag, shellWord } from '../../core/std/shell-flag.ts';
+import { revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
+import { problemWithAccess, withAccess } from '../shared/with-access.ts';
+import type { MoveFlags } from './flags.ts';
 
 const clearLine = '\r\u001b[K';
 
@@ -16,8 +19,14 @@ interface Route {
   readonly to: string;
 }
 
+/** What the command line has chosen. */
+interface Choice extends Partial<MoveFlags> {
+  readonly workloads?: readonly string[];
+}
+
 export class Report {
   readonly #io: Io;
+  readonly #choice: Choice;
   readonly #namespace: string;
   readonly #routes = new Map<string, Route>();
   readonly #startedMs = new Map<string, number>();
@@ -28,7 +37,8 @@ export class Report {
   #moved = 0;
   /** The pods that a dry run would move. They also count as unmoved. */
   #planned = 0;
-  #canGoBack = false;
+  /** The moved pods that can go back. */
+  readonly #returnable: string[] = [];
   #unmoved = 0;
   #hasFailed = false;
   /** What has ended the work in this namespace. */
@@ -36,10 +46,11 @@ export class Report {
   /** Before the names of pods. */
   readonly #prefix: string;
 
-  constructor(io: Io, namespace: string, showsNamespace = false) {
+  constructor(io: Io, namespace: string, choice: Choice) {
     this.#io = io;
+    this.#choice = choice;
     this.#namespace = namespace;
-    this.#prefix = showsNamespace ? `${namespace}/` : '';
+    this.#prefix = choice.allNamespaces === true ? `${namespace}/` : '';
   }
 
   prepared(pod: string, prepared: Prepared): void {
@@ -48,13 +59,14 @@ export class Report {
         from: revisionName(prepared.from),
         to: revisionName(prepared.move.destination.revision),
       });
-      for (const warning of prepared.warnings) this.#warn(formatProblem(warning));
+      for (const warning of prepared.warnings) this.#warn(formatProblem(problemWithAccess(warning, this.#choice)));
     }
     if (prepared.kind === 'current') this.#current.push(pod);
     if (prepared.kind !== 'refused') return;
     const { because, hint } = prepared.refusal;
     this.#unmoved++;
-    this.#line(`${this.#prefix}${pod}: cannot move: ${because}${hint === undefined ? '' : `\n  hint: ${hint}`}`);
+    this.#line(`${this.#prefix}${pod}: cannot move: ${because}`);
+    if (hint !== undefined) this.#line(`  hint: ${withAccess(hint, this.#choice)}`);
   }
 
   wouldMove(count: number, all: number): void {
@@ -74,7 +86,7 @@ export class Report {
     this.#steps.delete(pod);
     if (result.kind === 'done') {
       this.#moved++;
-      this.#canGoBack ||= result.canGoBack;
+      if (result.canGoBack) this.#returnable.push(pod);
     } else if (result.kind !== 'gone') this.#unmoved++;
     this.#hasFailed ||= result.kind === 'failed' || result.kind === 'stopped';
     const seconds = Math.round((this.#io.nowMs() - (this.#startedMs.get(pod) ?? this.#io.nowMs())) / 1000);
@@ -90,7 +102,7 @@ export class Report {
     this.error = error instanceof Error ? error : new Error(String(error));
     const { message, hint }: Error & { readonly hint?: string } = this.error;
     writeLine(this.#io.stderr, `error: namespace ${this.#namespace}: ${message}`);
-    if (hint !== undefined) writeLine(this.#io.stderr, `  hint: ${hint}`);
+    if (hint !== undefined) writeLine(this.#io.stderr, `  hint: ${withAccess(hint, this.#choice)}`);
   }
 
   interrupted(): void {
@@ -109,7 +121,7 @@ export class Report {
       this.#line(
         `${current} ${current === 1 ? 'pod has' : 'pods have'} the revision already${this.#prefix === '' ? '' : ` in ${this.#namespace}`}`,
       );
-    if (this.#canGoBack) this.#line(`to go back: fairway move -n ${this.#namespace} --back`);
+    if (this.#returnable.length > 0) this.#line(`to go back: ${this.#wayBack()}`);
     if (this.#hasFailed) return 'failed';
     return this.#unmoved === 0 && this.error === undefined ? 'done' : 'unmoved';
   }
@@ -127,6 +139,18 @@ export class Report {
     const errors = reports.flatMap((each) => (each.error === undefined ? [] : each.#namespace));
     if (errors.length > 0) parts.push(`errors in ${pluralize(errors.length, 'namespace')} (${listNames(errors)})`);
     return `total of ${pluralize(reports.length, 'namespace')}: ${parts.join(', ')}`;
+  }
+
+  #wayBack(): string {
+    const { workloads = [], selector, config, cluster } = this.#choice;
+    // The move has changed this label, so the selector would now choose other pods.
+    const chosen =
+      selector?.includes(revisionKey) === true
+        ? this.#returnable.map((pod) => `pod/${pod}`).sort()
+        : [...workloads, ...(selector === undefined ? [] : ['-l', selector])];
+    const words = ['-n', this.#namespace, ...chosen, '--back'].map(shellWord).join(' ');
+    const rules = shellFlag('config', config === '.' ? '' : config) + shellFlag('cluster', cluster);
+    return `${withAccess('fairway move', this.#choice)} ${words}${rules}`;
   }
 
   /** Most warnings are the same for all pods. */

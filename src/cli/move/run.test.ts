@@ -58,3 +58,8 @@ test('failed pods do not stop the way back of other namespaces', async (t) => {
   const { code, stdout, stderr } = await moveBack(t, /pods\/[^/]+$/, '-A');
   assert.deepEqual([code, stdout.match(/has not finished its move/g)?.length], [1, 4], stdout + stderr);
 });
+
+test('the hint of an error names the cluster of the call', async (t) => {
+  const { stderr } = await moveBack(t, /^$/, '-n', 'a', 'pod/none', '--context', 'c');
+  assert.match(stderr, /hint: kubectl --kubeconfig kubeconfig --context c -n a get pods$/m);
+});

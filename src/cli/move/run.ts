@@ -57,7 +57,7 @@ async function moveNamespaces(call: Omit<Call, 'namespace' | 'report'>, io: Io):
   // As for the mover, failures do not stop the way back.
   let failuresLeft = flags.back === true ? Number.POSITIVE_INFINITY : mostFailures;
   for (const namespace of namespaces) {
-    const report = new Report(io, namespace, isAll);
+    const report = new Report(io, namespace, { ...flags, workloads: call.workloads });
     reports.push(report);
     onInterrupt(() => report.interrupted());
     const moving = moveNamespace({ ...call, namespace, report, flags: { ...flags, atMost } }, io);

@@ -19,7 +19,7 @@ export async function runRetire(revision: string, flags: StatesFlags, io: Io): P
     throw new UsageError(`cannot edit fairway.yml in ${place.shown}`, { hint: 'name a folder with --config' });
   const states = await readUsers(flags, io);
   const path = join(place.path, states.shared.paths.fleet);
-  if (await reportUses(revision, states, 'table', io))
+  if (await reportUses(revision, states, { ...flags, output: 'table' }, io))
     return writeLine(io.stderr, `${revision} is still in use, so ${path} is not changed.`);
   if (states.shared.fleet.revisions?.get(revision)?.retired !== true) editFleet(path, revision, states, io);
   writeLine(io.stdout, `Nothing uses ${revision}, and ${path} marks it as retired. To remove it:`);

@@ -8,6 +8,7 @@ import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-
 import type { Io } from '../shared/io.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
+import { withAccess } from '../shared/with-access.ts';
 import { type ClusterStates, readClusterStates, type StatesFlags } from '../status/read-clusters.ts';
 import { readReleaseTags } from './release-tags.ts';
 
@@ -19,7 +20,7 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
   const states = await readUsers(flags, io);
   const unread = unreadClusters(states);
   if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; ${unreadHint}`);
-  if ((await reportUses(revision, states, flags.output, io)) || flags.output !== 'table') return;
+  if ((await reportUses(revision, states, flags, io)) || flags.output !== 'table') return;
   writeLine(
     io.stdout,
     flags.manifests === undefined
@@ -43,11 +44,14 @@ export const unreadHint =
 export async function reportUses(
   revision: string,
   { clusters, unreachable }: ClusterStates,
-  output: CheckFlags['output'],
+  { output, kubeconfig }: Pick<CheckFlags, 'output' | 'kubeconfig'>,
   io: Io,
 ): Promise<boolean> {
   const isKnown = clusters.some((cluster) => hasRevision(cluster, revision));
-  const uses = usesOf(revision, clusters);
+  const uses = usesOf(revision, clusters).map((use) => ({
+    ...use,
+    remedy: withAccess(use.remedy, { kubeconfig, context: use.cluster }),
+  }));
   if (!isKnown && uses.length === 0 && unreachable.length === 0)
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
   if (output !== 'table') await printData(io, output, { revision, uses, unreachable });

@@ -13,6 +13,7 @@ import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
 import type { RolloutFiles } from '../shared/rollout-files.ts';
+import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags } from './read-clusters.ts';
 import { withoutRepeats } from './without-repeats.ts';
@@ -32,7 +33,7 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
   if (flags.labelCommands === true) return await printLabelCommands(flags, io);
   const nextStderr = withoutRepeats(io.stderr);
   for (;;) {
-    const progress = await readProgress(flags, { ...io, stderr: nextStderr() });
+    const progress = withRemedyAccess(await readProgress(flags, { ...io, stderr: nextStderr() }), flags);
     if (flags.output === 'json' || flags.output === 'yaml') await printData(io, flags.output, progress);
     else
       io.stdout.write(
@@ -44,6 +45,15 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
     if (await Promise.race([sleep(watchMs, false), isReaderGone])) return;
     io.stdout.write('\n');
   }
+}
+
+function withRemedyAccess(progress: Progress, { kubeconfig }: StatusFlags): Progress {
+  const [only] = Object.keys(progress.clusters);
+  const stragglers = progress.stragglers.map((each) => ({
+    ...each,
+    remedy: withAccess(each.remedy, { kubeconfig, context: each.cluster ?? only }),
+  }));
+  return { ...progress, stragglers };
 }
 
 async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {

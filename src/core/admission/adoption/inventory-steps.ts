@@ -22,7 +22,7 @@ export function inventorySteps({ namespaces, workloads, revisions }: Inventory):
     dryRuns: new Map(),
   });
   const known = adoptions.filter(({ step }) => knownSteps.includes(step));
-  return new Map(known.map((each) => [each.namespace, nextCommand(each, undefined)]));
+  return new Map(known.map((each) => [each.namespace, nextCommand(each)]));
 }
 
 function templateOf({ namespace, kind, name, revision }: InventoryWorkload): PodTemplate {

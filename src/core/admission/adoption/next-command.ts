@@ -1,24 +1,23 @@
 // The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
 import { listNames } from '../../std/list-names.ts';
-import { shellFlag, shellWord } from '../../std/shell-flag.ts';
+import { shellWord } from '../../std/shell-flag.ts';
 import { dataplaneModeKey, labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
 import type { Adoption, Step } from './adopt.ts';
 
 /** The next step as a command, or as a sentence if there is no command for it. */
-export function nextCommand(adoption: Adoption, context: string | undefined): string {
+export function nextCommand(adoption: Adoption): string {
   const { namespace, namespaceLabels, step, coverage } = adoption;
   const names = adoption.affected.map((key) => key.slice(namespace.length + 1));
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
-  const chosen = shellFlag('context', context);
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
   const texts: Readonly<Record<Step, string>> = {
     ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}, or ${namespaceLabels.join(' and ')}`,
     label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
-    gateway: `kubectl${chosen} ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,
+    gateway: `kubectl ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
-    remove: `kubectl${chosen} label namespace ${shellWord(namespace)} ${keys}`,
+    remove: `kubectl label namespace ${shellWord(namespace)} ${keys}`,
     done: 'done',
   };
   return texts[step];

@@ -1,0 +1,24 @@
+// Repeats --kubeconfig and --context in the commands that hints suggest. Without them, a pasted command would run in the current context,
+// where namespaces have the same names.
+import type { Problem } from '../../core/std/errors.ts';
+import { shellFlag } from '../../core/std/shell-flag.ts';
+
+export interface Access {
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+}
+
+/** The beginnings of commands that reach a cluster, up to a place where flags may follow. */
+const commands =
+  /\b(?:kubectl(?= (?:-n|delete|get|label|rollout) )|istioctl(?= tag set| proxy-status)|fairway (?:adopt|admission give-back|doctor|hold release|move|snapshot|status)\b)/g;
+
+/** Adds each flag that the hint does not have yet. */
+export function withAccess(hint: string, { kubeconfig, context }: Access): string {
+  const flags = [shellFlag('kubeconfig', kubeconfig), shellFlag('context', context)];
+  const missing = flags.filter((flag) => !hint.includes(flag)).join('');
+  return hint.replace(commands, (command) => command + missing);
+}
+
+export function problemWithAccess(problem: Problem, access: Access): Problem {
+  return problem.hint === undefined ? problem : { ...problem, hint: withAccess(problem.hint, access) };
+}
