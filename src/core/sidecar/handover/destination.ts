@@ -112,8 +112,8 @@ function rootsOf({ spec }: Pod): string {
 
 const interceptors = ['istio-init', 'istio-validation'];
 
-/** The arguments of the container that sets or checks the redirection of traffic. */
+/** The arguments of the container that sets or checks the redirection of traffic, without those for its log. */
 function rulesOf({ spec }: Pod): string {
   const found = (spec.initContainers ?? []).find(({ name }: Container) => interceptors.includes(name));
-  return JSON.stringify(found?.args ?? []);
+  return JSON.stringify((found?.args ?? []).filter((each) => !each.startsWith('--log_')));
 }

@@ -148,6 +148,8 @@ test('a proxy with other interception rules or another trust domain cannot take 
   assert.equal(incompatibility(old, next), undefined);
   const volumes = [{ name: 'istiod-ca-cert', configMap: { name: 'other' } }];
   assert.match(incompatibility(old, { ...next, spec: { ...next.spec, volumes } }) ?? '', /root certificates/);
+  const logging = { name: 'istio-init', args: ['-p', '15001', '--log_output_level=default:debug', '--log_as_json'] };
+  assert.equal(incompatibility(old, { ...next, spec: { ...next.spec, initContainers: [logging, proxy] } }), undefined);
   assert.match(incompatibility(old, rules) ?? '', /other rules/);
   assert.match(incompatibility(old, domain) ?? '', /trust domain/);
 });
