@@ -105,7 +105,13 @@ for (const [kind, restartPolicy, isRefused] of [
     assert.equal(bridgeRefusal(pod)?.because.includes('backoffLimit'), isRefused || undefined);
   });
 
-test('a pod does not move if an annotation gives its proxy another status port', () => {
-  const because = (port: string) => bridgeRefusal(annotated(ready, 'status.sidecar.istio.io/port', port))?.because;
-  assert.deepEqual(['15020', '15025'].map(because), [undefined, 'its proxy has another statusPort than 15020']);
-});
+for (const [key, value, isRefused] of [
+  ['status.sidecar.istio.io/port', '15025', true],
+  ['status.sidecar.istio.io/port', '15020', true],
+  ['proxy.istio.io/config', 'statusPort: 15020', true],
+  ['proxy.istio.io/config', '{"proxyAdminPort":15000}', true],
+  ['proxy.istio.io/config', 'concurrency: 2', false],
+] as const)
+  test(`a pod with the annotation ${key}=${value} ${isRefused ? 'does not move' : 'moves'}`, () => {
+    assert.equal(bridgeRefusal(annotated(ready, key, value))?.because.includes(key), isRefused || undefined);
+  });

@@ -1,5 +1,4 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
-import type { JsonObject } from '../../std/json.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
 import { writtenPaths } from './bridge.ts';
@@ -70,12 +69,20 @@ function jobRefusal({ metadata, spec }: Pod): Refusal | undefined {
 const usualPorts = { proxyAdminPort: 15000, statusPort: 15020 } as const;
 
 function portRefusal(pod: Pod): Refusal | undefined {
-  const annotated = pod.metadata.annotations?.['status.sidecar.istio.io/port'];
-  const config: JsonObject = { ...configOf(proxyOf(pod)), ...(annotated ? { statusPort: Number(annotated) } : {}) };
+  const config = configOf(proxyOf(pod));
+  const hint = 'restart the pod instead';
   const other = Object.entries(usualPorts).find(([key, port]) => (config[key] ?? port) !== port);
-  if (other === undefined) return undefined;
-  return { because: `its proxy has another ${other[0]} than ${other[1]}`, hint: 'restart the pod instead' };
+  if (other !== undefined) return { because: `its proxy has another ${other[0]} than ${other[1]}`, hint };
+  // Agents prefer the pod's annotations to PROXY_CONFIG, which has the ports of the bridge.
+  const [key] = portAnnotations.find(([name, pattern]) => pattern.test(pod.metadata.annotations?.[name] ?? '')) ?? [];
+  if (key === undefined) return undefined;
+  return { because: `its annotation ${key} sets a port, which a second proxy would use too`, hint };
 }
+
+const portAnnotations = [
+  ['status.sidecar.istio.io/port', /./],
+  ['proxy.istio.io/config', /\b(?:status_?port|proxy_?admin_?port)["']? *:/i],
+] as const;
 
 /** Without these files or variables the bridge would get ready, but might lose requests. */
 function settingsRefusal(pod: Pod): Refusal | undefined {
