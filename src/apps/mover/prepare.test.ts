@@ -205,6 +205,15 @@ test('the pod of a Gateway is refused, unless it has the revision', async () => 
   assert.equal((await prepare(pod, 'b-2', { to: 'prod', isBack: false, tag: 'prod' })).kind, 'refused');
 });
 
+test('a gateway of istioctl is refused, unless it has the revision', async () => {
+  const own = { 'operator.istio.io/component': 'IngressGateways', 'sidecar.istio.io/inject': 'false' };
+  const pod = { ...old, metadata: { name: 'istio-ingressgateway-0', labels: { ...own, 'istio.io/rev': 'a-1' } } };
+  const other = await prepare(pod, 'b-2', { to: 'b-2', isBack: false, tag: 'none' });
+  assert.match(JSON.stringify(other), /refused.*template contains the proxy.*install it again/);
+  assert.equal((await prepare(pod, 'a-1', { to: 'a-1', isBack: false, tag: 'none' })).kind, 'current');
+  assert.equal((await prepare(pod, 'a-1', { isBack: false, tag: 'none' })).kind, 'current');
+});
+
 test('the pod of a Job is refused only if it has to move', async () => {
   const metadata = { ...old.metadata, ownerReferences: [{ kind: 'Job', name: 'a', controller: true }] };
   const pod = { ...old, metadata, spec: { ...old.spec, restartPolicy: 'OnFailure' } };

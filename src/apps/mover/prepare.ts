@@ -25,6 +25,7 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import {
+  injectedRevision,
   managedGatewayKey,
   pinnedImageOf,
   proxyRevision,
@@ -73,7 +74,8 @@ export interface Wanted {
 export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
-  if (pod.metadata.labels?.[managedGatewayKey] !== undefined) return await prepareGateway(cluster, pod, revision);
+  const uninjected = uninjectedRefusal(pod);
+  if (uninjected !== undefined) return (await hasRevision(cluster, pod, revision)) ? { kind: 'current' } : refused(uninjected);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
   const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(wanted));
   if (refusal !== undefined) return refused(refusal);
@@ -86,12 +88,17 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   }
 }
 
-/** istiod creates these pods without an injector, so a dry run does not show their revision. */
-async function prepareGateway(cluster: Cluster, pod: Pod, revision: string | undefined): Promise<Prepared> {
+/** No injector adds the proxies of these pods, so a dry run does not show their revision. */
+function uninjectedRefusal({ metadata }: Pod): Refusal | undefined {
+  if (metadata.labels?.[managedGatewayKey] !== undefined) return ofGateway;
+  if (injectedRevision(metadata) !== undefined || proxyRevision(metadata) === undefined) return undefined;
+  return { because: 'its template contains the proxy, and switches injection off', hint: unreachedHint('own-proxy') };
+}
+
+async function hasRevision(cluster: Cluster, pod: Pod, revision: string | undefined): Promise<boolean> {
   const own = proxyRevision(pod.metadata);
-  if (revision === undefined || revision === own) return { kind: 'current' };
-  const tagged = await readTaggedRevision(cluster, revision);
-  return tagged !== undefined && tagged === own ? { kind: 'current' } : refused(ofGateway);
+  if (revision === undefined || revision === own) return true;
+  return own !== undefined && (await readTaggedRevision(cluster, revision)) === own;
 }
 
 function isRescue({ isBack, isUrgent, hold }: Wanted): boolean {
