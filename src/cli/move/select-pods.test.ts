@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
-import { meshedNamespaces, selectPods } from './select-pods.ts';
+import { meshedNamespaces, revisionSelectors, selectPods } from './select-pods.ts';
 
 test('pods that have ended or are ending are chosen only by their name', async () => {
   const items = [
@@ -43,4 +43,12 @@ test('--all-namespaces chooses the namespaces with proxies', async () => {
   };
   assert.deepEqual(await meshedNamespaces({ send, follow: () => assert.fail() }, 'app=web'), ['cart', 'shop']);
   assert.match(paths.join(), /labelSelector=app%3Dweb/);
+});
+
+test('the selector of a ReplicationController can lose pods', async () => {
+  const items = [{ metadata: { name: 'web', namespace: 'shop' }, spec: { selector: { 'istio.io/rev': 'a' } } }];
+  const send = ({ path }: { readonly path: string }) =>
+    Promise.resolve({ status: 200, body: { items: path.includes('/replicationcontrollers') ? items : [] } });
+  const [found] = await revisionSelectors({ send, follow: () => assert.fail() }, () => 0)('shop');
+  assert.equal(found?.kind, 'ReplicationController');
 });

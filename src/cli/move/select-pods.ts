@@ -101,6 +101,7 @@ function chainOf({ metadata }: Pod, owners: Owners): readonly string[] {
 }
 
 const controllers = [
+  ['v1', 'ReplicationController', 'replicationcontrollers'],
   ['apps/v1', 'ReplicaSet', 'replicasets'],
   ['apps/v1', 'StatefulSet', 'statefulsets'],
   ['apps/v1', 'DaemonSet', 'daemonsets'],

@@ -36,6 +36,7 @@ export const podsRole: Role = {
     // To restore a Service as soon as the control plane knows that its pod is ready.
     { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list'] },
     // To find the pods of a workload, and objects that select pods by their revision.
+    { apiGroups: [''], resources: ['replicationcontrollers'], verbs: ['list'] },
     { apiGroups: ['apps'], resources: ['daemonsets', 'replicasets', 'statefulsets'], verbs: ['list'] },
     { apiGroups: ['batch'], resources: ['jobs'], verbs: ['list'] },
     { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['list'] },
