@@ -20,6 +20,7 @@ test('more scrapes than the limit are rejected until others have ended, and unre
   const handler = limitScrapes(scrape, host.clock);
   const answers = await Promise.all(Array.from({ length: mostScrapes + 5 }, () => handler(request)));
   assert.deepEqual([scrapes, answers.filter(({ status }) => status === 503).length], [mostScrapes, 5]);
+  assert.equal((await handler({ ...request, remoteAddress: '10.0.0.8' })).status, 200, 'another client');
   const [first] = answers.map(({ body }) => body as AsyncIterable<Uint8Array>);
   await first?.[Symbol.asyncIterator]().return?.();
   assert.equal((await handler(request)).status, 503, 'within the same second');
