@@ -172,6 +172,7 @@ const invalid: readonly (readonly [values: string, message: RegExp])[] = [
   [`${required} --set everyNamespace=true`, /needs a defaultRevision/],
   [`${required} --namespace istio-system`, /istio-system is used by others/],
   [`${required} --set 'cluster=a,fairway=clusters: {a: {rollouts: b/a.yml}}'`, /cannot be a key of a ConfigMap/],
+  [`${required} --set 'fairway=clusters: {a: {rollouts: a.yml}}'`, /name this cluster/],
   [`${required} --set replicas=3`, /replicas/],
 ];
 test('the chart reports invalid values', async () => {

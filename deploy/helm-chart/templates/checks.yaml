@@ -7,6 +7,12 @@
 {{- if not (regexMatch "^[-._a-zA-Z0-9]+$" (include "fairway.rollouts" .)) }}
 {{- fail (printf "%s cannot be a key of a ConfigMap: put it beside fairway.yml" (include "fairway.rollouts" .)) }}
 {{- end }}
+{{- /* As `clustersDiffer` in src/cli/shared/unnamed-cluster.ts. */}}
+{{- range $name, $own := (fromYaml .Values.fairway).clusters }}
+{{- if and (not $.Values.cluster) $own (or $own.rollouts $own.exclude) }}
+{{- fail (printf "the cluster %s of fairway.yml has its own rules: name this cluster with --set cluster=NAME" $name) }}
+{{- end }}
+{{- end }}
 {{- if and .Values.defaultRevision (not (has .Values.defaultRevision .Values.inject)) }}
 {{- fail (printf "defaultRevision %s is not in inject: add it there" .Values.defaultRevision) }}
 {{- end }}
