@@ -115,10 +115,10 @@ const noMirrorPod = {
   expression: "!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)",
 } as const;
 
-/** `fairway move --to` creates such pods, as dry runs only, to ask for the proxy of a revision. */
+/** `fairway move --to` creates such pods, as dry runs only, to ask for the proxy of a revision. Other pods can have the annotation from their template. */
 const noMovedPod = {
   name: 'no-moved-pod',
-  expression: `!has(object.metadata.annotations) || !('${movedProxyKey}' in object.metadata.annotations)`,
+  expression: `!request.dryRun || !has(object.metadata.annotations) || !('${movedProxyKey}' in object.metadata.annotations)`,
 } as const;
 
 function configuration(

@@ -601,7 +601,7 @@ webhooks:
       - name: no-mirror-pod
         expression: "!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)"
       - name: no-moved-pod
-        expression: "!has(object.metadata.annotations) || !('fairway.dev/moved-proxy' in object.metadata.annotations)"
+        expression: "!request.dryRun || !has(object.metadata.annotations) || !('fairway.dev/moved-proxy' in object.metadata.annotations)"
     failurePolicy: Ignore
     timeoutSeconds: 2
     sideEffects: NoneOnDryRun

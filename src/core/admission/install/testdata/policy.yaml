@@ -513,7 +513,7 @@ spec:
     - name: no-mirror-pod
       expression: "!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)"
     - name: no-moved-pod
-      expression: "!has(object.metadata.annotations) || !('fairway.dev/moved-proxy' in object.metadata.annotations)"
+      expression: "!request.dryRun || !has(object.metadata.annotations) || !('fairway.dev/moved-proxy' in object.metadata.annotations)"
     - name: known-namespace
       expression: params.spec.revisions[?request.namespace].orValue("") != ""
     - name: another-label
