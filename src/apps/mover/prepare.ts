@@ -75,7 +75,8 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   const revision = wanted.isBack ? recordOf(pod)?.from.revision : wanted.revision;
   if (wanted.isBack && revision === undefined) return { kind: 'current' };
   const uninjected = uninjectedRefusal(pod);
-  if (uninjected !== undefined) return (await hasRevision(cluster, pod, revision)) ? { kind: 'current' } : refused(uninjected);
+  if (uninjected !== undefined)
+    return (await hasRevision(cluster, pod, revision)) ? { kind: 'current' } : refused(uninjected);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
   const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(wanted));
   if (refusal !== undefined) return refused(refusal);

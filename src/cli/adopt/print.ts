@@ -5,11 +5,7 @@ import { type Access, withAccess } from '../shared/with-access.ts';
 
 const header = ['NAMESPACE', 'LABEL', 'LABELLED', 'REVISION', 'NEXT STEP'];
 
-export function adoptionTable(
-  adoptions: readonly Adoption[],
-  access: Access,
-  columns: number | undefined,
-): string {
+export function adoptionTable(adoptions: readonly Adoption[], access: Access, columns: number | undefined): string {
   if (adoptions.length === 0) return 'no namespace has sidecars\n';
   return table([header, ...adoptions.map((each) => row(each, access))], columns);
 }
@@ -17,7 +13,13 @@ export function adoptionTable(
 function row(adoption: Adoption, access: Access): readonly string[] {
   const { namespace, namespaceLabels, labelled, workloads } = adoption;
   const labels = namespaceLabels.length === 0 ? '-' : namespaceLabels.join(', ');
-  return [namespace, labels, `${labelled} of ${workloads}`, revisions(adoption), withAccess(nextCommand(adoption), access)];
+  return [
+    namespace,
+    labels,
+    `${labelled} of ${workloads}`,
+    revisions(adoption),
+    withAccess(nextCommand(adoption), access),
+  ];
 }
 
 /** The revisions of new pods, with an arrow if the step after which the namespace has no label changes them. */

@@ -34,7 +34,7 @@ for (const [choice, expected] of [
 ] as const)
   test(`the way back chooses the same cluster and pods: ${expected}`, () => {
     const lines: string[] = [];
-    const report = new Report({ ...io, stdout: { write: (text) => lines.push(text) } }, 'shop', choice);
+    const report = new Report({ ...io, stdout: { write: (text) => lines.push(String(text)) } }, 'shop', choice);
     report.result('db-0', { kind: 'done', canGoBack: true });
     report.finish();
     assert.equal(lines.at(-1), `to go back: fairway move ${expected}\n`);

@@ -285,7 +285,10 @@ test('revision check: without the right to read holds, nothing is proved', async
     rollouts,
     fleet,
   }));
-  await assert.rejects(reportUses('1-25-2', { ...states, clusters }, { output: 'table' }, io), /whether a hold names 1-25-2/);
+  await assert.rejects(
+    reportUses('1-25-2', { ...states, clusters }, { output: 'table' }, io),
+    /whether a hold names 1-25-2/,
+  );
 });
 
 test('revision check warns of objects that are only a part of a cluster', async () => {

@@ -9,6 +9,7 @@ for (const [hint, expected] of [
   ['`fairway doctor`, or fairway move -n a', `\`fairway doctor ${flags}\`, or fairway move ${flags} -n a`],
   ["fairway hold release -n a --context 'eu $&'", "fairway hold release --kubeconfig k -n a --context 'eu $&'"],
   ['`fairway mutate`, `fairway mover serve`', '`fairway mutate`, `fairway mover serve`'],
+  ['fairway move manifests --help', 'fairway move manifests --help'],
   ['kubectl kustomize FOLDER', 'kubectl kustomize FOLDER'],
 ] as const)
   test(`only commands that reach a cluster get its flags: ${hint}`, () => {

@@ -10,7 +10,7 @@ export interface Access {
 
 /** The beginnings of commands that reach a cluster, up to a place where flags may follow. */
 const commands =
-  /\b(?:kubectl(?= (?:-n|delete|get|label|rollout) )|istioctl(?= tag set| proxy-status)|fairway (?:adopt|admission give-back|doctor|hold release|move|snapshot|status)\b)/g;
+  /\b(?:kubectl(?= (?:-n|delete|get|label|rollout) )|istioctl(?= tag set| proxy-status)|fairway (?:adopt|admission give-back|doctor|hold release|move(?! manifests)|snapshot|status)\b)/g;
 
 /** Adds each flag that the hint does not have yet. */
 export function withAccess(hint: string, { kubeconfig, context }: Access): string {
