@@ -5,23 +5,17 @@ import type { Step } from '../../core/sidecar/handover/index.ts';
 import { formatProblem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
-import { shellFlag, shellWord } from '../../core/std/shell-flag.ts';
-import { revisionKey, revisionName } from '../../core/workload/index.ts';
+import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { problemWithAccess, withAccess } from '../shared/with-access.ts';
-import type { MoveFlags } from './flags.ts';
+import { type Choice, wayBack } from './way-back.ts';
 
 const clearLine = '\r\u001b[K';
 
 interface Route {
   readonly from: string;
   readonly to: string;
-}
-
-/** What the command line has chosen. */
-interface Choice extends Partial<MoveFlags> {
-  readonly workloads?: readonly string[];
 }
 
 export class Report {
@@ -121,7 +115,8 @@ export class Report {
       this.#line(
         `${current} ${current === 1 ? 'pod has' : 'pods have'} the revision already${this.#prefix === '' ? '' : ` in ${this.#namespace}`}`,
       );
-    if (this.#returnable.length > 0) this.#line(`to go back: ${this.#wayBack()}`);
+    if (this.#returnable.length > 0)
+      this.#line(`to go back: ${wayBack(this.#namespace, this.#choice, this.#returnable)}`);
     if (this.#hasFailed) return 'failed';
     return this.#unmoved === 0 && this.error === undefined ? 'done' : 'unmoved';
   }
@@ -139,18 +134,6 @@ export class Report {
     const errors = reports.flatMap((each) => (each.error === undefined ? [] : each.#namespace));
     if (errors.length > 0) parts.push(`errors in ${pluralize(errors.length, 'namespace')} (${listNames(errors)})`);
     return `total of ${pluralize(reports.length, 'namespace')}: ${parts.join(', ')}`;
-  }
-
-  #wayBack(): string {
-    const { workloads = [], selector, config, cluster } = this.#choice;
-    // The move has changed this label, so the selector would now choose other pods.
-    const chosen =
-      selector?.includes(revisionKey) === true
-        ? this.#returnable.map((pod) => `pod/${pod}`).sort()
-        : [...workloads, ...(selector === undefined ? [] : ['-l', selector])];
-    const words = ['-n', this.#namespace, ...chosen, '--back'].map(shellWord).join(' ');
-    const rules = shellFlag('config', config === '.' ? '' : config) + shellFlag('cluster', cluster);
-    return `${withAccess('fairway move', this.#choice)} ${words}${rules}`;
   }
 
   /** Most warnings are the same for all pods. */

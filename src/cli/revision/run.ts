@@ -48,10 +48,7 @@ export async function reportUses(
   io: Io,
 ): Promise<boolean> {
   const isKnown = clusters.some((cluster) => hasRevision(cluster, revision));
-  const uses = usesOf(revision, clusters).map((use) => ({
-    ...use,
-    remedy: withAccess(use.remedy, { kubeconfig, context: use.cluster }),
-  }));
+  const uses = usesOf(revision, clusters).map((use) => useWithAccess(use, kubeconfig));
   if (!isKnown && uses.length === 0 && unreachable.length === 0)
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
   if (output !== 'table') await printData(io, output, { revision, uses, unreachable });
@@ -66,6 +63,10 @@ export async function reportUses(
       hint: 'use an account that can list the ConfigMaps fairway-hold of all namespaces',
     });
   return uses.length > 0;
+}
+
+function useWithAccess(use: Use, kubeconfig: string | undefined): Use {
+  return { ...use, remedy: withAccess(use.remedy, { kubeconfig, context: use.cluster }) };
 }
 
 function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision: string): boolean {

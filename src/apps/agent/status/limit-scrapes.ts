@@ -14,19 +14,14 @@ const busy: ServerResponse = { status: 503, body: 'too many scrapes\n' };
 export function limitScrapes(scrape: RequestHandler, clock: HostClock): RequestHandler {
   /** By address. */
   const running = new Map<string, number>();
-  const count = (client: string, change: number): void => {
-    const scrapes = (running.get(client) ?? 0) + change;
-    if (scrapes === 0) running.delete(client);
-    else running.set(client, scrapes);
-  };
   return async (request) => {
     const { remoteAddress } = request;
     if ((running.get(remoteAddress) ?? 0) >= mostScrapes) return busy;
-    count(remoteAddress, 1);
+    count(running, remoteAddress, 1);
     const startedMs = clock.nowMs();
     const finish = once(() => {
       cancel();
-      clock.after(Math.max(0, startedMs + shortestMs - clock.nowMs()), () => count(remoteAddress, -1));
+      clock.after(Math.max(0, startedMs + shortestMs - clock.nowMs()), () => count(running, remoteAddress, -1));
     });
     const cancel = clock.after(longestMs, finish);
     try {
@@ -37,6 +32,12 @@ export function limitScrapes(scrape: RequestHandler, clock: HostClock): RequestH
       throw error;
     }
   };
+}
+
+function count(running: Map<string, number>, client: string, change: number): void {
+  const scrapes = (running.get(client) ?? 0) + change;
+  if (scrapes === 0) running.delete(client);
+  else running.set(client, scrapes);
 }
 
 function once(run: () => void): () => void {
