@@ -8,6 +8,8 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
+import { problemWithAccess, withAccess } from '../shared/with-access.ts';
+import { type Choice, wayBack } from './way-back.ts';
 
 const clearLine = '\r\u001b[K';
 
@@ -18,6 +20,7 @@ interface Route {
 
 export class Report {
   readonly #io: Io;
+  readonly #choice: Choice;
   readonly #namespace: string;
   readonly #routes = new Map<string, Route>();
   readonly #startedMs = new Map<string, number>();
@@ -28,7 +31,8 @@ export class Report {
   #moved = 0;
   /** The pods that a dry run would move. They also count as unmoved. */
   #planned = 0;
-  #canGoBack = false;
+  /** The moved pods that can go back. */
+  readonly #returnable: string[] = [];
   #unmoved = 0;
   #hasFailed = false;
   /** What has ended the work in this namespace. */
@@ -36,10 +40,11 @@ export class Report {
   /** Before the names of pods. */
   readonly #prefix: string;
 
-  constructor(io: Io, namespace: string, showsNamespace = false) {
+  constructor(io: Io, namespace: string, choice: Choice) {
     this.#io = io;
+    this.#choice = choice;
     this.#namespace = namespace;
-    this.#prefix = showsNamespace ? `${namespace}/` : '';
+    this.#prefix = choice.allNamespaces === true ? `${namespace}/` : '';
   }
 
   prepared(pod: string, prepared: Prepared): void {
@@ -48,13 +53,14 @@ export class Report {
         from: revisionName(prepared.from),
         to: revisionName(prepared.move.destination.revision),
       });
-      for (const warning of prepared.warnings) this.#warn(formatProblem(warning));
+      for (const warning of prepared.warnings) this.#warn(formatProblem(problemWithAccess(warning, this.#choice)));
     }
     if (prepared.kind === 'current') this.#current.push(pod);
     if (prepared.kind !== 'refused') return;
     const { because, hint } = prepared.refusal;
     this.#unmoved++;
-    this.#line(`${this.#prefix}${pod}: cannot move: ${because}${hint === undefined ? '' : `\n  hint: ${hint}`}`);
+    this.#line(`${this.#prefix}${pod}: cannot move: ${because}`);
+    if (hint !== undefined) this.#line(`  hint: ${withAccess(hint, this.#choice)}`);
   }
 
   wouldMove(count: number, all: number): void {
@@ -74,7 +80,7 @@ export class Report {
     this.#steps.delete(pod);
     if (result.kind === 'done') {
       this.#moved++;
-      this.#canGoBack ||= result.canGoBack;
+      if (result.canGoBack) this.#returnable.push(pod);
     } else if (result.kind !== 'gone') this.#unmoved++;
     this.#hasFailed ||= result.kind === 'failed' || result.kind === 'stopped';
     const seconds = Math.round((this.#io.nowMs() - (this.#startedMs.get(pod) ?? this.#io.nowMs())) / 1000);
@@ -90,7 +96,7 @@ export class Report {
     this.error = error instanceof Error ? error : new Error(String(error));
     const { message, hint }: Error & { readonly hint?: string } = this.error;
     writeLine(this.#io.stderr, `error: namespace ${this.#namespace}: ${message}`);
-    if (hint !== undefined) writeLine(this.#io.stderr, `  hint: ${hint}`);
+    if (hint !== undefined) writeLine(this.#io.stderr, `  hint: ${withAccess(hint, this.#choice)}`);
   }
 
   interrupted(): void {
@@ -109,7 +115,8 @@ export class Report {
       this.#line(
         `${current} ${current === 1 ? 'pod has' : 'pods have'} the revision already${this.#prefix === '' ? '' : ` in ${this.#namespace}`}`,
       );
-    if (this.#canGoBack) this.#line(`to go back: fairway move -n ${this.#namespace} --back`);
+    if (this.#returnable.length > 0)
+      this.#line(`to go back: ${wayBack(this.#namespace, this.#choice, this.#returnable)}`);
     if (this.#hasFailed) return 'failed';
     return this.#unmoved === 0 && this.error === undefined ? 'done' : 'unmoved';
   }
