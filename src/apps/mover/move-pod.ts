@@ -23,6 +23,7 @@ import {
   stepKey,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import { Claim } from './claim.ts';
 import { adminPortOf, Observer } from './observe.ts';
 import { type Access, PodClient, type PodName } from './pod-client.ts';
 import type { ProvenProxies } from './proven-proxies.ts';
@@ -53,7 +54,9 @@ export type Outcome =
       readonly canGoBack: boolean;
     }
   /** The pod was deleted during its move. */
-  | { readonly kind: 'gone' };
+  | { readonly kind: 'gone' }
+  /** A later call moves the pod. */
+  | { readonly kind: 'taken-over' };
 
 const pollMs = 500;
 /** The API server and the pod's network may fail for this long. */
@@ -85,6 +88,7 @@ class Handover {
   readonly #context: MoveContext;
   readonly #move: PodMove;
   readonly #pod: PodClient;
+  readonly #claim: Claim;
   readonly #observer: Observer;
   readonly #began = new Map<string, number>();
   /** The last bridge that this call has started. */
@@ -96,16 +100,31 @@ class Handover {
     this.#context = context;
     this.#move = move;
     this.#pod = new PodClient(context, move);
+    this.#claim = new Claim(this.#pod);
     this.#observer = new Observer((...request) => this.#pod.request(...request), move.destination, context.nowMs);
     this.#began.set('call', context.nowMs());
   }
 
   /** One observation and one step. Returns the outcome at the end. */
   async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
-    const { policy, proven, nowMs } = this.#context;
+    const { gate } = this.#context;
     const pod = await this.#pod.read();
     if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return { kind: 'gone' };
     this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
+    if (this.#claim.isLost(pod)) {
+      gate.disown(this.#move.name);
+      return { kind: 'taken-over' };
+    }
+    if (!(await this.#claim.take(pod))) return await this.#decide(pod, onStep);
+    if (recordOf(pod)?.call === undefined) return undefined;
+    // The last request of the earlier call may be on its way.
+    await pause(this.#context);
+    await gate.restoreAll(this.#move.name);
+    return undefined;
+  }
+
+  async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
+    const { policy, proven, nowMs } = this.#context;
     const { own, bridges } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = bridges.filter(({ name, problem }) => problem === undefined || name === this.#started);
@@ -134,6 +153,7 @@ class Handover {
       onStep({ kind: 'wait', until });
       return await pause(this.#context);
     }
+    await this.#claim.confirm(pod);
     await this.#act(step, pod);
     this.#began.set(stepKey(step), this.#context.nowMs());
     return undefined;
@@ -146,14 +166,17 @@ class Handover {
       case 'restart':
         return await restartProxy(this.#pod, pod, {
           image: this.#move.destination.image,
-          metadata: restartedMetadata(pod, this.#context.nowMs()),
+          metadata: this.#claim.guard(restartedMetadata(pod, this.#context.nowMs())),
         });
       case 'recover':
         // Nothing serves the pod, so this waits for no other pod of its Services.
-        return await restartProxy(this.#pod, pod, this.#before ?? { image: undefined, metadata: {} });
+        return await restartProxy(this.#pod, pod, {
+          image: this.#before?.image,
+          metadata: this.#claim.release(this.#before?.metadata ?? presentMetadata(pod)),
+        });
       case 'drain':
       case 'close': {
-        if (step.proxy === proxyName) await this.#pod.patch(drainedMetadata(pod));
+        if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
         const query = step.kind === 'drain' ? '?graceful&skip_exit' : '';
         return void (await this.#pod.request('POST', adminPortOf(step.proxy), `/drain_listeners${query}`));
       }
@@ -165,7 +188,7 @@ class Handover {
 
   /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
   async #startBridge(pod: Pod): Promise<void> {
-    await this.#pod.patch({ metadata: movedMetadata(pod, this.#move.destination) });
+    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id));
     const bridge = bridgeFor(pod, this.#move.injected);
     await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
     this.#started = bridge.name;
@@ -179,7 +202,7 @@ class Handover {
 
   /** The pod's own proxy serves, so only the bridge and the metadata have to go. */
   async #undo(pod: Pod): Promise<void> {
-    if (this.#before !== undefined) await this.#pod.patch({ metadata: this.#before.metadata });
+    if (this.#before !== undefined) await this.#release(pod, this.#before.metadata);
     const bridge = bridgeStatusOf(pod, this.#started ?? '');
     if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
   }
@@ -187,8 +210,13 @@ class Handover {
   /** Returns whether the pod can go back. */
   async #finish(pod: Pod): Promise<boolean> {
     const metadata = finishedMetadata(pod, this.#move.destination);
-    if (metadata !== undefined) await this.#pod.patch({ metadata });
+    if (metadata !== undefined) await this.#release(pod, metadata);
     return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
+  }
+
+  async #release(pod: Pod, metadata: Metadata): Promise<void> {
+    await this.#claim.confirm(pod);
+    await this.#pod.patch({ metadata: this.#claim.release(metadata) });
   }
 }
 

@@ -1,4 +1,5 @@
 // Moves several pods of a namespace, some at the same time. If a pod fails, the other pods of its workload do not begin.
+// If another call takes over a pod, no further pod begins.
 import { hasRunningBridge, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { controllerKey } from '../../core/workload/index.ts';
@@ -36,14 +37,17 @@ export async function movePods(
   const queue = pods.toSorted((a, b) => Number(hasRunningBridge(b.pod)) - Number(hasRunningBridge(a.pod)));
   const failedOwners = new Map<string, string>();
   const bugs: unknown[] = [];
+  let takenOver: string | undefined;
   const moveNext = async ({ pod, move }: PodToMove): Promise<PodResult> => {
     const failed = failedOwners.get(ownerOf(pod));
     if (options.signal.aborted) return { kind: 'skipped', because: 'interrupted' };
+    if (takenOver !== undefined) return { kind: 'skipped', because: `another call has taken over ${takenOver}` };
     if (failed !== undefined) return { kind: 'skipped', because: `${failed} failed` };
     const result = await movePod(context, { ...move, uid: pod.metadata.uid }, (step) =>
       options.onStep(move.name, step),
     ).catch((error: unknown) => stoppedBy(error, bugs));
     if (result.kind === 'failed' || result.kind === 'stopped') failedOwners.set(ownerOf(pod), move.name);
+    if (result.kind === 'taken-over') takenOver = move.name;
     return result;
   };
   const run = async (): Promise<void> => {

@@ -159,7 +159,7 @@ function refused(refusal: Refusal): Prepared {
 /** Whether the pod has its new proxy and no unfinished move. */
 function isCurrent(pod: Pod, { revision, image }: Pick<Destination, 'revision' | 'image'>): boolean {
   const isSame = proxyRevision(pod.metadata) === revision && proxyOf(pod)?.image === image;
-  return isSame && !isDrained(pod) && !hasRunningBridge(pod);
+  return isSame && recordOf(pod)?.call === undefined && !isDrained(pod) && !hasRunningBridge(pod);
 }
 
 /** A pod that went back to its first proxy can have a revision that new pods do not get. */

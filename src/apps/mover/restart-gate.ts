@@ -135,12 +135,19 @@ export class RestartGate {
     if (found === undefined || isDeleted(found) || isPodReady(found)) await this.#restore(pod);
   }
 
+  /** Another call has taken over the pod, and restores its Services. */
+  disown(pod: string): void {
+    this.#published.delete(pod);
+  }
+
   /**
    * Restores Services that an interrupted call has left changed. Those of a pod that still moves are restored at the end of its move, by this call
    * if it continues that.
+   * @param only the name of a pod; default: all pods
    */
-  async restoreAll(): Promise<void> {
-    const changed = (await this.#list('services', leanService)).filter((each) => publishedFor(each) !== undefined);
+  async restoreAll(only?: string): Promise<void> {
+    const all = (await this.#list('services', leanService)).filter((each) => publishedFor(each) !== undefined);
+    const changed = all.filter((each) => only === undefined || publishedFor(each) === only);
     if (changed.length === 0) return;
     const pods = await this.#list('pods', leanPod);
     for (const service of changed) {

@@ -182,6 +182,8 @@ function resultText(result: PodResult, { from, to }: Route, seconds: number): st
       return `has not finished its move to ${to}; run the command again: ${result.because}`;
     case 'gone':
       return 'was deleted during its move';
+    case 'taken-over':
+      return 'another call has taken over its move';
     case 'skipped':
       return `not moved: ${result.because}`;
   }

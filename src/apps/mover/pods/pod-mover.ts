@@ -78,6 +78,7 @@ export class PodMover {
     const after = await client.read();
     // A Job can end during a move. That is not a failure of the revision.
     if (after === undefined || isOver(after) || outcome.kind === 'gone') return gone;
+    if (outcome.kind === 'taken-over') return { kind: 'later', because: 'another call has taken over' };
     await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
     if (outcome.kind === 'done' || outcome.kind === 'stays') return { kind: 'moved', way: 'in-place' };
     return failed('in-place', outcome.because);

@@ -43,6 +43,7 @@ export class SimulatedPod {
   readonly #statuses: { own: ContainerStatus; readonly bridges: ContainerStatus[] };
   #object: Pod = injectedPod('old');
   #nowMs = 0;
+  #version = 1;
 
   constructor(faults: Faults = {}) {
     this.#faults = faults;
@@ -57,6 +58,11 @@ export class SimulatedPod {
 
   get bridges(): number {
     return this.#statuses.bridges.length;
+  }
+
+  /** Counts the changes of the pod. */
+  get version(): number {
+    return this.#version;
   }
 
   get metadata(): Pod['metadata'] {
@@ -90,33 +96,38 @@ export class SimulatedPod {
       for (const { name, state } of this.#statuses.bridges) if (state?.running !== undefined) this.#end(name, 137);
     const { own, bridges } = this.#statuses;
     const status = { ...this.#object.status, initContainerStatuses: [own], ephemeralContainerStatuses: bridges };
-    return structuredClone({ ...this.#object, status });
+    const metadata = { ...this.metadata, resourceVersion: String(this.#version) };
+    return structuredClone({ ...this.#object, metadata, status });
   }
 
   #answer({ method, path, body }: ClusterRequest): ClusterResponse {
     if (path.endsWith('/services')) return { status: 200, body: { items: [] } };
     if (path.endsWith('/pods')) return { status: 200, body: { items: [this.#read()] } };
-    if (method === 'PATCH') this.#patch(asObject(body));
+    const { resourceVersion = String(this.#version), ...metadata } = asObject(asObject(body)['metadata']);
+    if (resourceVersion !== String(this.#version)) return { status: 409, body: {} };
+    if (method === 'PATCH') this.#patch({ ...asObject(body), metadata });
     return { status: 200, body: this.#read() };
   }
 
   #patch(body: JsonObject): void {
     const before = imageOf(this.#object);
+    this.#version++;
     this.#object = merged(this.#object as unknown as JsonObject, body) as unknown as Pod;
     const started = (this.#object.spec.ephemeralContainers ?? []).slice(this.bridges);
     for (const { name } of started) {
       this.#statuses.bridges.push(running(name, 1));
-      this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.move.destination.address);
+      this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address());
     }
     if (imageOf(this.#object) !== before) this.#restartOwn();
   }
 
   #restartOwn(): void {
     this.#statuses.own = running(proxyName, Number(this.#statuses.own.containerID?.split('-').at(-1)) + 1);
-    this.#start(
-      ownAdminPort,
-      this.#object.metadata.annotations?.['sidecar.istio.io/discoveryAddress'] ?? 'istiod-old:15012',
-    );
+    this.#start(ownAdminPort, this.#address());
+  }
+
+  #address(): string {
+    return this.metadata.annotations?.['sidecar.istio.io/discoveryAddress'] ?? 'istiod-old:15012';
   }
 
   #start(port: number, address: string): void {

@@ -43,6 +43,7 @@ export {
 export { type HandoverPolicy, usualPolicy } from './policy.ts';
 export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './publication.ts';
 export {
+  claimedMetadata,
   type Destination,
   drainedMetadata,
   finishedMetadata,

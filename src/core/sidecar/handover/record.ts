@@ -19,6 +19,8 @@ export interface MoveRecord {
     readonly address?: string;
     readonly label?: string;
   };
+  /** The ID of the only call that may continue the handover. It stays until the pod has one proxy again, also if the call is killed. */
+  readonly call?: string;
   /** The ID of a container of the pod's own proxy that has been drained. It has to restart before it is used again. */
   readonly drained?: string;
   /** When handovers restarted the pod's own proxy; old times may be missing. */
@@ -46,7 +48,7 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
       image: fromImage,
       ...withoutUndefined({ address: textAt(from, 'address'), label: textAt(from, 'label') }),
     },
-    ...withoutUndefined({ drained: textAt(data, 'drained') }),
+    ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained') }),
     ...(restarts.length === 0 ? {} : { restartsMs: restarts }),
   };
 }
@@ -84,7 +86,7 @@ export interface Destination {
 export type Metadata = Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string | null>>>>;
 
 /** The labels and annotations of a pod whose bridge starts; null removes one. */
-export function movedMetadata(pod: Pod, { revision, image, address }: Destination): Metadata {
+export function movedMetadata(pod: Pod, { revision, image, address }: Destination, call?: string): Metadata {
   const { labels = {}, annotations = {} } = pod.metadata;
   const before = recordOf(pod);
   const from = before?.from ?? {
@@ -93,7 +95,7 @@ export function movedMetadata(pod: Pod, { revision, image, address }: Destinatio
     ...textIn(annotations, addressKey, 'address'),
     ...textIn(labels, revisionKey, 'label'),
   };
-  const record: MoveRecord = { ...before, revision, image, from };
+  const record = { ...before, revision, image, from, call };
   const isBack = revision === from.revision;
   return {
     labels: { [revisionKey]: isBack ? (from.label ?? null) : revision },
@@ -113,7 +115,8 @@ export function finishedMetadata(pod: Pod, destination: Destination): Metadata |
   const record = recordOf(pod);
   if (record === undefined) return undefined;
   const isBack = isOriginal(record, destination);
-  if (!isBack && record.revision === destination.revision && record.image === destination.image) return undefined;
+  const isSame = record.revision === destination.revision && record.image === destination.image;
+  if (!isBack && isSame && record.call === undefined) return undefined;
   const { labels, annotations } = movedMetadata(pod, destination);
   return { labels, annotations: { ...annotations, [startKey]: null, ...(isBack ? { [recordKey]: null } : {}) } };
 }
@@ -130,20 +133,29 @@ function textIn<K extends string>(
 /** The values of everything that a handover changes, to restore them after a failure. No bridge may start then. */
 export function presentMetadata(pod: Pod): Metadata {
   const { labels = {}, annotations = {} } = pod.metadata;
-  const { from, image } = recordOf(pod) ?? {};
+  const { from, image, call } = recordOf(pod) ?? {};
   // An interrupted call has recorded a proxy that the pod does not have yet.
   const isAhead = from !== undefined && from.image !== image && from.image === proxyOf(pod)?.image;
   const [label = null, address = null, record = null] = isAhead
     ? [from.label, from.address]
-    : [labels[revisionKey], annotations[addressKey], annotations[recordKey]];
+    : [labels[revisionKey], annotations[addressKey], call === undefined ? annotations[recordKey] : withCall(pod)];
   return {
     labels: { [revisionKey]: label },
     annotations: { [addressKey]: address, [recordKey]: record, [startKey]: null },
   };
 }
 
+/** Takes a pod that has a record from the call that has moved it so far. */
+export function claimedMetadata(pod: Pod, call: string): object {
+  return { annotations: { [recordKey]: withCall(pod, call) } };
+}
+
+function withCall(pod: Pod, call?: string): string {
+  return JSON.stringify({ ...recordOf(pod), call });
+}
+
 /** Records that this container of the pod's own proxy has to restart before it is used again. The bridge has started. */
 export function drainedMetadata(pod: Pod): object {
   const record = { ...recordOf(pod), drained: proxyStatusOf(pod)?.containerID };
-  return { metadata: { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } } };
+  return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }

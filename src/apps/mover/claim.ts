@@ -1,0 +1,61 @@
+// Lets only one call move a pod at a time. The pod's record names that call. A later call takes over at once, because
+// it cannot know whether the earlier one still runs.
+import { claimedMetadata, type Metadata, type Pod, recordKey, recordOf } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
+import type { PodClient } from './pod-client.ts';
+
+export class Claim {
+  readonly id: string = crypto.randomUUID();
+  readonly #pod: PodClient;
+  #isTaken = false;
+  /** The record without the ID that this call has written, or has tried to; null removes the record. */
+  #released: string | null | undefined;
+  #resourceVersion: string | undefined;
+
+  constructor(pod: PodClient) {
+    this.#pod = pod;
+  }
+
+  /** Whether another call has taken over. It may have finished already. */
+  isLost(pod: Pod): boolean {
+    const isOwn = recordOf(pod)?.call === this.id;
+    this.#isTaken ||= isOwn;
+    return this.#isTaken && !isOwn && (pod.metadata.annotations?.[recordKey] ?? null) !== this.#released;
+  }
+
+  /** Returns whether the pod has changed. A pod without a record gets the ID together with its first record. */
+  async take(pod: Pod): Promise<boolean> {
+    if (this.#isTaken || recordOf(pod) === undefined) return false;
+    this.#resourceVersion = pod.metadata.resourceVersion;
+    await this.patch(claimedMetadata(pod, this.id));
+    return true;
+  }
+
+  /**
+   * Call it before each change, because an observation can take seconds.
+   * @throws TransientError if the record has changed since
+   */
+  async confirm({ metadata }: Pod): Promise<void> {
+    const present = (await this.#pod.read())?.metadata;
+    if (present?.annotations?.[recordKey] !== metadata.annotations?.[recordKey])
+      throw new TransientError(`something else changes the annotation ${recordKey}`);
+    this.#resourceVersion = present?.resourceVersion;
+  }
+
+  /** With this metadata, the API server rejects a patch if the pod has changed since `confirm`. */
+  guard(metadata: object): object {
+    return { ...metadata, resourceVersion: this.#resourceVersion };
+  }
+
+  /** Like `guard`, for metadata without the ID. */
+  release(metadata: Metadata): object {
+    this.#released = metadata.annotations[recordKey];
+    return this.guard(metadata);
+  }
+
+  /** Writes metadata with the ID. */
+  async patch(metadata: object): Promise<void> {
+    await this.#pod.patch({ metadata: this.guard(metadata) });
+    this.#isTaken = true;
+  }
+}

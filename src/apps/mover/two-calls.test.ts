@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { proxyRevision } from '../../core/workload/index.ts';
+import { type MoveContext, movePod } from './move-pod.ts';
+import { movePods } from './move-pods.ts';
+import { SimulatedPod } from './testing/simulated-pod.ts';
+
+function moveTo(pod: SimulatedPod, revision: string) {
+  const destination = { revision, image: `proxyv2:${revision}`, address: `istiod-${revision}:15012` };
+  return { ...pod.move, destination, injected: injectedPod(revision) };
+}
+
+/** The context of a call that stands still before one of its requests to the API server, until `meanwhile` has ended. */
+function delayed(pod: SimulatedPod, isNext: (method: string) => boolean, meanwhile: () => Promise<void>): MoveContext {
+  const context = pod.context();
+  const send: typeof context.cluster.send = async (request) => {
+    if (isNext(request.method) && !request.path.endsWith('/ephemeralcontainers')) await meanwhile();
+    return await context.cluster.send(request);
+  };
+  return { ...context, cluster: { ...context.cluster, send } };
+}
+
+for (const revision of ['old', 'new', 'third'])
+  test(`a later call to the revision ${revision} takes over at any moment, and a proxy always accepts connections`, async () => {
+    const earlier: string[] = [];
+    for (let moment = 3, hasMet = true; hasMet; moment++) {
+      const pod = new SimulatedPod();
+      const onStep = (): void => assert.notDeepEqual(pod.open, [], `moment ${moment}`);
+      let requests = 0;
+      let later: Promise<{ readonly kind: string }> | undefined;
+      const first = delayed(
+        pod,
+        () => pod.version > 1 && ++requests === moment,
+        async () => {
+          const { promise, resolve } = Promise.withResolvers<void>();
+          later = movePod(pod.context(), moveTo(pod, revision), () => {
+            onStep();
+            resolve();
+          });
+          await promise;
+        },
+      );
+      const { kind } = await movePod(first, pod.move, onStep);
+      hasMet = later !== undefined;
+      if (!hasMet) continue;
+      earlier.push(kind);
+      assert.deepEqual(
+        [(await later)?.kind, pod.open, proxyRevision(pod.metadata)],
+        ['done', [15000], revision],
+        `moment ${moment}`,
+      );
+    }
+    // At the last moment, the earlier call has only its record left to write.
+    assert.deepEqual(new Set(earlier.slice(0, -1)), new Set(['taken-over']));
+  });
+
+test('a call that stood still while its pod went back changes nothing more, and begins no further pod', async () => {
+  const pod = new SimulatedPod();
+  let version: number | undefined;
+  const context = delayed(
+    pod,
+    (method) => method === 'PATCH' && pod.bridges > 0 && version === undefined,
+    async () => {
+      await movePod(pod.context(), moveTo(pod, 'old'), () => {});
+      version = pod.version;
+    },
+  );
+  const results: string[] = [];
+  const each = { pod: injectedPod('old'), move: pod.move };
+  await movePods(context, [each, { ...each, pod: injectedPod('old', { metadata: { name: 'other' } }) }], {
+    parallel: 1,
+    signal: new AbortController().signal,
+    onStep: () => {},
+    onResult: (_, { kind }) => results.push(kind),
+  });
+  assert.deepEqual([results, pod.open, pod.version], [['taken-over', 'skipped'], [15000], version]);
+});
