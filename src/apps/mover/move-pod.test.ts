@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Step, stepKey } from '../../core/sidecar/handover/index.ts';
+import { recordOf, type Step, stepKey } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
@@ -45,6 +45,14 @@ test('the way back from a move that was killed before the old proxy closed resto
   const outcome = await movePod(context, { ...pod.move, destination }, (step) => steps.push(step));
   assert.deepEqual([outcome, pod.open, pod.metadata], [{ kind: 'done', canGoBack: false }, [ownAdminPort], before]);
   assert.ok(steps.every(({ kind }) => kind !== 'restart'));
+});
+
+test('the record of a pod names a call from the start of its move until the end, also if the call is killed', async () => {
+  const pod = new SimulatedPod();
+  await assert.rejects(movePod(pod.context(), pod.move, ({ kind }) => assert.notEqual(kind, 'restart')));
+  assert.notEqual(recordOf(pod)?.call, undefined);
+  await movePod(pod.context(), pod.move, () => {});
+  assert.deepEqual([recordOf(pod)?.revision, recordOf(pod)?.call], ['new', undefined]);
 });
 
 test('a single request that fails does not end a drain', async () => {

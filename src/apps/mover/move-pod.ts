@@ -2,12 +2,10 @@
 import {
   bridgeFor,
   bridgeStatusOf,
-  type Destination,
   drainedMetadata,
   endOfBridge,
   finishedMetadata,
   type HandoverFacts,
-  type HandoverPolicy,
   isOriginal,
   isPodReady,
   type Metadata,
@@ -24,39 +22,10 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { Claim } from './claim.ts';
+import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { adminPortOf, Observer } from './observe.ts';
-import { type Access, PodClient, type PodName } from './pod-client.ts';
-import type { ProvenProxies } from './proven-proxies.ts';
+import { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy } from './proxy-requests.ts';
-import type { RestartGate } from './restart-gate.ts';
-import type { StartLimit } from './start-limit.ts';
-
-export interface PodMove extends PodName {
-  readonly destination: Destination;
-  /** The pod as the destination's injector would create it. */
-  readonly injected: Pod;
-}
-
-export interface MoveContext extends Access {
-  readonly policy: HandoverPolicy;
-  readonly gate: RestartGate;
-  readonly proven: ProvenProxies;
-  readonly starts: StartLimit;
-  readonly nowMs: () => number;
-  readonly sleep: (ms: number) => Promise<void>;
-}
-
-export type Outcome =
-  | Extract<Step, { readonly kind: 'stays' | 'failed' | 'stopped' }>
-  | {
-      readonly kind: 'done';
-      /** Whether the pod has another proxy than it was created with. */
-      readonly canGoBack: boolean;
-    }
-  /** The pod was deleted during its move. */
-  | { readonly kind: 'gone' }
-  /** A later call moves the pod. */
-  | { readonly kind: 'taken-over' };
 
 const pollMs = 500;
 /** The API server and the pod's network may fail for this long. */
@@ -169,11 +138,7 @@ class Handover {
           metadata: this.#claim.guard(restartedMetadata(pod, this.#context.nowMs())),
         });
       case 'recover':
-        // Nothing serves the pod, so this waits for no other pod of its Services.
-        return await restartProxy(this.#pod, pod, {
-          image: this.#before?.image,
-          metadata: this.#claim.release(this.#before?.metadata ?? presentMetadata(pod)),
-        });
+        return await this.#recover(pod);
       case 'drain':
       case 'close': {
         if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
@@ -192,6 +157,12 @@ class Handover {
     const bridge = bridgeFor(pod, this.#move.injected);
     await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
     this.#started = bridge.name;
+  }
+
+  /** Nothing serves the pod, so this waits for no other pod of its Services. */
+  async #recover(pod: Pod): Promise<void> {
+    const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
+    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.release(metadata) });
   }
 
   /** Why the bridge of this call has ended although nothing ended it. */

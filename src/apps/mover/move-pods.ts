@@ -3,7 +3,8 @@
 import { hasRunningBridge, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { controllerKey } from '../../core/workload/index.ts';
-import { type MoveContext, movePod, type Outcome, type PodMove } from './move-pod.ts';
+import type { MoveContext, Outcome, PodMove } from './move-context.ts';
+import { movePod } from './move-pod.ts';
 
 export interface PodToMove {
   readonly pod: Pod;
@@ -25,6 +26,8 @@ export interface MovePodsOptions {
   readonly onResult: (pod: string, result: PodResult) => void;
 }
 
+const anyOwner = '*';
+
 /**
  * The pods of an interrupted call come first, because others may have to wait for them.
  * @throws the first unexpected error, after all pods that have begun are finished
@@ -35,19 +38,16 @@ export async function movePods(
   options: MovePodsOptions,
 ): Promise<void> {
   const queue = pods.toSorted((a, b) => Number(hasRunningBridge(b.pod)) - Number(hasRunningBridge(a.pod)));
-  const failedOwners = new Map<string, string>();
+  const stops = new Map<string, string>();
   const bugs: unknown[] = [];
-  let takenOver: string | undefined;
   const moveNext = async ({ pod, move }: PodToMove): Promise<PodResult> => {
-    const failed = failedOwners.get(ownerOf(pod));
-    if (options.signal.aborted) return { kind: 'skipped', because: 'interrupted' };
-    if (takenOver !== undefined) return { kind: 'skipped', because: `another call has taken over ${takenOver}` };
-    if (failed !== undefined) return { kind: 'skipped', because: `${failed} failed` };
+    const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(ownerOf(pod)));
+    if (because !== undefined) return { kind: 'skipped', because };
     const result = await movePod(context, { ...move, uid: pod.metadata.uid }, (step) =>
       options.onStep(move.name, step),
     ).catch((error: unknown) => stoppedBy(error, bugs));
-    if (result.kind === 'failed' || result.kind === 'stopped') failedOwners.set(ownerOf(pod), move.name);
-    if (result.kind === 'taken-over') takenOver = move.name;
+    if (result.kind === 'failed' || result.kind === 'stopped') stops.set(ownerOf(pod), `${move.name} failed`);
+    if (result.kind === 'taken-over') stops.set(anyOwner, `another call has taken over ${move.name}`);
     return result;
   };
   const run = async (): Promise<void> => {

@@ -10,7 +10,7 @@ import {
   revisionTagKey,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import type { PodMove } from './move-pod.ts';
+import type { PodMove } from './move-context.ts';
 import { sendTo } from './pod-client.ts';
 
 interface Wanted {

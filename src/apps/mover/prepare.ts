@@ -33,7 +33,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { lostObjects } from './lost-objects.ts';
-import type { PodMove } from './move-pod.ts';
+import type { PodMove } from './move-context.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
 import { patchAt } from './pod-client.ts';
 import { readEntryObstacle } from './service-entries.ts';

@@ -7,9 +7,10 @@ import {
   hasRunningBridge,
   isDeleted,
   isPodReady,
+  isPublishing,
   needsRenewal,
   type Pod,
-  publishedForKey,
+  publishedFor,
   publishingPatch,
   type RestartPermission,
   restartObstacle,
@@ -22,7 +23,7 @@ import type { Cluster } from '../../ports/cluster.ts';
 import { readIsServing } from './endpoints.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
-import { patchAt, sendTo } from './pod-client.ts';
+import { patchAt, readAt } from './pod-client.ts';
 import { readEntries } from './service-entries.ts';
 
 export type Permission =
@@ -130,8 +131,7 @@ export class RestartGate {
     this.#restarting.delete(pod);
     this.#waiting.delete(pod);
     if (!this.#published.has(pod)) return;
-    const path = `/api/v1/namespaces/${this.#namespace}/pods/${pod}`;
-    const found = await sendTo<Pod>(this.#cluster, { method: 'GET', path });
+    const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
     if (found === undefined || isDeleted(found) || isPodReady(found)) await this.#restore(pod);
   }
 
@@ -141,13 +141,11 @@ export class RestartGate {
   }
 
   /**
-   * Restores Services that an interrupted call has left changed. Those of a pod that still moves are restored at the end of its move, by this call
-   * if it continues that.
-   * @param only the name of a pod; default: all pods
+   * Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a pod that still moves are restored at the
+   * end of its move, by this call if it continues that.
    */
   async restoreAll(only?: string): Promise<void> {
-    const all = (await this.#list('services', leanService)).filter((each) => publishedFor(each) !== undefined);
-    const changed = all.filter((each) => only === undefined || publishedFor(each) === only);
+    const changed = (await this.#list('services', leanService)).filter((each) => isPublishing(each, only));
     if (changed.length === 0) return;
     const pods = await this.#list('pods', leanPod);
     for (const service of changed) {
@@ -184,8 +182,7 @@ export class RestartGate {
   }
 
   async #restore(pod: string): Promise<void> {
-    const { services = [] } = this.#published.get(pod) ?? {};
-    for (const service of services) await this.#change(service, restoringPatch);
+    for (const service of this.#published.get(pod)?.services ?? []) await this.#change(service, restoringPatch);
     this.#published.delete(pod);
   }
 
@@ -200,8 +197,4 @@ export class RestartGate {
 
 function publishing([service]: readonly Service[]): Permission {
   return { kind: 'later', until: `Service ${service?.metadata.name} publishes the pod` };
-}
-
-function publishedFor({ metadata }: Service): string | undefined {
-  return metadata.annotations?.[publishedForKey];
 }

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { proxyRevision } from '../../core/workload/index.ts';
-import { type MoveContext, movePod } from './move-pod.ts';
+import type { MoveContext } from './move-context.ts';
+import { movePod } from './move-pod.ts';
 import { movePods } from './move-pods.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 

@@ -145,6 +145,12 @@ test('doctor finds moved pods that renew their certificates at a control plane t
   assert.deepEqual(await findings(objects, 'proxy-left-behind'), ['error proxy-left-behind web/Pod/alone']);
 });
 
+test('doctor finds a workload with a pod that `fairway move` has not finished', async () => {
+  const annotations = { ...injected('a-1').annotations, 'fairway.dev/moved-proxy': '{"revision":"b-2","call":"id"}' };
+  const objects = { '/api/v1/pods': [named('alone', { ...injected('a-1'), annotations })] };
+  assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
+});
+
 test('doctor finds Services and policies that select pods by an old revision', async () => {
   const objects = {
     '/apis/apps/v1/deployments': [{ ...named('web'), spec: { template: template('b-2') } }],

@@ -1,7 +1,7 @@
 // `fairway move`: chooses pods, finds out where they go, moves them, and reports.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../adapters/kube/connect.ts';
-import type { MoveContext } from '../../apps/mover/move-pod.ts';
+import type { MoveContext } from '../../apps/mover/move-context.ts';
 import { movePods, type PodResult } from '../../apps/mover/move-pods.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import { type Prepared, preparePod } from '../../apps/mover/prepare.ts';

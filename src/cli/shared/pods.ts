@@ -1,6 +1,8 @@
 // Reads the running pods of a cluster: who owns them, and the revisions of their proxies.
 import type { RunningProxies, Snapshot } from '../../core/admission/injectors/index.ts';
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
+import { hasUnfinishedCall, unfinishedCallHint } from '../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
 import {
   type Controller,
   injectedRevision,
@@ -32,7 +34,7 @@ export function podFacts({
   pods,
   replicaSets,
   kinds,
-}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies' | 'uninjected'> {
+}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies' | 'uninjected' | 'unfinishedCalls'> {
   const controllerOf = topControllers(replicaSets);
   const owned = pods.map(({ metadata }) => ({ metadata, owner: controllerOf({ metadata }) }));
   // A node owns the mirror pods of its static pods.
@@ -42,6 +44,7 @@ export function podFacts({
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
+    unfinishedCalls: Array.from(new Set(owned.filter(hasUnfinishedCall).map(keyOf)), unfinishedCall),
     uninjected: owned
       .filter(lacksProxy)
       .map((pod) => ({ workload: keyOf(pod), namespace: pod.metadata.namespace ?? '' })),
@@ -55,6 +58,11 @@ interface OwnedPod {
 
 function keyOf({ metadata, owner }: OwnedPod): string {
   return `${metadata.namespace}/${owner.kind}/${owner.name}`;
+}
+
+function unfinishedCall(path: string): Problem {
+  const message = '`fairway move` has not finished a pod, which may depend on a second proxy that is never restarted';
+  return { code: 'move-unfinished', severity: 'warning', path, message, hint: unfinishedCallHint };
 }
 
 function isInMesh(metadata: Named['metadata']): boolean {

@@ -1,6 +1,6 @@
 // Counts the running proxies of each workload.
 import { type InventoryWorkload, workloadKey } from '../../core/rollout/inventory/index.ts';
-import { isGoingBack, startKey } from '../../core/sidecar/handover/index.ts';
+import { hasUnfinishedCall, isGoingBack, startKey } from '../../core/sidecar/handover/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
 import {
   type Controller,
@@ -22,6 +22,7 @@ interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' 
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
   unfinishedMoves?: number;
+  hasUnfinishedCall?: true;
 }
 
 /** What is counted of a pod. Its controller is still the direct one, so that pods and ReplicaSets can be listed at the same time. */
@@ -31,7 +32,7 @@ interface PodProxy {
   readonly label: string | undefined;
   readonly proxy: string;
   readonly injected: string;
-  readonly move: 'moving' | 'unfinished' | undefined;
+  readonly move: 'call' | 'moving' | 'unfinished' | undefined;
 }
 
 /** One for each running pod; undefined if it has no proxy. @param pods those that have not ended, if they are known */
@@ -60,6 +61,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
 
 function moveOf(metadata: Named['metadata']): PodProxy['move'] {
   const { annotations = {} } = metadata;
+  if (hasUnfinishedCall({ metadata })) return 'call';
   // Until its bridge has started, a pod of `fairway move` has only its old proxy.
   if (annotations[startKey] !== undefined || annotations[moverKey] === 'moving') return 'moving';
   return annotations[moverKey] !== undefined || isGoingBack({ metadata }) ? 'unfinished' : undefined;
@@ -87,7 +89,8 @@ export function countRunning(
 function addProxy(workload: Running, { proxy, injected, move }: PodProxy): void {
   increment(proxy, workload.counts);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
-  if (move === 'moving') workload.moving = increment(proxy, workload.moving);
+  if (move === 'call') workload.hasUnfinishedCall = true;
+  if (move === 'call' || move === 'moving') workload.moving = increment(proxy, workload.moving);
   if (move !== undefined) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
 }
 
@@ -109,12 +112,14 @@ export function withRunning(
   return [...counted, ...others.map(([, found]) => hidden(found))];
 }
 
-function countsOf({ counts, renewing, moving, unfinishedMoves }: Running): Partial<InventoryWorkload> {
+function countsOf(found: Running): Partial<InventoryWorkload> {
+  const { counts, renewing, moving, unfinishedMoves } = found;
   return withoutUndefined({
     running: Object.fromEntries(counts),
     renewing: renewing && Object.fromEntries(renewing),
     moving: moving && Object.fromEntries(moving),
     unfinishedMoves,
+    hasUnfinishedCall: found.hasUnfinishedCall,
   });
 }
 

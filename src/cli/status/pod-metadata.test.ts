@@ -57,6 +57,22 @@ for (const [title, annotations, code] of [
     assert.equal((await run('revision check 1-25-2', barePod('1-26-0', annotations))).code, code);
   });
 
+for (const [title, call, annotations, expected] of [
+  ['has not finished', 'id', {}, [1, ['move-unfinished']]],
+  ['has finished', undefined, {}, [0, []]],
+  ['has left to the mover', 'id', { [moverKey]: 'bridged' }, [0, []]],
+] as const)
+  test(`status exits with ${expected[0]} for a pod that \`fairway move\` ${title}`, async () => {
+    const record = JSON.stringify({ ...proxy, from: { revision: '1-25-2', image: 'old' }, drained: 'c1', call });
+    const { code, stdout } = await run(
+      'status -o json',
+      barePod('1-25-2', { ...annotations, [movedProxyKey]: record }),
+    );
+    const progress: { readonly stragglers: readonly { readonly because: string }[] } = JSON.parse(stdout);
+    assert.ok(validate(progress), JSON.stringify(validate.errors));
+    assert.deepEqual([code, progress.stragglers.map(({ because }) => because)], expected);
+  });
+
 test('a hold in an excluded namespace does not use its revision', async () => {
   const data = { revision: '1-25-2', until: '2999-01-01T00:00:00Z' };
   const hold = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'tools', name: 'fairway-hold' }, data };

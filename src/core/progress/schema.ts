@@ -40,6 +40,7 @@ const straggler = z.strictObject({
       'held',
       'move-failed',
       'move-refused',
+      'move-unfinished',
       'revision-stopped',
     ])
     .describe('The first reason that applies.'),

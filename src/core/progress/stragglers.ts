@@ -2,6 +2,7 @@
 //
 //   its namespace is held on another revision       held, or the mover's stop on the way there
 //   a move has failed, whatever its pods record     move-failed
+//   `fairway move` has not finished a pod           move-unfinished
 //   it has its own proxy                            own-proxy
 //   the label of its namespace names another one    namespace-label, also after its pods have moved
 //   it is stuck, and the mover has no way for it    the reason of `plan`
@@ -12,6 +13,7 @@
 import { type Hold, releaseCommand } from '../rollout/hold/index.ts';
 import { labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
 import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
+import { unfinishedCallHint } from '../sidecar/handover/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import {
@@ -67,6 +69,7 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
   ];
   return (workload: Counted, hold: Hold | undefined): Reason | undefined => {
     const { remaining, stuck } = workload;
+    if (workload.hasUnfinishedCall) return { because: 'move-unfinished', remedy: unfinishedCallHint };
     if (stuck === 'own-proxy') return ownReason(workload);
     const labelReason = labelReasonOf(workload);
     if (labelReason !== undefined) return labelReason;

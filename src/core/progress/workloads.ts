@@ -18,8 +18,10 @@ export interface Counted {
   readonly kind: string;
   readonly bucket: string;
   readonly isMachines: boolean;
-  /** The mover has begun to move one of its pods. */
+  /** A move of one of its pods has begun. */
   readonly isMoving: boolean;
+  /** `fairway move` has not finished one of its pods. */
+  readonly hasUnfinishedCall?: true | undefined;
   /** Its pods or machines, moved or not. */
   readonly size: number;
   readonly remaining: Remaining;
@@ -37,7 +39,7 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
   const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }], inventory));
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
-      const { namespace, kind, running, injected } = workload;
+      const { namespace, kind, running, injected, hasUnfinishedCall } = workload;
       const assignment = resolve(namespace);
       if (assignment.kind !== 'assigned' || running === undefined) return [];
       const { bucket, revision } = assignment;
@@ -47,8 +49,8 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const remaining = remainingOf({ ...workload, ...(stuck && { stuck }) }, to, name);
       const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
       const size = sum(Object.entries(running));
-      const isMoving = workload.moving !== undefined;
-      return { kind, bucket, isMachines, isMoving, size, remaining, injected, stuck, direction, activity };
+      const moves = { isMoving: workload.moving !== undefined, hasUnfinishedCall };
+      return { kind, bucket, isMachines, ...moves, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
 }

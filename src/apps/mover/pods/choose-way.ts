@@ -6,7 +6,7 @@ import type { Problem } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { lostObjects } from '../lost-objects.ts';
-import type { PodMove } from '../move-pod.ts';
+import type { PodMove } from '../move-context.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { replaceRefusal } from '../replace-pod.ts';
 

@@ -12,7 +12,8 @@ import {
 } from '../../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
-import { type MoveContext, movePod, type Outcome, type PodMove } from '../move-pod.ts';
+import type { MoveContext, Outcome, PodMove } from '../move-context.ts';
+import { movePod } from '../move-pod.ts';
 import { PodClient } from '../pod-client.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { replacePod } from '../replace-pod.ts';
@@ -50,9 +51,9 @@ export class PodMover {
     if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
-    if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
     if (because !== undefined) return { kind: 'later', because };
+    if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, to);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : choice;

@@ -12,7 +12,7 @@ import { TransientError } from '../../../core/std/errors.ts';
 import { asList, asObject, isObject, type JsonObject } from '../../../core/std/json.ts';
 import type { ClusterRequest, ClusterResponse } from '../../../ports/cluster.ts';
 import type { PodHttp } from '../../../ports/pod-http.ts';
-import type { MoveContext, PodMove } from '../move-pod.ts';
+import type { MoveContext, PodMove } from '../move-context.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';

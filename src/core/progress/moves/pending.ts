@@ -2,6 +2,7 @@
 import type { Fleet } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
+import { hasUnfinishedCall, startKey } from '../../sidecar/handover/index.ts';
 import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
 import type { Replicas } from './pod-index.ts';
 
@@ -107,9 +108,17 @@ function reasonOf(
   if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
   if (hasCrashed === true) return 'crashed';
   if (target === undefined) return undefined;
-  if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
+  if (target.revision === revision) return isBridged(metadata) ? 'bridged' : undefined;
   if (target.isHeld) return 'held';
   return fleet.mover.pace === 0 && isLowerVersion(target.revision, revision, fleet) ? 'rollback' : 'upgrade';
+}
+
+/** While a bridge may still start, nothing shows how long ago `fairway move` began. The pod's own proxy serves then. */
+function isBridged(metadata: Replicas['metadata']): boolean {
+  const { annotations = {} } = metadata;
+  return (
+    annotations[moverKey] !== undefined || (hasUnfinishedCall({ metadata }) && annotations[startKey] === undefined)
+  );
 }
 
 /** Urgent pods wait neither for their turn nor for a window. */

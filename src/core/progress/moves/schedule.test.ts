@@ -272,6 +272,17 @@ test('a pod whose bridge has crashed waits for no back-off, freeze, pause or oth
   assert.deepEqual(tries, ['shop/a/0', 'shop/a/0', '', 'shop/a/0']);
 });
 
+test('the mover continues a pod whose own proxy `fairway move` has closed', () => {
+  const cluster = new Cluster({}, []);
+  const record = (call?: string) => ({ [movedProxyKey]: JSON.stringify({ revision: newer, call }) });
+  cluster.put('shop/finished/0', older, record());
+  cluster.put('shop/beginning/0', older, { ...record('id'), 'fairway.dev/bridge-may-start': '}' });
+  cluster.put('shop/closed/0', older, record('id'));
+  assert.deepEqual(cluster.pass(), ['shop/closed/0']);
+  cluster.end(moved);
+  assert.deepEqual(cluster.pass(), []);
+});
+
 test('upgrades that take long do not delay a hold', () => {
   const cluster = new Cluster(
     {},

@@ -25,12 +25,14 @@ export interface InventoryWorkload {
   /** Pods that `fairway move` has moved, by the revision where they still renew their certificates. */
   readonly renewing?: Readonly<Record<string, number>>;
   /**
-   * Those of `running` that the mover is moving. A pod records its new revision before it has that proxy.
-   * The file of a snapshot lacks this field and the next two.
+   * Those of `running` that are moving. A pod records its new revision before it has that proxy.
+   * The file of a snapshot lacks this field and the next three.
    */
   readonly moving?: Readonly<Record<string, number>>;
   /** Pods whose move has not ended, so that they may run a proxy of any revision. */
   readonly unfinishedMoves?: number;
+  /** `fairway move` has not finished one of its pods. */
+  readonly hasUnfinishedCall?: true;
   /** The revision with which `istioctl uninstall` deletes it. Absent for istiod. */
   readonly installedWith?: string;
   /** Why it does not move automatically, if the manifest or snapshot shows a reason. */

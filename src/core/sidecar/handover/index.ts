@@ -41,13 +41,21 @@ export {
   proxyStatusOf,
 } from './pod.ts';
 export { type HandoverPolicy, usualPolicy } from './policy.ts';
-export { needsRenewal, publishingPatch, restoringPatch, rollOutPolicy } from './publication.ts';
+export {
+  isPublishing,
+  needsRenewal,
+  publishedFor,
+  publishingPatch,
+  restoringPatch,
+  rollOutPolicy,
+} from './publication.ts';
 export {
   claimedMetadata,
   type Destination,
   drainedMetadata,
   finishedMetadata,
   hasLostBridge,
+  hasUnfinishedCall,
   isDrained,
   isGoingBack,
   isOriginal,
@@ -57,6 +65,7 @@ export {
   presentMetadata,
   recordKey,
   recordOf,
+  unfinishedCallHint,
 } from './record.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';
 export {

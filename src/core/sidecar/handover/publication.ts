@@ -82,3 +82,13 @@ const policySpec = {
     },
   ],
 };
+
+/** The name of the pod for which a move has changed a Service. */
+export function publishedFor({ metadata }: Service): string | undefined {
+  return metadata.annotations?.[publishedForKey];
+}
+
+/** @param pod undefined: any pod */
+export function isPublishing(service: Service, pod: string | undefined): boolean {
+  return pod === undefined ? publishedFor(service) !== undefined : publishedFor(service) === pod;
+}

@@ -1,6 +1,6 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
 import { asList, objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
-import { injectedRevision, movedProxyKey, revisionKey } from '../../workload/index.ts';
+import { injectedRevision, movedProxyKey, moverKey, revisionKey } from '../../workload/index.ts';
 import { startKey, startValue } from './bridge.ts';
 import { hasRunningBridge, type Pod, proxyOf, proxyStatusOf } from './pod.ts';
 
@@ -74,6 +74,15 @@ export function isGoingBack(pod: Annotated): boolean {
   const record = recordOf(pod);
   return record !== undefined && isOriginal(record, record);
 }
+
+/** Whether `fairway move` has begun to move a pod and has not finished. It may still run, have been killed, or have left a bridge. */
+export function hasUnfinishedCall({ metadata: { annotations = {} } }: Annotated): boolean {
+  const record = annotations[moverKey] === undefined ? annotations[recordKey] : undefined;
+  return record?.includes('"call"') === true && textAt(parseObject(record) ?? {}, 'call') !== undefined;
+}
+
+export const unfinishedCallHint =
+  'wait for `fairway move`, or run it again if it has ended; if it reports that a second proxy stays, replace the pod';
 
 /** What a pod that is moved looks like from outside: its image, its control plane and its label. */
 export interface Destination {

@@ -1,0 +1,33 @@
+// What the move of one pod needs, and how it can end.
+import type { Destination, HandoverPolicy, Pod, Step } from '../../core/sidecar/handover/index.ts';
+import type { Access, PodName } from './pod-client.ts';
+import type { ProvenProxies } from './proven-proxies.ts';
+import type { RestartGate } from './restart-gate.ts';
+import type { StartLimit } from './start-limit.ts';
+
+export interface PodMove extends PodName {
+  readonly destination: Destination;
+  /** The pod as the destination's injector would create it. */
+  readonly injected: Pod;
+}
+
+export interface MoveContext extends Access {
+  readonly policy: HandoverPolicy;
+  readonly gate: RestartGate;
+  readonly proven: ProvenProxies;
+  readonly starts: StartLimit;
+  readonly nowMs: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+export type Outcome =
+  | Extract<Step, { readonly kind: 'stays' | 'failed' | 'stopped' }>
+  | {
+      readonly kind: 'done';
+      /** Whether the pod has another proxy than it was created with. */
+      readonly canGoBack: boolean;
+    }
+  /** The pod was deleted during its move. */
+  | { readonly kind: 'gone' }
+  /** A later call moves the pod. */
+  | { readonly kind: 'taken-over' };
