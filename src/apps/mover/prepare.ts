@@ -34,7 +34,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { lostObjects } from './lost-objects.ts';
-import type { PodMove } from './move-pod.ts';
+import type { PodMove } from './move-context.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
 import { patchAt } from './pod-client.ts';
 import { readEntryObstacle } from './service-entries.ts';
@@ -167,7 +167,7 @@ function refused(refusal: Refusal): Prepared {
 /** Whether the pod has its new proxy and no unfinished move. */
 function isCurrent(pod: Pod, { revision, image }: Pick<Destination, 'revision' | 'image'>): boolean {
   const isSame = proxyRevision(pod.metadata) === revision && proxyOf(pod)?.image === image;
-  return isSame && !isDrained(pod) && !hasRunningBridge(pod);
+  return isSame && recordOf(pod)?.call === undefined && !isDrained(pod) && !hasRunningBridge(pod);
 }
 
 /** A pod that went back to its first proxy can have a revision that new pods do not get. */
