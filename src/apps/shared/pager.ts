@@ -1,5 +1,5 @@
 // Requests the pages of one list, with fewer objects where these are large.
-import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
+import { grownLimit, isTooLong, pageLimits, shrunkLimit } from '../../core/admission/reflector/index.ts';
 import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 
 const pageSize = 500;
@@ -25,11 +25,11 @@ export class Pager {
       const paged = `${path}${path.includes('?') ? '&' : '?'}${query}`;
       const response = await this.#send({ ...this.#request, path: paged, ...pageLimits(limit) });
       this.requested += limit;
-      this.#limit = Math.min(pageSize, 2 * limit);
+      this.#limit = grownLimit(limit, pageSize);
       return response;
     } catch (error) {
       if (limit === 1 || !isTooLong(error)) throw error;
-      this.#limit = Math.max(1, Math.floor(limit / 4));
+      this.#limit = shrunkLimit(limit);
       return await this.read(token);
     }
   }

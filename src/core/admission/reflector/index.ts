@@ -9,4 +9,4 @@ export {
   type State,
   transition,
 } from './machine.ts';
-export { isTooLong, pageLimits } from './page-bytes.ts';
+export { grownLimit, isTooLong, pageLimits, shrunkLimit } from './page-bytes.ts';

@@ -234,9 +234,24 @@ test('after a page that is too long, the next ones have fewer objects', () => {
   const { effects } = run([
     [0, start],
     [1, tooLong],
-    [60_000, due],
-    [60_001, tooLong],
-    [120_000, due],
+    [2, tooLong],
   ]);
   assert.deepEqual(effects, ['list 500', 'list 125', 'list 31']);
 });
+
+for (const [what, then, expected] of [
+  [
+    'grow again',
+    ['b', 'c', 'd'].map((more) => page('1', [], more)),
+    ['list 2 from b', 'list 4 from c', 'list 4 from d'],
+  ],
+  ['wait if one object is too long', [{ kind: 'failed', isTooLong: true }], []],
+] as const)
+  test(`a list repeats only the page that was too long, and the next ones ${what}`, () => {
+    const inputs: readonly Input[] = [start, page('1', [], 'a'), { kind: 'failed', isTooLong: true }, ...then];
+    const { effects } = run(
+      inputs.map((input, atMs) => [atMs, input]),
+      { pageSize: 4 },
+    );
+    assert.deepEqual(effects, ['list 4', 'list 4 from a', 'list 1 from a', ...expected]);
+  });

@@ -12,8 +12,11 @@
 // Now and then, a check follows the end of a watch: a list of exactly the version that the watch has reached. Each
 // difference is an event that the server did not send. If the check fails, the next watch starts as usual.
 //
+// A page that is too long is requested again at once with fewer objects. Later pages grow again.
+//
 //    stop leads from every state to stopped, which ignores all inputs.
 import type { Prng } from '../../std/prng.ts';
+import { grownLimit, shrunkLimit } from './page-bytes.ts';
 
 export interface Policy {
   readonly pageSize: number;
@@ -58,7 +61,7 @@ export type Input =
       readonly kind: 'failed';
       readonly status?: number;
       readonly retryAfterMs?: number;
-      /** A page was longer than the client accepts, so the next pages have fewer objects. */
+      /** A page was longer than the client accepts, so it is requested again with fewer objects. */
       readonly isTooLong?: boolean;
     }
   | { readonly kind: 'changed'; readonly item: Item }
@@ -107,8 +110,8 @@ export interface State {
   readonly lastMessageMs: number;
   /** Whether the current watch has received a bookmark. */
   readonly hasBookmarks: boolean;
-  /** A page has this part of the usual number of objects. */
-  readonly pageDivisor: number;
+  /** The number of objects and the continue token of the last page that was requested. */
+  readonly page: { readonly limit: number; readonly continue?: string } | undefined;
   /** When the next check is due. */
   readonly checkAtMs: number;
 }
@@ -133,7 +136,7 @@ export function initialState(nowMs: number): State {
     untilMs: nowMs,
     lastMessageMs: nowMs,
     hasBookmarks: false,
-    pageDivisor: 1,
+    page: undefined,
     checkAtMs: Number.POSITIVE_INFINITY,
   };
 }
@@ -158,19 +161,19 @@ export function transition(state: State, input: Input, context: Context): Step {
 
 function request(state: State, context: Context): Step {
   if (state.version !== undefined && context.nowMs < state.checkAtMs) return watch(state, state.version, context);
-  return list({ ...state, listed: new Set(), checkAtMs: nextCheckMs(context) }, context);
+  const { limit = context.policy.pageSize } = state.page ?? {};
+  return list({ ...state, listed: new Set(), checkAtMs: nextCheckMs(context) }, context, { limit });
 }
 
 function nextCheckMs({ policy, prng, nowMs }: Context): number {
   return nowMs + Math.round(policy.checkMs * (0.5 + prng.next()));
 }
 
-function list(state: State, { policy, nowMs }: Context, more?: string): Step {
+function list(state: State, { policy, nowMs }: Context, page: NonNullable<State['page']>): Step {
   const untilMs = nowMs + policy.maxDelayMs + policy.graceMs;
-  const limit = Math.max(1, Math.floor(policy.pageSize / state.pageDivisor));
-  const at = state.version === undefined ? {} : { at: state.version };
-  const effect: Effect = { kind: 'list', limit, ...(more === undefined ? at : { continue: more }) };
-  return [{ ...state, at: 'listing', sentMs: nowMs, untilMs }, [effect, { kind: 'timer', atMs: untilMs }]];
+  const at = state.version === undefined || page.continue !== undefined ? {} : { at: state.version };
+  const effect: Effect = { kind: 'list', ...page, ...at };
+  return [{ ...state, at: 'listing', page, sentMs: nowMs, untilMs }, [effect, { kind: 'timer', atMs: untilMs }]];
 }
 
 function watch(state: State, version: string, { policy, prng, nowMs }: Context): Step {
@@ -189,8 +192,10 @@ function watch(state: State, version: string, { policy, prng, nowMs }: Context):
 function whileListing(state: State, input: Input, context: Context): Step {
   if (input.kind === 'page') return takePage(state, input, context);
   if (input.kind === 'failed') {
-    const pageDivisor = input.isTooLong === true ? 4 * state.pageDivisor : state.pageDivisor;
-    return fail({ ...state, pageDivisor }, input, context);
+    const { page } = state;
+    if (input.isTooLong !== true || page === undefined || page.limit === 1) return fail(state, input, context);
+    // A list that began again would grow its pages, and fail at the same objects.
+    return list(state, context, { ...page, limit: shrunkLimit(page.limit) });
   }
   if (input.kind === 'due') return cancel(fail(state, { kind: 'failed' }, context));
   return [state, []];
@@ -206,7 +211,10 @@ function takePage(state: State, page: Extract<Input, { kind: 'page' }>, context:
   const puts = changed.map(({ key }): Effect => ({ kind: 'put', key }));
   const received: State = { ...state, lastMessageMs: context.nowMs };
   const more = page.continue ?? '';
-  const [next, effects] = more === '' ? finishList(received, page.version, context) : list(received, context, more);
+  const { pageSize } = context.policy;
+  const limit = grownLimit(state.page?.limit ?? pageSize, pageSize);
+  const [next, effects] =
+    more === '' ? finishList(received, page.version, context) : list(received, context, { limit, continue: more });
   return [next, [...puts, ...missed(state, puts), ...effects]];
 }
 
@@ -220,7 +228,7 @@ function finishList(state: State, version: string, context: Context): Step {
   for (const key of deleted) state.known.delete(key);
   const removals = deleted.map((key): Effect => ({ kind: 'remove', key }));
   const synced: readonly Effect[] = state.synced ? [] : [{ kind: 'synced' }];
-  const [next, effects] = watch({ ...state, listed: new Set(), synced: true }, version, context);
+  const [next, effects] = watch({ ...state, listed: new Set(), page: undefined, synced: true }, version, context);
   return [next, [...removals, ...missed(state, removals), ...synced, ...effects]];
 }
 

@@ -8,6 +8,16 @@ export function pageLimits(objects: number): { readonly maxBytes?: number; reado
   return objects > 1 ? { maxBytes: 32 * 2 ** 20, maxValues: 2_000_000 } : {};
 }
 
+/** The number of objects to request after a page was too long. */
+export function shrunkLimit(objects: number): number {
+  return Math.max(1, Math.floor(objects / 4));
+}
+
+/** The number of objects to request after a page has arrived. */
+export function grownLimit(objects: number, pageSize: number): number {
+  return Math.min(pageSize, 2 * objects);
+}
+
 /** Whether a request has failed because the response exceeds one of its limits. */
 export function isTooLong(error: unknown): boolean {
   return error instanceof Error && error.cause instanceof RangeError;
