@@ -2,11 +2,11 @@
 import {
   claimsOf,
   type Deployment,
+  dependsOnHash,
   type Observed,
   type Replacement,
   type ReplicaSet,
   type Replicas,
-  selectingRefusal,
 } from '../../core/progress/replace/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
@@ -43,11 +43,12 @@ export async function readClaims(cluster: Cluster, namespace: string, set: Repli
 
 /** The budgets, and the objects that prevent the replacement of the pod. */
 export async function readSelecting(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly JsonObject[]> {
+  const isObstacle = dependsOnHash(pod);
   const lists = [...selectingTypes, ...configuringTypes].map(async (type) => {
     const [, kind] = type;
     return await listAt(cluster, listPath(type, namespace), (item) => {
       const object = { ...(kind === 'PodDisruptionBudget' ? leanBudget(item) : item), kind };
-      return kind === 'PodDisruptionBudget' || selectingRefusal(pod, [object]) !== undefined ? object : undefined;
+      return kind === 'PodDisruptionBudget' || isObstacle(object) ? object : undefined;
     });
   });
   return (await Promise.all(lists)).flat();

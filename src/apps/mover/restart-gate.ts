@@ -142,15 +142,14 @@ export class RestartGate {
   async restoreAll(): Promise<void> {
     const changed = (await this.#list('services', leanService)).filter((each) => publishedFor(each) !== undefined);
     if (changed.length === 0) return;
-    const pods = await this.#list('pods', leanPod);
-    for (const service of changed) {
-      const name = publishedFor(service) ?? '';
-      const pod = pods.find(({ metadata }) => metadata.name === name);
+    const pods = new Map((await this.#list('pods', leanPod)).map((pod) => [pod.metadata.name, pod]));
+    for (const [name = '', services] of Map.groupBy(changed, publishedFor)) {
+      const pod = pods.get(name);
       if (pod === undefined || isDeleted(pod) || (isPodReady(pod) && !hasRunningBridge(pod)))
-        await this.#change(service, restoringPatch);
+        for (const service of services) await this.#change(service, restoringPatch);
       else {
-        const { services = [] } = this.#published.get(name) ?? {};
-        this.#published.set(name, { services: [...services, service], sinceMs: this.#nowMs() });
+        const { services: known = [] } = this.#published.get(name) ?? {};
+        this.#published.set(name, { services: [...known, ...services], sinceMs: this.#nowMs() });
       }
     }
   }

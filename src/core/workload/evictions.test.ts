@@ -30,3 +30,14 @@ test('a PodDisruptionBudget counts in its namespace only', () => {
   const workload = { namespace: 'shop', pod: undefined, replicas: 1 };
   assert.equal(unevictable([workload], [{ metadata: {}, spec: { selector: {}, maxUnavailable: 0 } }]).size, 0);
 });
+
+test('a namespace with too many budgets and workloads has only its first budgets compared', () => {
+  const each = (namespace: string, app: string) => ({ namespace, pod: { labels: { app } }, replicas: 1 });
+  const budgetOf = ({ namespace, pod }: ReturnType<typeof each>) => ({
+    metadata: { namespace },
+    spec: { selector: { matchLabels: pod.labels }, maxUnavailable: 0 },
+  });
+  const workloads = [...Array.from({ length: 2000 }, (_, i) => each('large', `${i}`)), each('shop', 'web')];
+  const found = [...unevictable(workloads, workloads.map(budgetOf))];
+  assert.deepEqual([found.length, found.at(-1)?.namespace], [501, 'shop']);
+});

@@ -1,7 +1,7 @@
 // Which pods no PodDisruptionBudget lets go. Nodes with such pods cannot be drained.
 import { asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import type { Labels } from './labels.ts';
-import { selects, workloadSelector } from './selector.ts';
+import { type Selector, selects, workloadSelector } from './selector.ts';
 
 export interface Evictable {
   readonly namespace: string | undefined;
@@ -10,6 +10,9 @@ export interface Evictable {
   readonly replicas: number | undefined;
 }
 
+/** For each namespace. Further budgets are ignored, because one namespace could otherwise block the mover for minutes. */
+const mostComparisons = 2_000_000;
+
 /** Those of the workloads whose pods can never be evicted, however healthy they are. `usual` is the namespace of budgets that name none. */
 export function unevictable<Each extends Evictable>(
   workloads: readonly Each[],
@@ -17,15 +20,28 @@ export function unevictable<Each extends Evictable>(
   usual?: string,
 ): ReadonlySet<Each> {
   const neighbours = Map.groupBy(workloads, ({ namespace }) => namespace);
+  const comparisons = new Map<string | undefined, number>();
   return new Set(
     budgets.flatMap((budget) => {
       const spec = asObject(budget['spec']);
       if (!isObject(spec['selector'])) return [];
       const selector = workloadSelector(spec['selector']);
-      const candidates = neighbours.get(textAt(asObject(budget['metadata']), 'namespace') ?? usual) ?? [];
+      const namespace = textAt(asObject(budget['metadata']), 'namespace') ?? usual;
+      const candidates = neighbours.get(namespace) ?? [];
+      const count = (comparisons.get(namespace) ?? 0) + sizeOf(selector) * candidates.length;
+      comparisons.set(namespace, count);
+      if (count > mostComparisons) return [];
       const covered = candidates.filter(({ pod }) => selects(selector, pod?.labels ?? {}));
       return allowsNone(spec, podsOf(covered)) ? covered : [];
     }),
+  );
+}
+
+/** An empty selector counts too. */
+function sizeOf({ matchLabels = {}, matchExpressions = [] }: Selector): number {
+  return matchExpressions.reduce(
+    (sum, { values = [] }) => sum + 1 + values.length,
+    1 + Object.keys(matchLabels).length,
   );
 }
 

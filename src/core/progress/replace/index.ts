@@ -3,4 +3,12 @@
 export { nextStep, type Outcome, type Step } from './next-step.ts';
 export type { Deployment, ListedSet, Observed, ReplicaSet, Replicas } from './observed.ts';
 export { hashKey, notPruned, type Replacement, releasePatch, replacementOf } from './record.ts';
-export { claimRefusal, claimsOf, newPodOf, notDeployment, selectingRefusal, workloadRefusal } from './refusal.ts';
+export {
+  claimRefusal,
+  claimsOf,
+  dependsOnHash,
+  newPodOf,
+  notDeployment,
+  selectingRefusal,
+  workloadRefusal,
+} from './refusal.ts';

@@ -49,7 +49,7 @@ export function setsOf({ deployment, sets }: Replicas): readonly ListedSet[] {
   return sets.filter((set) => isOwnedBy(set, 'Deployment', deployment));
 }
 
-export function podsOf(set: ListedSet, { pods }: Replicas): readonly Pod[] {
+export function podsOf(set: ListedSet, { pods }: Pick<Replicas, 'pods'>): readonly Pod[] {
   return pods.filter((pod) => isOwnedBy(pod, 'ReplicaSet', set));
 }
 
@@ -58,8 +58,9 @@ export function podsOf(set: ListedSet, { pods }: Replicas): readonly Pod[] {
  * A ReplicaSet with too many pods chooses from its cache, so it may delete one that has just become ready.
  */
 export function countOthers(pod: Pod, replicas: Replicas): number {
+  const byOwner = Map.groupBy(replicas.pods, (each) => ownerOf(each)?.name);
   return setsOf(replicas).reduce((sum, set) => {
-    const pods = podsOf(set, replicas);
+    const pods = podsOf(set, { pods: byOwner.get(set.metadata.name) ?? [] });
     const surplus = Math.max(0, pods.length - set.spec.replicas);
     const ready = pods.filter((each) => isPodReady(each) && each.metadata.uid !== pod.metadata.uid);
     return sum + Math.min(Math.max(0, ready.length - surplus), set.status?.availableReplicas ?? 0);

@@ -81,16 +81,19 @@ export function claimRefusal(claim: JsonObject): Refusal | undefined {
 
 /** `objects` are those of the pod's namespace that select pods, each with its `kind`. */
 export function selectingRefusal(pod: Pod, objects: readonly JsonObject[]): Refusal | undefined {
-  const { labels = {} } = pod.metadata;
-  const { [hashKey]: _, ...released } = labels;
-  const changed = objects.find((object) =>
-    selectorsByLabel(object, hashKey).some(({ selector }) => selects(selector, labels) !== selects(selector, released)),
-  );
+  const changed = objects.find(dependsOnHash(pod));
   if (changed === undefined) return budgetRefusal(pod, objects);
   return {
     because: `${titleOf(changed)} selects pods by the label ${hashKey}`,
     hint: `select by other labels, ${hint}`,
   };
+}
+
+/** Whether an object selects the pod only with or only without its hash. The labels are copied once for all objects. */
+export function dependsOnHash({ metadata: { labels = {} } }: Pod): (object: JsonObject) => boolean {
+  const { [hashKey]: _, ...released } = labels;
+  return (object) =>
+    selectorsByLabel(object, hashKey).some(({ selector }) => selects(selector, labels) !== selects(selector, released));
 }
 
 /** The new pod adds one healthy pod, so a budget that is just met then allows the eviction. */

@@ -1,8 +1,9 @@
 // Whether the pod's own proxy may restart while a bridge serves the pod. The pod is not ready for about a second then.
 
-import { controllerKey, type Labels, revisionKey, selects } from '../../workload/index.ts';
+import { controllerKey, type Labels, selects } from '../../workload/index.ts';
 import { startKey } from './bridge.ts';
-import { hasEnded, isPodReady, type Pod } from './pod.ts';
+import { type Peer, type PodsState, peersOf } from './peers.ts';
+import { isPodReady, type Pod } from './pod.ts';
 import { recordKey, recordOf } from './record.ts';
 
 /** Annotation of a Service whose `publishNotReadyAddresses` a move has set: the name of the pod. */
@@ -55,74 +56,77 @@ function isSelected({ metadata: { labels = {} } }: Pod, selector: Labels = {}): 
 /** The most pods of a Service that are not ready because their proxies restart. One always may. */
 const restartingShare = 0.1;
 
-interface NamespaceState {
-  /** Those of the namespace. */
-  readonly pods: readonly Pod[];
+interface NamespaceState extends PodsState {
   readonly services: readonly Service[];
   readonly entries?: readonly ServiceEntry[];
-  /** The names of the pods whose proxies restart. */
-  readonly restarting: ReadonlySet<string>;
-  readonly nowMs: number;
 }
+
+/** Each label of each selector is compared with each pod. More would block the moves of other namespaces for seconds. */
+const mostComparisons = 1_000_000;
 
 /** Few pods of a Service or a ServiceEntry restart their proxies at the same time. */
 export function restartPermission(pod: Pod, state: NamespaceState): RestartPermission {
-  const { entries = [] } = state;
-  const permissions = [
-    ...servicesOf(pod, state.services).map((service) => permissionOf(service, pod, state)),
-    ...entriesOf(pod, entries).map((entry) => entryPermission(entry, pod, state)),
+  const [own, entries] = [servicesOf(pod, state.services), entriesOf(pod, state.entries ?? [])];
+  const selectors = [
+    ...own.map(({ spec }) => spec?.selector),
+    ...entries.map(({ spec }) => spec?.workloadSelector?.labels),
   ];
-  if (permissions.length === 0) return replicaPermission(pod, state);
+  if (selectors.reduce((sum, each = {}) => sum + Object.keys(each).length, 0) * state.pods.length > mostComparisons)
+    return {
+      kind: 'never',
+      because: `its namespace has too many pods for the ${selectors.length} Services and ServiceEntries that select it`,
+    };
+  const peers = peersOf(pod, state);
+  if (selectors.length === 0) return replicaPermission(pod, peers);
+  const permissions = [
+    ...own.map((service) => permissionOf(service, pod, peers)),
+    ...entries.map((entry) => entryPermission(entry, pod, peers)),
+  ];
   const waiting = permissions.find(({ kind }) => kind !== 'now' && kind !== 'publish');
   const services = permissions.flatMap((each) => (each.kind === 'publish' ? each.services : []));
   return waiting ?? (services.length === 0 ? { kind: 'now' } : { kind: 'publish', services });
 }
 
-function entryPermission(entry: ServiceEntry, pod: Pod, state: NamespaceState): RestartPermission {
+function entryPermission(entry: ServiceEntry, pod: Pod, peers: readonly Peer[]): RestartPermission {
   if (!isPodReady(pod)) return { kind: 'now' };
-  const others = othersOf(pod, state.pods).filter((each) => entriesOf(each, [entry]).length > 0);
-  const { later, hasSubstitute } = turnAmong(others, state, (each) => hasSameLabels(each, pod));
+  const others = peers.filter((each) => isSelected(each.pod, entry.spec?.workloadSelector?.labels));
+  const { later, hasSubstitute } = turnAmong(others, (each) => each.hasSameLabels);
   if (later !== undefined || hasSubstitute) return later ?? { kind: 'now' };
-  const other = others.find((each) => hasSameLabels(each, pod))?.metadata.name;
+  const other = others.find((each) => each.hasSameLabels)?.name;
   const service = `ServiceEntry ${entry.metadata.name}`;
   if (other !== undefined) return { kind: 'alone', service, other };
   return { kind: 'never', because: `no other pod can take its requests to ${service}` };
 }
 
 /** Other objects can send requests to the ready pods of a workload, for example an InferencePool. */
-function replicaPermission(pod: Pod, state: NamespaceState): RestartPermission {
+function replicaPermission(pod: Pod, peers: readonly Peer[]): RestartPermission {
   const owner = controllerKey(pod.metadata);
   if (owner === undefined || !isPodReady(pod)) return { kind: 'now' };
-  const others = othersOf(pod, state.pods).filter(({ metadata }) => controllerKey(metadata) === owner);
-  return turnAmong(others, state, () => true).later ?? { kind: 'now' };
-}
-
-function othersOf({ metadata }: Pod, pods: readonly Pod[]): readonly Pod[] {
-  return pods.filter((each) => each.metadata.name !== metadata.name && !hasEnded(each));
+  const others = peers.filter((each) => controllerKey(each.pod.metadata) === owner);
+  return turnAmong(others, () => true).later ?? { kind: 'now' };
 }
 
 /** Whether one of the other pods can take the requests of a pod, and whether that has to wait for their restarts. */
 function turnAmong(
-  others: readonly Pod[],
-  { restarting, nowMs }: NamespaceState,
-  isSubstitute: (other: Pod) => boolean,
+  others: readonly Peer[],
+  isSubstitute: (other: Peer) => boolean,
 ): { readonly hasSubstitute: boolean; readonly later?: RestartPermission } {
-  const busy = others.filter((each) => restarting.has(each.metadata.name) || isRestarting(each, nowMs));
-  const serving = others.filter((each) => isServing(each) && !busy.includes(each));
+  const busy = others.filter((each) => each.isBusy);
+  const serving = others.filter((each) => each.isServing && !each.isBusy);
   const hasSubstitute = serving.some(isSubstitute);
-  const first = busy[0]?.metadata.name;
+  const first = busy[0]?.name;
   if (first === undefined || (hasSubstitute && busy.length < (serving.length + busy.length) * restartingShare))
     return { hasSubstitute };
   return { hasSubstitute, later: { kind: 'later', until: `the proxy of ${first} has restarted`, busy: first } };
 }
 
-function permissionOf(service: Service, pod: Pod, state: NamespaceState): RestartPermission {
+function permissionOf(service: Service, pod: Pod, peers: readonly Peer[]): RestartPermission {
   const { name } = pod.metadata;
   // The Service sends it no requests.
   if (!isPodReady(pod) && service.spec?.publishNotReadyAddresses !== true) return { kind: 'now' };
-  const others = othersOf(pod, state.pods).filter((each) => servicesOf(each, [service]).length > 0);
-  const isSubstitute = (each: Pod): boolean => !hasLoadBalancer(pod, service) && getsSameRequests(each, pod, service);
-  const { later, hasSubstitute } = turnAmong(others, state, isSubstitute);
+  const others = peers.filter((each) => isSelected(each.pod, service.spec?.selector));
+  const isSubstitute = (each: Peer): boolean => !hasLoadBalancer(pod, service) && getsSameRequests(each, pod, service);
+  const { later, hasSubstitute } = turnAmong(others, isSubstitute);
   if (later !== undefined) return later;
   const isPublishing = service.spec?.publishNotReadyAddresses === true;
   const publishedFor = isPublishing ? service.metadata.annotations?.[publishedForKey] : undefined;
@@ -133,8 +137,8 @@ function permissionOf(service: Service, pod: Pod, state: NamespaceState): Restar
     other,
   });
   // A Service publishes all of its pods, so one that starts or ends would lose requests.
-  const unready = others.find((each) => !isServing(each));
-  if (unready !== undefined) return waitFor(unready.metadata.name);
+  const unready = others.find((each) => !each.isServing);
+  if (unready !== undefined) return waitFor(unready.name);
   // The move of another pod would restore the Service too early.
   if (publishedFor !== undefined && publishedFor !== name) return waitFor(publishedFor);
   return isPublishing ? { kind: 'now' } : { kind: 'publish', services: [service] };
@@ -152,41 +156,12 @@ function hasLoadBalancer({ spec: { readinessGates = [] } }: Pod, { metadata, spe
   return spec?.type === 'LoadBalancer' || isTarget || readinessGates.length > 0;
 }
 
-/** Labels that differ between the replicas of a workload. */
-const replicaKeys = [
-  revisionKey,
-  'statefulset.kubernetes.io/pod-name',
-  'apps.kubernetes.io/pod-index',
-  'batch.kubernetes.io/job-completion-index',
-  'topology.kubernetes.io/region',
-  'topology.kubernetes.io/zone',
-];
-
 /** Clients can choose among the pods of a Service: by a pod's own DNS name, by the node, or by labels in the subsets of a DestinationRule. */
-function getsSameRequests(other: Pod, pod: Pod, { metadata, spec }: Service): boolean {
+function getsSameRequests(other: Peer, pod: Pod, { metadata, spec }: Service): boolean {
   if (pod.spec.subdomain === metadata.name) return false;
   const isLocal = spec?.internalTrafficPolicy === 'Local' || spec?.externalTrafficPolicy === 'Local';
-  if (isLocal && other.spec.nodeName !== pod.spec.nodeName) return false;
-  return hasSameLabels(other, pod);
-}
-
-function hasSameLabels(other: Pod, pod: Pod): boolean {
-  return Object.entries(pod.metadata.labels ?? {}).every(
-    ([key, value]) => replicaKeys.includes(key) || other.metadata.labels?.[key] === value,
-  );
-}
-
-/** A proxy needs less time than this to start. */
-const restartMs = 60_000;
-
-/** Whether another call, maybe of another machine, has restarted its proxy just now. */
-function isRestarting(pod: Pod, nowMs: number): boolean {
-  const last = recordOf(pod)?.restartsMs?.at(-1);
-  return last !== undefined && Math.abs(nowMs - last) < restartMs && !isPodReady(pod);
-}
-
-function isServing(pod: Pod): boolean {
-  return isPodReady(pod) && pod.metadata.deletionTimestamp === undefined;
+  if (isLocal && other.pod.spec.nodeName !== pod.spec.nodeName) return false;
+  return other.hasSameLabels;
 }
 
 /** Records that a handover restarts the pod's own proxy now. */

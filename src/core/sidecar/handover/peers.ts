@@ -1,0 +1,54 @@
+// What the restart of a pod's proxy depends on in the other pods of its namespace.
+import { revisionKey } from '../../workload/index.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod } from './pod.ts';
+import { recordOf } from './record.ts';
+
+export interface PodsState {
+  /** Those of the namespace. */
+  readonly pods: readonly Pod[];
+  /** The names of the pods whose proxies restart. */
+  readonly restarting: ReadonlySet<string>;
+  readonly nowMs: number;
+}
+
+/** Another pod of the namespace. Its facts are computed once, because hundreds of Services can select it. */
+export interface Peer {
+  readonly pod: Pod;
+  readonly name: string;
+  /** Whether its proxy restarts. */
+  readonly isBusy: boolean;
+  readonly isServing: boolean;
+  /** Whether it has the labels of the pod that moves, except those that differ between replicas. */
+  readonly hasSameLabels: boolean;
+}
+
+export function peersOf({ metadata }: Pod, { pods, restarting, nowMs }: PodsState): readonly Peer[] {
+  const shared = Object.entries(metadata.labels ?? {}).filter(([key]) => !replicaKeys.includes(key));
+  const others = pods.filter((each) => each.metadata.name !== metadata.name && !hasEnded(each));
+  return others.map((pod) => ({
+    pod,
+    name: pod.metadata.name,
+    isBusy: restarting.has(pod.metadata.name) || isRestarting(pod, nowMs),
+    isServing: isPodReady(pod) && !isDeleted(pod),
+    hasSameLabels: shared.every(([key, value]) => pod.metadata.labels?.[key] === value),
+  }));
+}
+
+/** Labels that differ between the replicas of a workload. */
+const replicaKeys = [
+  revisionKey,
+  'statefulset.kubernetes.io/pod-name',
+  'apps.kubernetes.io/pod-index',
+  'batch.kubernetes.io/job-completion-index',
+  'topology.kubernetes.io/region',
+  'topology.kubernetes.io/zone',
+];
+
+/** A proxy needs less time than this to start. */
+const restartMs = 60_000;
+
+/** Whether another call, maybe of another machine, has restarted its proxy just now. */
+function isRestarting(pod: Pod, nowMs: number): boolean {
+  const last = recordOf(pod)?.restartsMs?.at(-1);
+  return last !== undefined && Math.abs(nowMs - last) < restartMs && !isPodReady(pod);
+}

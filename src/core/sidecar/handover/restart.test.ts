@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Pod } from './pod.ts';
+import { restartPermission } from './restart.ts';
+
+const labels = { app: 'web', tier: 'front' };
+const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+const pod: Pod = { metadata: { name: 'web', labels }, spec: { containers: [] }, status };
+const many = <T>(length: number, make: (name: string) => T): T[] => Array.from({ length }, (_, i) => make(`x${i}`));
+const servicesFor = (count: number) => many(count, (name) => ({ metadata: { name }, spec: { selector: labels } }));
+const state = { restarting: new Set<string>(), nowMs: 0 };
+
+test('the record of another pod is read once for all Services', () => {
+  let reads = 0;
+  const annotations = new Proxy({}, { get: () => void reads++ });
+  const pods = many(40, (name): Pod => ({ metadata: { name, labels, annotations }, spec: pod.spec }));
+  assert.equal(restartPermission(pod, { ...state, pods, services: servicesFor(400) }).kind, 'alone');
+  assert.equal(reads, 40);
+});
+
+for (const [services, entries, expected] of [
+  [50, 50, 'now'],
+  [101, 0, 'never'],
+  [0, 101, 'never'],
+] as const)
+  test(`a pod with ${services} Services and ${entries} ServiceEntries among 5,000 pods may restart: ${expected}`, () => {
+    const permission = restartPermission(pod, {
+      ...state,
+      pods: many(5000, (name) => ({ ...pod, metadata: { name, labels } })),
+      services: servicesFor(services),
+      entries: many(entries, (name) => ({ metadata: { name }, spec: { workloadSelector: { labels } } })),
+    });
+    assert.equal(permission.kind, expected);
+  });
