@@ -12,6 +12,7 @@ import {
   nextMoves,
   type Pending,
   passMs,
+  recalledMoves,
   type Schedule,
 } from '../../../core/progress/moves/index.ts';
 import { fenced } from '../leadership.ts';
@@ -57,6 +58,7 @@ const heartbeatMs = 30_000;
 class Leader {
   readonly #context: LeadContext;
   readonly #mover: PodMover;
+  readonly #running = new WeakMap<Move, AbortController>();
   /** Undefined before the first pass. */
   #state: { readonly mesh: Mesh; readonly passedMs: number; schedule: Schedule } | undefined;
   #measured: { readonly progress: Progress; readonly againMs: number } | undefined;
@@ -77,6 +79,8 @@ class Leader {
     const isResumed = !rules.isPaused && mesh.metadata.generation !== seen;
     const [schedule, moves] = nextMoves(rules, isResumed ? forgetFailures(before) : before, pending, nowMs());
     this.#state = { mesh, schedule, passedMs: nowMs() };
+    for (const move of recalledMoves(schedule, pending))
+      this.#running.get(move)?.abort('a hold or a rollback has stopped it');
     for (const move of moves) void this.#run(move, rules);
   }
 
@@ -86,8 +90,10 @@ class Leader {
     const onDraining = (): void => {
       if (this.#state !== undefined) this.#state.schedule = markDraining(this.#state.schedule, move);
     };
+    const stop = new AbortController();
+    this.#running.set(move, stop);
     const result = await this.#mover
-      .move(move, { ...fleet.mover, onDraining })
+      .move(move, { ...fleet.mover, onDraining, signal: stop.signal })
       .catch((error: unknown): MoveResult => ({ kind: 'later', because: String(error) }));
     if (this.#state !== undefined) this.#state.schedule = endMove(this.#state.schedule, move, result, nowMs());
     await reportMove(this.#context, move, result);

@@ -25,6 +25,8 @@ export type PodMoverContext = WayContext & Pick<MoveContext, 'podHttp' | 'nowMs'
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
   /** Called repeatedly while the move waits for connections to end. */
   readonly onDraining: () => void;
+  /** Interrupts a move in place. The pod stays marked as moving. */
+  readonly signal: AbortSignal;
 }
 
 const gone: MoveResult = { kind: 'later', because: 'it has ended' };
@@ -39,7 +41,7 @@ export class PodMover {
     this.#context = context;
   }
 
-  /** @throws if the cluster does not answer; another call continues */
+  /** @throws if the cluster does not answer or the signal aborts; another call continues */
   async move(move: Move, options: MoveOptions): Promise<MoveResult> {
     const { ways } = options;
     const { namespace, to } = move;
@@ -58,15 +60,15 @@ export class PodMover {
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : choice;
   }
 
-  /** Finishes the move that the pod records, or takes it back. A move to a third revision has to wait for its turn. */
-  async #resume(
-    client: PodClient,
-    pod: Pod,
-    { namespace, to: wanted }: Move,
-    options: MoveOptions,
-  ): Promise<MoveResult> {
-    const to = wanted === recordOf(pod)?.from.revision ? wanted : revisionName(proxyRevision(pod.metadata) ?? '');
-    const choice = await chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'], hasBegun: true });
+  /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
+  async #resume(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+    const { namespace, to: wanted, isRecalled = false } = move;
+    const choose = (to: string, isRescue = false) =>
+      chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'], hasBegun: true, isUrgent: isRescue });
+    const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
+    let choice = await choose(isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded, isRecalled);
+    // Otherwise a move that has been stopped would leave the pod on its bridge.
+    if (isRecalled && choice.kind === 'refused') choice = await choose(recorded);
     if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move, options);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
@@ -83,7 +85,7 @@ export class PodMover {
     return failed('in-place', outcome.because);
   }
 
-  async #handOver(move: PodMove, { connectionsMs, onDraining }: MoveOptions): Promise<Outcome> {
+  async #handOver(move: PodMove, { connectionsMs, onDraining, signal }: MoveOptions): Promise<Outcome> {
     const { cluster, nowMs } = this.#context;
     const used = this.#gates.get(move.namespace) ?? { gate: new RestartGate(cluster, move.namespace, nowMs), users: 0 };
     this.#gates.set(move.namespace, used);
@@ -91,6 +93,8 @@ export class PodMover {
       if (used.users++ === 0) await used.gate.restoreAll();
       const policy = { ...usualPolicy, connectionsMs };
       return await movePod({ ...this.#context, ...this.#shared, policy, gate: used.gate }, move, (step) => {
+        // Other steps can repair the pod or end its move.
+        if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
         if (step.kind === 'wait' && step.isForConnections === true) onDraining();
       });
     } catch (error) {

@@ -106,17 +106,19 @@ export class SimulatedPod {
     const started = (this.#object.spec.ephemeralContainers ?? []).slice(this.bridges);
     for (const { name } of started) {
       this.#statuses.bridges.push(running(name, 1));
-      this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.move.destination.address);
+      this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address);
     }
     if (imageOf(this.#object) !== before) this.#restartOwn();
   }
 
   #restartOwn(): void {
     this.#statuses.own = running(proxyName, Number(this.#statuses.own.containerID?.split('-').at(-1)) + 1);
-    this.#start(
-      ownAdminPort,
-      this.#object.metadata.annotations?.['sidecar.istio.io/discoveryAddress'] ?? 'istiod-old:15012',
-    );
+    this.#start(ownAdminPort, this.#address);
+  }
+
+  /** The control plane of a proxy that starts now. */
+  get #address(): string {
+    return this.#object.metadata.annotations?.['sidecar.istio.io/discoveryAddress'] ?? 'istiod-old:15012';
   }
 
   #start(port: number, address: string): void {

@@ -33,6 +33,8 @@ export interface Pending {
   readonly to: string;
   readonly bucket: string;
   readonly reason: (typeof reasons)[number];
+  /** An interrupted move leads to a revision that a hold or a rollback has to leave. */
+  readonly isRecalled?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
   readonly labelled?: string | undefined;
 }
@@ -61,13 +63,14 @@ export function pendingPods(
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
+    const recalled = reason === 'interrupted' && mustLeave(from, target, rules) ? { isRecalled: true as const } : {};
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
       const [[podUid, podName] = ['', '']] = pods;
       const controller = controllerOf({ metadata: { name: podName, ...metadata } });
       const { kind, name = '', uid = kind === 'Pod' ? podUid : undefined } = controller;
-      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason });
+      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...recalled });
     }
   }
   return pending;
@@ -108,6 +111,15 @@ function reasonOf(
   if (hasCrashed === true) return 'crashed';
   if (target === undefined) return undefined;
   if (target.revision === revision) return annotations[moverKey] === undefined ? undefined : 'bridged';
+  return reasonToLeave(revision, target, fleet);
+}
+
+function mustLeave(revision: string, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {
+  if (target === undefined || target.revision === revision || isPaused || fleet.mover.pace === 'off') return false;
+  return reasonToLeave(revision, target, fleet) !== 'upgrade';
+}
+
+function reasonToLeave(revision: string, target: Target, fleet: Fleet): Pending['reason'] {
   if (target.isHeld) return 'held';
   return fleet.mover.pace === 0 && isLowerVersion(target.revision, revision, fleet) ? 'rollback' : 'upgrade';
 }
@@ -115,6 +127,15 @@ function reasonOf(
 /** Urgent pods wait neither for their turn nor for a window. */
 export function isUrgent({ reason }: Pending): boolean {
   return reason !== 'upgrade' && reason !== 'bridged';
+}
+
+/** The running moves that have to stop, so that the next pass takes their pods to the revision of a hold or a rollback. */
+export function recalledMoves(
+  { running }: { readonly running: readonly Move[] },
+  pending: readonly Pending[],
+): readonly Move[] {
+  const recalled = pending.filter(({ isRecalled }) => isRecalled);
+  return running.filter(({ pod, to }) => recalled.some((each) => each.to !== to && each.pods.has(pod.uid)));
 }
 
 /** A stop concerns one workload and one revision. */

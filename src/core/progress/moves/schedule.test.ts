@@ -24,6 +24,7 @@ import {
   PodIndex,
   passMs,
   pendingPods,
+  recalledMoves,
 } from './index.ts';
 
 const [older, newer] = ['1-25-2', '1-26-0'];
@@ -373,4 +374,40 @@ test('a revision tag in rollouts.yml stands for its revision', () => {
   const targets = (revision: string) =>
     pendingPods(cluster.index.groups(), cluster.rules, new Map([['stable', revision]])).map(({ to }) => to);
   assert.deepEqual([targets(older), targets(newer)], [[], [newer]]);
+});
+
+for (const [what, namespace, mover, changes, expected] of [
+  ['a hold', 'held', {}, {}, true],
+  ['a rollback', 'shop', {}, {}, true],
+  ['a hold on its own revision', 'held', {}, { wanted: newer }, false],
+  ['a higher version', 'shop', {}, { wanted: '1-27-0' }, false],
+  ['a lower version at a slow pace', 'shop', { pace: dayMs }, {}, false],
+  ['a hold in a pause', 'held', {}, { isPaused: true }, false],
+  ['a hold with the pace off', 'held', { pace: 'off' }, {}, false],
+] as const)
+  test(`a running move ${expected ? 'stops' : 'goes on'} after ${what}`, () => {
+    const { wanted = older, isPaused = false }: { wanted?: string; isPaused?: boolean } = changes;
+    const uid = `${namespace}/web/0`;
+    const cluster = new Cluster({}, [uid]);
+    assert.deepEqual(cluster.pass(), [uid]);
+    cluster.put(uid, older, { [moverKey]: 'moving', [movedProxyKey]: JSON.stringify({ revision: newer }) });
+    const { fleet } = cluster.rules;
+    cluster.wanted = wanted;
+    cluster.rules = { ...cluster.rules, isPaused, fleet: { ...fleet, mover: { ...fleet.mover, ...mover } } };
+    assert.deepEqual(recalledMoves(cluster.schedule, cluster.pending), expected ? cluster.schedule.running : []);
+    cluster.end({ kind: 'later', because: 'it has stopped' });
+    if (expected) assert.deepEqual(cluster.pass(), [uid]);
+    assert.deepEqual(recalledMoves(cluster.schedule, cluster.pending), [], 'the way back does not stop');
+  });
+
+test('a pod whose move has stopped for a hold does not wait for the other pods of its workload', () => {
+  const cluster = new Cluster({}, ['held/web/0']);
+  cluster.pass();
+  cluster.drain();
+  cluster.put('held/web/0', older, { [moverKey]: 'moving', [movedProxyKey]: JSON.stringify({ revision: newer }) });
+  cluster.put('held/web/1', newer);
+  cluster.wanted = older;
+  assert.deepEqual(cluster.pass(), ['held/web/1']);
+  cluster.end({ kind: 'later', because: 'it has stopped' }, recalledMoves(cluster.schedule, cluster.pending));
+  assert.deepEqual(cluster.pass(), ['held/web/0']);
 });

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Move } from '../../../core/progress/moves/index.ts';
+import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
+import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
+import { revisionKey } from '../../../core/workload/index.ts';
+import type { ClusterRequest } from '../../../ports/cluster.ts';
+import { SimulatedPod } from '../testing/simulated-pod.ts';
+import { PodMover } from './pod-mover.ts';
+
+/** Stops an upgrade from `old` to `new` while it waits for a connection of the closed old proxy. */
+async function stoppedUpgrade() {
+  const pod = new SimulatedPod({ active: 1 });
+  const context = pod.context();
+  const send = async (request: ClusterRequest) => {
+    if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
+    const revision = (request.body as Partial<Pod>).metadata?.labels?.[revisionKey] ?? 'old';
+    return { status: 200, body: injectedPod(revision === 'missing' ? 'old' : revision) };
+  };
+  const mover = new PodMover({
+    ...context,
+    cluster: { ...context.cluster, send },
+    isServed: () => true,
+    readSelecting: async () => [],
+    readMetrics: async () => new Map(),
+  });
+  const { name, uid } = pod.metadata as Move['pod'];
+  const workload = { namespace: 'shop', kind: 'Pod', name, bucket: '', pods: new Map(), pod: { name, uid } };
+  const move = (changes: Pick<Move, 'to' | 'reason' | 'isRecalled'>, onDraining = () => {}, signal = never) =>
+    mover.move(
+      { ...workload, from: 'old', beganMs: 0, ...changes },
+      { ways: ['in-place'], connectionsMs: 600_000, onDraining, signal },
+    );
+  const stop = new AbortController();
+  const upgrade = move({ to: 'new', reason: 'upgrade' }, () => stop.abort(new Error('stopped')), stop.signal);
+  await assert.rejects(upgrade, /stopped/);
+  assert.ok(context.nowMs() < 60_000);
+  return { pod, move };
+}
+
+const never = new AbortController().signal;
+
+for (const [what, changes, expected] of [
+  ['returns to its first revision', { to: 'old', isRecalled: true }, undefined],
+  ['goes to a third revision for a hold', { to: 'third', isRecalled: true }, 'third'],
+  ['does not go to a third revision for an upgrade', { to: 'third' }, 'new'],
+  ['finishes its upgrade if it cannot go to the revision of a hold', { to: 'missing', isRecalled: true }, 'new'],
+] as const)
+  test(`a pod whose upgrade was stopped ${what}`, async () => {
+    const { pod, move } = await stoppedUpgrade();
+    const { kind } = await move({ reason: 'interrupted', ...changes });
+    assert.deepEqual([kind, recordOf(pod)?.revision, pod.open], ['moved', expected, [15000]]);
+  });
