@@ -1,4 +1,5 @@
 // The state of a proxy, from Envoy's admin port.
+import { detachText } from '../../std/detach.ts';
 import { type JsonValue, parseObject, valueAt } from '../../std/json.ts';
 import { checkReadiness, noLatches } from '../proxy/index.ts';
 
@@ -49,6 +50,10 @@ type Host = Readonly<Record<HostStatistic, number>>;
 
 const unusedHost: Host = { cx_active: 0, cx_connect_fail: 0, cx_total: 0, rq_active: 0, rq_total: 0 };
 
+/** The pod is not trusted, and its answer can have any length. The requests of further hosts are counted, but not their handshakes. */
+const maxHosts = 1000;
+const maxKeyLength = 300;
+
 /** Adds lines of the answer to `trafficQuery`, which has 1.7 KB for each endpoint that the proxy knows. */
 export function readTraffic(text: string, before?: Traffic): Traffic {
   let { active = 0, total = 0 } = before ?? {};
@@ -57,8 +62,9 @@ export function readTraffic(text: string, before?: Traffic): Traffic {
     /^((?:(?:in|out)bound[|_.]|(?:Inbound)?PassthroughCluster::).*)::(cx_connect_fail|(?:cx|rq)_(?:active|total))::([1-9]\d*)$/gm,
   );
   for (const [, key = '', name = '', count] of counts) {
-    const host = hosts.get(key) ?? unusedHost;
-    hosts.set(key, { ...host, [name]: host[name as HostStatistic] + Number(count) });
+    if (!hosts.has(key) && hosts.size < maxHosts && key.length <= maxKeyLength) hosts.set(detachText(key), unusedHost);
+    const host = hosts.get(key);
+    if (host !== undefined) hosts.set(key, { ...host, [name]: host[name as HostStatistic] + Number(count) });
     if (name === 'rq_active') active += Number(count);
     if (name === 'rq_total') total += Number(count);
   }

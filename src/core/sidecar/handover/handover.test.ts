@@ -394,6 +394,12 @@ test('only the application’s traffic counts', () => {
   assert.deepEqual({ active, total, hosts: hosts.size }, { active: 6, total: 42, hosts: 3 });
 });
 
+test('of an answer with many or long names of hosts, all requests are counted but few hosts are kept', () => {
+  const names = ['a'.repeat(1000), ...Array.from({ length: 3000 }, (_, i) => `10.0.0.1:${i}`)];
+  const { active, hosts } = readTraffic(names.map((name) => `outbound|80||a::${name}::rq_active::1\n`).join(''));
+  assert.deepEqual([active, hosts.size, [...hosts.keys()][0]], [3001, 1000, 'outbound|80||a::10.0.0.1:0']);
+});
+
 test('requests to one host do not hide a handshake with another, and a host that returns has none', () => {
   const read = (...hosts: readonly (readonly [number, number])[]) =>
     hosts
