@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { proxyOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy } from './proxy-requests.ts';
 
@@ -30,4 +32,15 @@ test('before a restart, only a closed proxy is asked to drain', async () => {
     await restartProxy({ request, patch: () => Promise.resolve() }, injectedPod('a'), { image: 'new', metadata: {} });
     assert.equal(paths.includes('/drain'), stopped > 0);
   }
+});
+
+test('a restart with the same image counts although the agent ends before it answers', async () => {
+  const pod = injectedPod('a');
+  const paths: string[] = [];
+  const request = (_method: string, _port: number, path: string) => {
+    paths.push(path);
+    return path === '/quitquitquit' ? Promise.reject(new TransientError('socket hang up')) : Promise.resolve('');
+  };
+  await restartProxy({ request, patch: () => Promise.resolve() }, pod, { image: proxyOf(pod)?.image, metadata: {} });
+  assert.equal(paths.at(-1), '/quitquitquit');
 });

@@ -29,7 +29,12 @@ export async function restartProxy(
   const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');
   await client.patch({ metadata, spec: { [list]: [{ name: proxyName, image: isUsable ? digest : image }] } });
   // Without a new image, the kubelet restarts the container only if it ends.
-  if (isSame && restartsAlways(pod)) await client.request('POST', statusPort, '/quitquitquit');
+  if (isSame && restartsAlways(pod)) await quit(client);
+}
+
+/** An agent can end before it answers, and a second request would end its successor. If the request was lost, the step `end` repeats it. */
+async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
+  await client.request('POST', statusPort, '/quitquitquit').catch(() => undefined);
 }
 
 /**
@@ -38,8 +43,7 @@ export async function restartProxy(
  */
 export async function endProxy(client: PodClient, pod: Pod, name: string): Promise<void> {
   if (name !== proxyName) return void (await client.request('POST', bridgePorts({ name }).status, '/quitquitquit'));
-  if (!restartsAlways(pod) || !(await isClosed(client))) return;
-  await client.request('POST', statusPort, '/quitquitquit').catch(() => undefined); // it may have ended just now
+  if (restartsAlways(pod) && (await isClosed(client))) await quit(client);
 }
 
 /** In pods of Jobs, the kubelet does not restart a classic sidecar that has ended. It does if the image is written in another way. */

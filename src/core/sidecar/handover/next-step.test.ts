@@ -126,3 +126,12 @@ test('a proxy that serves before the kubelet reports it as ready is closed befor
     proxy: 'own',
   });
 });
+
+for (const step of ['restart', 'recover'])
+  test(`the closed proxy is asked again to end if it still runs long after the step ${step}`, () => {
+    const facts = { isNew: false, isReady: true, readyMs: 0, isOpen: false, active: 0, quietMs: 0 };
+    const pod = { own: { ...facts, name: 'istio-proxy' }, bridges: [] };
+    const began = new Map(['start-bridge', step].map((each) => [each, 0]));
+    const kindAt = (nowMs: number) => nextStep(pod, { began, policy: usualPolicy, nowMs }).kind;
+    assert.deepEqual([kindAt(usualPolicy.endMs - 1), kindAt(usualPolicy.endMs)], ['wait', 'end']);
+  });

@@ -124,7 +124,7 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
   if (own.isOpen && own.isReady)
     return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
   if (isWithin('recover', clock.policy.startMs, clock))
-    return { kind: 'wait', until: "the pod's own proxy is ready again" };
+    return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;
   return { kind: 'stopped', because: `${because}${own.problem ? ` (${own.problem})` : ''}: replace the pod` };
 }
@@ -149,13 +149,16 @@ export function stepKey(step: Step): string {
 }
 
 /** Undefined if the pod's own proxy has had enough time. */
-function awaitRestart({ name, isOpen }: ProxyFacts, clock: Clock): Step | undefined {
-  const { startMs, graceMs, endMs } = clock.policy;
+function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
+  const { startMs, graceMs } = clock.policy;
   if (!isWithin('restart', startMs + graceMs, clock)) return undefined;
-  // The old container is closed.
-  if (!isOpen && !isWithin('restart', endMs, clock) && !clock.began.has(`end ${name}`))
-    return { kind: 'end', proxy: name };
-  return { kind: 'wait', until: "the pod's own proxy is ready" };
+  return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
+}
+
+/** Ends the old container of the pod's own proxy, which is closed, if a step has not ended it. */
+function endClosed({ name, isOpen }: ProxyFacts, step: 'restart' | 'recover', clock: Clock): Step | undefined {
+  const isLate = !isOpen && !isWithin(step, clock.policy.endMs, clock);
+  return isLate && !clock.began.has(`end ${name}`) ? { kind: 'end', proxy: name } : undefined;
 }
 
 /** Ends bridges one after the other; undefined when none is left. A bridge that was asked to end has nothing more to do. */
