@@ -26,6 +26,7 @@ export function asList(value: unknown): readonly unknown[] {
 /** The own member if it is an object, else a new empty one. */
 export function objectAt(parent: JsonObject, key: string): JsonObject {
   const value = parent[key];
+  // `__proto__` is the only inherited member that is an object. This is faster than `Object.hasOwn`.
   return isObject(value) && value !== Object.prototype ? value : {};
 }
 

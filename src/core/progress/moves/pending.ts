@@ -34,7 +34,7 @@ export interface Pending {
   readonly to: string;
   readonly bucket: string;
   readonly reason: (typeof reasons)[number];
-  /** An interrupted move leads to a revision that a hold or a rollback has to leave. */
+  /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */
   readonly isRecalled?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
   readonly labelled?: string | undefined;
