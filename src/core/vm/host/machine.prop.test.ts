@@ -127,8 +127,11 @@ test('from its first proxy on, the machine always has one that accepts connectio
     fc.property(fc.array(event, { maxLength: 240, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) {
+        // The first proxy gets connections before the daemon knows that it is ready, so no tag may end it.
+        const mustStay = each.kind === 'request' && machine.isServed();
         perform(machine, each);
-        assert.ok(machine.state().serving === undefined || machine.isServed(), JSON.stringify(machine.state()));
+        const needsProxy = mustStay || machine.state().serving !== undefined;
+        assert.ok(!needsProxy || machine.isServed(), JSON.stringify(machine.state()));
       }
     }),
     { numRuns: 1000 },

@@ -116,6 +116,13 @@ test('a tag that changes back while the new proxy joins is followed when that pr
   assert.deepEqual(effects.slice(-3), ['', 'intercept 1-26-0', 'drain 1-25-2, keep 1-26-0+1-25-2, fetch 1-25-2']);
 });
 
+test('the first proxy goes on when the tag changes before it is ready, because it may serve already', () => {
+  const first = [tag('1-25-2'), fetched('1-25-2'), tick, tag('1-26-0')];
+  const [, effects] = run(newHost, ...first, ready('1-25-2'), intercepted('1-25-2'));
+  assert.deepEqual(effects.slice(-3), ['', 'intercept 1-25-2', 'keep 1-25-2, fetch 1-26-0']);
+  assert.equal(run(newHost, ...first, exited('1-25-2'))[1].at(-1), 'stop 1-25-2, fetch 1-26-0');
+});
+
 test('after a restart during the drain, the new proxy must get ready again', () => {
   const [, effects] = run(onOld, ...toNew, { kind: 'resume' }, ...toNew.slice(4));
   assert.deepEqual(effects.slice(-3), ['start 1-26-0', 'intercept 1-26-0', 'drain 1-25-2']);

@@ -63,8 +63,8 @@ function onTag(state: HostState, text = ''): Step {
   // The old proxy continues its drain beside the next change, also if the machine goes back to the same revision.
   if (state.phase.at === 'draining') return finish(requested, state.phase.revision);
   // An Envoy that is still starting cannot drain, but it may get connections. So the next change begins when it is ready.
-  if (state.phase.at === 'joining' && state.serving !== undefined) return [requested, []];
-  const unfinished = hasNewProxy(state.phase) ? [stop(state.phase.revision)] : [];
+  if (state.phase.at === 'joining') return [requested, []];
+  const unfinished = state.phase.at === 'testing' ? [stop(state.phase.revision)] : [];
   return after(begin({ ...requested, phase: idle }), unfinished);
 }
 
