@@ -8,7 +8,13 @@ import type { Selecting } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import { preparePod } from './prepare.ts';
 
-const old = injectedPod('a-1');
+const suffixesKey = 'sidecar.istio.io/statsInclusionSuffixes';
+const plain = injectedPod('a-1');
+const annotated = (more: Readonly<Record<string, string>>): Pod => ({
+  ...plain,
+  metadata: { ...plain.metadata, annotations: { ...plain.metadata.annotations, ...more } },
+});
+const old = annotated({ [suffixesKey]: 'downstream_rq_active' });
 const destination = { revision: 'b-2', image: 'proxyv2:b-2', address: 'istiod-b-2:15012' };
 const { labels, annotations } = movedMetadata(old, destination);
 const moved = injectedPod('a-1', {
@@ -193,6 +199,29 @@ test('a pod whose settings differ from those of new pods moves with a warning', 
     ['settings-stay'],
   );
 });
+
+const edited = (from: string, to: string): Pod => JSON.parse(JSON.stringify(plain).replace(from, to)) as Pod;
+const matching = (matcher: string): Pod => edited('2}', `2,proxyStatsMatcher: ${matcher}}`);
+const statistics: readonly (readonly [what: string, pod: Pod, isWarned: boolean])[] = [
+  ["Istio's default statistics", plain, true],
+  ['another suffix', annotated({ [suffixesKey]: 'upstream_rq_active' }), true],
+  ['the prefix of outbound requests only', matching('{inclusionPrefixes: [http.outbound]}'), true],
+  ['an expression for retries', matching('{inclusionRegexps: [.*upstream_rq_retry.*]}'), true],
+  ['the suffix in its ProxyConfig', matching('{inclusionSuffixes: [downstream_rq_active]}'), false],
+  ['the prefix of all HTTP statistics', matching('{inclusionPrefixes: [http]}'), false],
+  ['an expression for requests', matching('{inclusionRegexps: [.*downstream_rq.*]}'), false],
+  [
+    'an agent that counts requests',
+    edited('"env":[', '"env":[{"name":"FAIRWAY_EXIT_ON_ZERO","value":"requests"},'),
+    false,
+  ],
+];
+for (const [what, pod, isWarned] of statistics)
+  test(`a pod with ${what} moves ${isWarned ? 'with' : 'without'} a warning of cut downloads`, async () => {
+    const prepared = await prepare(pod, 'b-2', { isBack: false });
+    assert.ok(prepared.kind === 'moves');
+    assert.equal(JSON.stringify(prepared.warnings).includes('requests-uncounted'), isWarned);
+  });
 
 test('the pod of a Gateway is refused, unless it has the revision', async () => {
   const own = { 'gateway.istio.io/managed': 'istio', 'sidecar.istio.io/inject': 'false' };

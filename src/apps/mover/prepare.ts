@@ -22,6 +22,7 @@ import {
   selectorRefusal,
   stayingBridge,
   stayingSettings,
+  uncountedRequests,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import {
@@ -44,7 +45,7 @@ export type Prepared =
       readonly kind: 'moves';
       readonly from: string;
       readonly move: PodMove;
-      /** Istio's configuration that will not apply to the pod, what will undo the move, and an image, a bridge or settings that stay. */
+      /** Istio's configuration that will not apply to the pod, what will undo the move, what stays, and requests that the move cannot see. */
       readonly warnings: readonly Problem[];
     }
   /** The pod already has the proxy that it should get. */
@@ -156,7 +157,8 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
   const obstacle = await readEntryObstacle(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image }, obstacle);
-  const warnings = [...lost, ...undone, ...pinned, ...staying, ...stayingSettings(pod, injected, namespace)];
+  const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
+  const warnings = [...lost, ...undone, ...pinned, ...staying, ...settings];
   return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
 }
 

@@ -14,4 +14,5 @@ export {
   gcpPlatform,
   gcpZoneIn,
 } from './platform.ts';
+export { countsClientRequests } from './stats.ts';
 export { renderBootstrap } from './template.ts';

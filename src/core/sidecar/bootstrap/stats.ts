@@ -73,6 +73,16 @@ export function statsParameters(sources: StatsSources): {
   };
 }
 
+/** Whether Envoy counts the requests of its clients. The owner of a pod can write the regular expressions, so they are only read, not run. */
+export function countsClientRequests(sources: Omit<StatsSources, 'addresses'>): boolean {
+  const { prefixes, suffixes, regexps } = statsParameters({ ...sources, addresses: [] }).stats;
+  return (
+    prefixes.some((each) => 'http.'.startsWith(each)) ||
+    suffixes.some((each) => '.downstream_rq_active'.endsWith(each)) ||
+    regexps.some((each) => /^\.\*$|downstream(_rq)?_?\.\*|downstream_rq_active/.test(each))
+  );
+}
+
 interface PatternSources {
   readonly annotation: string | undefined;
   readonly list: unknown;

@@ -2,7 +2,10 @@
 //
 // Istio's default statistics do not count such responses. Envoy's number of connections includes idle ones, which a drain does not close.
 // But Envoy's memory shrinks while it sends, and stays the same while its connections are idle.
+import type { Problem } from '../../std/errors.ts';
+import { countsClientRequests } from '../bootstrap/index.ts';
 import { countActive, parseStats } from '../proxy/index.ts';
+import { configOf, type Pod, proxyOf, variableOf } from './pod.ts';
 import { usualPolicy } from './policy.ts';
 
 export const buffersQuery = `/stats?usedonly&filter=${encodeURIComponent(
@@ -61,4 +64,21 @@ function compareMemory(before: Buffers, bytes: number, requests: number): { byte
 export function readClientRequests(text: string): number {
   const reading = countActive(text, 'requests', { by: 'name', ports: [] });
   return reading.kind === 'active' ? reading.count : 0;
+}
+
+/** A warning if `readClientRequests` will see nothing in this pod. */
+export function uncountedRequests(pod: Pod, namespace: string): readonly Problem[] {
+  const proxy = proxyOf(pod);
+  const exitOnZero = variableOf(proxy, 'FAIRWAY_EXIT_ON_ZERO') === 'requests' ? 'requests' : 'off';
+  if (countsClientRequests({ annotations: pod.metadata.annotations ?? {}, config: configOf(proxy), exitOnZero }))
+    return [];
+  return [
+    {
+      code: 'requests-uncounted',
+      severity: 'warning',
+      path: namespace,
+      message: "proxies do not count their clients' requests, so a move can cut a very slow or paused download",
+      hint: 'add downstream_rq_active to meshConfig.defaultConfig.proxyStatsMatcher.inclusionSuffixes; it applies to new pods',
+    },
+  ];
 }

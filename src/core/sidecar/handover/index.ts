@@ -2,7 +2,14 @@
 export { type MoverPolicyOptions, moverPolicy } from './admission-policy.ts';
 export { type BridgePorts, bridgeFor, bridgePorts, startKey, startVariable } from './bridge.ts';
 export { bridgeRisks, stayingBridge } from './bridge-risks.ts';
-export { type Buffers, buffersDuringRequest, buffersQuery, readBuffers, readClientRequests } from './buffers.ts';
+export {
+  type Buffers,
+  buffersDuringRequest,
+  buffersQuery,
+  readBuffers,
+  readClientRequests,
+  uncountedRequests,
+} from './buffers.ts';
 export {
   asCreated,
   asNewPod,
