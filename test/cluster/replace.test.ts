@@ -37,14 +37,21 @@ before(async () => {
 });
 after(() => setup.tearDown().finally(remove));
 
-test('`fairway mover serve` with its own rights follows a hold, and the next leader finishes what it has begun', async (t) => {
+test('`fairway mover serve` with its own rights follows holds, also during a replacement, and the next leader finishes what it has begun', async (t) => {
   const first = startMover(t.signal, '--config', folder);
   const [workload] = await started(t);
   const { namespace } = workload;
   workload.isStalled = true;
   await first.logs('is the leader');
   startMover(t.signal, '--config', folder);
-  apply(holdConfigMap({ namespace, revision: 'b', untilMs: Date.now() + 3_600_000, because: 'a test' }));
+  const hold = (revision: string) =>
+    apply(holdConfigMap({ namespace, revision, untilMs: Date.now() + 3_600_000, because: 'a test' }));
+  hold('b');
+  await until('the new pod', async () => (await workload.pods()).length === 2, 200);
+  hold('a');
+  await first.logs('its replacement was undone');
+  await until('only the old pod', () => workload.hasConverged('a'), 200);
+  hold('b');
   await until('the new pod', async () => (await workload.pods()).length === 2, 200);
   first.child.kill('SIGTERM');
   assert.deepEqual(await once(first.child, 'exit'), [0, null]);

@@ -1,6 +1,5 @@
 // Replaces a pod of a Deployment before it evicts it. `core/progress/replace` decides the steps.
 import {
-  claimRefusal,
   newPodOf,
   nextStep,
   notDeployment,
@@ -20,7 +19,7 @@ import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import { sourceOf } from './new-pod.ts';
 import { bodyOf, sendTo } from './pod-client.ts';
 import { withWayOut } from './prepare.ts';
-import { readClaims, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
+import { readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
 
 export interface ReplaceDependencies {
   readonly cluster: Cluster;
@@ -34,6 +33,8 @@ interface OldPod {
   readonly uid: string | undefined;
   /** Undefined: only finish a replacement that has begun. */
   readonly to: string | undefined;
+  /** Undo the replacement that has begun. */
+  readonly isRecalled?: boolean | undefined;
 }
 
 interface Wanted {
@@ -81,14 +82,14 @@ async function begin({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: 
 async function proceed({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: Pod): Promise<Outcome | undefined> {
   const record = replacementOf(pod);
   const owners = record && (await readFormerOwners(cluster, old.namespace, record));
-  return await perform(cluster, old, nextStep({ pod, ...owners }, nowMs()));
+  return await perform(cluster, old, nextStep({ pod, ...owners, isRecalled: old.isRecalled }, nowMs()));
 }
 
 async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): Promise<Refusal | undefined> {
   const { pod, set } = observed;
   return (
     workloadRefusal(observed) ??
-    (await readClaims(cluster, wanted.namespace, set)).map(claimRefusal).find(Boolean) ??
+    (await readClaimRefusal(cluster, wanted.namespace, set)) ??
     selectingRefusal(pod, await readSelecting(cluster, wanted.namespace, pod)) ??
     (await newPodRefusal(cluster, set, wanted))
   );

@@ -1,5 +1,6 @@
 // Reads what the replacement of a pod depends on. It uses no cache, because an eviction must follow from current counts.
 import {
+  claimRefusal,
   claimsOf,
   type Deployment,
   dependsOnHash,
@@ -8,7 +9,7 @@ import {
   type ReplicaSet,
   type Replicas,
 } from '../../core/progress/replace/index.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import type { Pod, Refusal } from '../../core/sidecar/handover/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import { configuringTypes, listPath, ownerOf, selectingTypes } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -35,10 +36,18 @@ export async function readFormerOwners(
   return { set, replicas: await readReplicas(cluster, namespace, deployment) };
 }
 
-export async function readClaims(cluster: Cluster, namespace: string, set: ReplicaSet): Promise<readonly JsonObject[]> {
-  const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
-  const claims = await Promise.all(claimsOf(set).map((name) => read<JsonObject>(cluster, path, name)));
-  return claims.filter((claim) => claim !== undefined);
+/** Reads one claim after the other, because a template can name thousands. */
+export async function readClaimRefusal(
+  cluster: Cluster,
+  namespace: string,
+  set: ReplicaSet,
+): Promise<Refusal | undefined> {
+  for (const name of claimsOf(set)) {
+    const claim = await read<JsonObject>(cluster, `/api/v1/namespaces/${namespace}/persistentvolumeclaims`, name);
+    const refusal = claim && claimRefusal(claim);
+    if (refusal !== undefined) return refusal;
+  }
+  return undefined;
 }
 
 /** The budgets, and the objects that prevent the replacement of the pod. */

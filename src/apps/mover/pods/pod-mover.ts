@@ -26,7 +26,7 @@ export type PodMoverContext = WayContext & Pick<MoveContext, 'podHttp' | 'nowMs'
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
   /** Called repeatedly while the move waits for connections to end. */
   readonly onDraining: () => void;
-  /** Interrupts a move in place. The pod stays marked as moving. */
+  /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
   readonly signal: AbortSignal;
 }
 
@@ -50,14 +50,14 @@ export class PodMover {
     const pod = await client.read();
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
-    if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined);
+    if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined, options);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
     if (because !== undefined) return { kind: 'later', because };
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { namespace, to, ways, isUrgent: isUrgent(move) });
-    if (choice.kind === 'replace') return await this.#replace(move, to);
+    if (choice.kind === 'replace') return await this.#replace(move, to, options);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : choice;
   }
 
@@ -107,8 +107,11 @@ export class PodMover {
     }
   }
 
-  async #replace({ namespace, pod }: Move, to: string | undefined): Promise<MoveResult> {
-    const outcome = await replacePod(this.#context, { namespace, ...pod, to });
+  async #replace(move: Move, to: string | undefined, { signal }: MoveOptions): Promise<MoveResult> {
+    const { namespace, pod, isRecalled } = move;
+    const sleep = (ms: number): Promise<void> => this.#context.sleep(ms).then(() => signal.throwIfAborted());
+    const outcome = await replacePod({ ...this.#context, sleep }, { namespace, ...pod, to, isRecalled });
+    if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
     if (outcome.kind === 'failed') return failed('replace', outcome.because);
     if (outcome.kind === 'refused') return refused('replace', outcome);
     return outcome.kind === 'done' ? { kind: 'moved', way: 'replace' } : gone;

@@ -4,6 +4,7 @@ import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { hasUnfinishedCall, startKey } from '../../sidecar/handover/index.ts';
 import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
+import { plannedRevision } from '../replace/index.ts';
 import type { Replicas } from './pod-index.ts';
 
 interface Target {
@@ -64,7 +65,7 @@ export function pendingPods(
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
-    const recalled = reason === 'interrupted' && mustLeave(from, target, rules) ? { isRecalled: true as const } : {};
+    const recalled = reason === 'interrupted' && isRecalled(group, target, rules) ? { isRecalled: true as const } : {};
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
@@ -115,7 +116,8 @@ function reasonOf(
   return reasonToLeave(revision, target, fleet);
 }
 
-function mustLeave(revision: string, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {
+function isRecalled(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {
+  const revision = plannedRevision(group.metadata) ?? group.revision;
   if (target === undefined || target.revision === revision || isPaused || fleet.mover.pace === 'off') return false;
   return reasonToLeave(revision, target, fleet) !== 'upgrade';
 }

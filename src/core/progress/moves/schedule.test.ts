@@ -9,6 +9,7 @@ import {
   movedProxyKey,
   moverKey,
   proxyRevision,
+  replacedKey,
 } from '../../workload/index.ts';
 import {
   endMove,
@@ -410,6 +411,15 @@ for (const [what, namespace, mover, changes, expected] of [
     if (expected) assert.deepEqual(cluster.pass(), [uid]);
     assert.deepEqual(recalledMoves(cluster.schedule, cluster.pending), [], 'the way back does not stop');
   });
+
+test('a running replacement stops for a hold, although its old pod has the revision of the hold', () => {
+  const cluster = new Cluster({}, ['held/web/0']);
+  cluster.pass();
+  cluster.put('held/web/0', older, { [replacedKey]: JSON.stringify({ to: newer }) });
+  assert.deepEqual(recalledMoves(cluster.schedule, cluster.pending), []);
+  cluster.wanted = older;
+  assert.deepEqual(recalledMoves(cluster.schedule, cluster.pending), cluster.schedule.running);
+});
 
 test('a pod whose move has stopped for a hold does not wait for the other pods of its workload', () => {
   const cluster = new Cluster({}, ['held/web/0']);

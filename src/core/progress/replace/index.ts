@@ -2,7 +2,7 @@
 
 export { nextStep, type Outcome, type Step } from './next-step.ts';
 export type { Deployment, ListedSet, Observed, ReplicaSet, Replicas } from './observed.ts';
-export { hashKey, notPruned, type Replacement, releasePatch, replacementOf } from './record.ts';
+export { hashKey, notPruned, plannedRevision, type Replacement, releasePatch, replacementOf } from './record.ts';
 export {
   claimRefusal,
   claimsOf,

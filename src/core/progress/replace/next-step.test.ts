@@ -28,6 +28,7 @@ function summaryOf(step: Step): string {
 for (const [title, observed, expected] of [
   ['the new pod is available', seen({}), 'evict, or wait'],
   ['it is available after the deadline', seen({ pod: old(late) }), 'evict, or undo not-evicted'],
+  ['a hold wants another revision', { ...seen({}), isRecalled: true }, 'undo changed'],
   ['the pod is not released yet', seen({ pod: old({}, owned) }), 'wait'],
   ['it is never released', seen({ pod: old(late, owned) }), 'undo changed'],
   ['the status still counts the old pod', seen({ others: unready }), 'wait'],

@@ -1,7 +1,7 @@
 // The next step of a replacement that has begun.
 //
 //   released ── enough other pods are available ─────────────────▶ evicted
-//      │ deadline, scaled to 0, Deployment deleted
+//      │ deadline, scaled to 0, Deployment deleted, hold, rollback
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
@@ -31,6 +31,8 @@ interface Remaining {
   readonly pod: Pod;
   readonly set?: ReplicaSet | undefined;
   readonly replicas?: Replicas | undefined;
+  /** A hold or a rollback wants another revision than the new pod has. */
+  readonly isRecalled?: boolean | undefined;
 }
 
 const wait: Step = { kind: 'wait' };
@@ -51,7 +53,8 @@ export function nextStep(observed: Remaining, nowMs: number): Step {
     return leave(pod, refused('other labels of the pod were changed, so it no longer belongs to its Deployment'));
   // ReplicaSets do not adopt such pods.
   if (hasEnded(pod)) return { kind: 'delete' };
-  return hasLabel ? undo(observed, record, 'changed') : awaitReplacement(observed, record, nowMs);
+  const isUndone = hasLabel || observed.isRecalled === true;
+  return isUndone ? undo(observed, record, 'changed') : awaitReplacement(observed, record, nowMs);
 }
 
 function awaitRelease({ pod, replicas }: Remaining, record: Replacement, nowMs: number): Step {

@@ -1,7 +1,7 @@
 // The record of a replacement on the old pod, and the merge patches that write it.
 import * as z from 'zod';
 import type { Pod } from '../../sidecar/handover/index.ts';
-import { parseObject } from '../../std/json.ts';
+import { parseObject, textAt } from '../../std/json.ts';
 import { replacedKey } from '../../workload/index.ts';
 import { countOthers, type Observed } from './observed.ts';
 
@@ -31,6 +31,11 @@ export type UndoReason = NonNullable<Replacement['undone']>;
 export function replacementOf({ metadata }: Pod): Replacement | undefined {
   const { data } = schema.safeParse(parseObject(metadata.annotations?.[replacedKey] ?? ''));
   return data?.uid === metadata.uid && metadata.generateName === `${data?.replicaSet}-` ? data : undefined;
+}
+
+/** The revision that the pod's successor should get. The record is not verified. */
+export function plannedRevision({ annotations }: Pick<Pod['metadata'], 'annotations'>): string | undefined {
+  return textAt(parseObject(annotations?.[replacedKey] ?? '') ?? {}, 'to');
 }
 
 /** Argo CD takes a pod without an owner, but with the label of an application, for an object that is no longer in Git. */

@@ -133,14 +133,20 @@ export const bridgePrefix = 'fairway-proxy-';
 
 /** The bridges that have not ended. */
 export function bridgesOf(pod: Pod): readonly Container[] {
-  return (pod.spec.ephemeralContainers ?? []).filter(
-    ({ name }) => name.startsWith(bridgePrefix) && bridgeStatusOf(pod, name)?.state?.terminated === undefined,
-  );
+  const ended = namesIn(pod, 'terminated');
+  return (pod.spec.ephemeralContainers ?? []).filter(({ name }) => name.startsWith(bridgePrefix) && !ended.has(name));
 }
 
 /** A bridge whose image cannot be pulled stays listed without an effect. */
 export function runningBridges(pod: Pod): readonly Container[] {
-  return bridgesOf(pod).filter(({ name }) => bridgeStatusOf(pod, name)?.state?.running !== undefined);
+  const running = namesIn(pod, 'running');
+  return bridgesOf(pod).filter(({ name }) => running.has(name));
+}
+
+/** The ephemeral containers in a state. A pod can have thousands. */
+function namesIn({ status }: Pod, state: 'running' | 'terminated'): ReadonlySet<string> {
+  const found = status?.ephemeralContainerStatuses?.filter((each) => each.state?.[state] !== undefined);
+  return new Set(found?.map(({ name }) => name));
 }
 
 /** Whether a move of the pod has begun and not ended. */
