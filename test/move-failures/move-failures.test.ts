@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Connection } from '../../src/adapters/kube/connect.ts';
-import { rollOutPolicy } from '../../src/core/sidecar/handover/index.ts';
+import { isPodReady, rollOutPolicy } from '../../src/core/sidecar/handover/index.ts';
 import { apply, clusterDown, kubectl, newNamespace, runRig, runRigBeside, until } from '../cluster/kube.ts';
 import { envoys, forgetClient, podsOf, revisions, startMesh } from '../mesh/support/cluster.ts';
 import { podsIn, startLoads, startWorkloads, untilReady } from '../move/support/running-workloads.ts';
@@ -100,7 +100,7 @@ describe('a move', { concurrency: 6 }, () => {
       const move = own.move('--to', newer);
       await move.reaches(...steps[step].after);
       // After a crash the pod is not ready, as without a move.
-      await own.kill(`CA_ADDR=istiod-${older}`, () => move.result());
+      await own.kill(`PROXY_CONFIG={"discoveryAddress":"istiod-${older}`, () => move.result());
       const { status, text } = await move.result();
       assert.equal(status, 0, text);
       own.expectRevision(newer);
@@ -177,6 +177,46 @@ describe('a move', { concurrency: 6 }, () => {
     await scaled.expectNoLoss();
   });
 
+  const long = scene('long-requests', { env: { DELAY_MS: '12000' } });
+  test('a pod is deleted while its bridge serves alone: requests that outlast the usual drain are not lost', async () => {
+    const move = long.move('--to', newer);
+    await move.reaches(...steps.alone.after);
+    await long.rollOut();
+    assert.equal((await move.result()).status, 0);
+    await long.expectNoLoss();
+  });
+
+  const slow = scene('slow-probe', { readiness: { failureThreshold: 1, successThreshold: 20 } });
+  test('the application needs long to get ready again: the move waits, and restores its Service', async () => {
+    const { status, text } = await slow.move('--to', newer).result();
+    assert.equal(status, 0, text);
+    slow.expectRevision(newer);
+    await slow.expectNoLoss();
+  });
+
+  const env = { READY_URL: `http://istiod-${older}.istio-system.svc:8080/ready` };
+  const dependent = scene('dependent', { env, readiness: { failureThreshold: 3 } });
+  test('the new revision blocks a call that the application needs: the pod gets its old proxy again', async () => {
+    const blocking = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
+    configureNewer(dependent, 'Sidecar', blocking);
+    const { status, text } = await dependent.move('--to', newer).result();
+    assert.equal(status, 1, text);
+    assert.match(text, /still uses 1-25-2: the pod was not ready with the new proxy/);
+    await until('the pod is ready', () => isPodReady(dependent.pod()), 1000);
+    dependent.expectRevision(older);
+  });
+
+  const rejecting = scene('rejecting');
+  test('the new Envoy rejects its clusters: the move fails without waiting for it', async () => {
+    const patch = { operation: 'MERGE', value: { lb_policy: 'LEAST_REQUEST' } };
+    const configPatches = [{ applyTo: 'CLUSTER', match: { context: 'SIDECAR_INBOUND' }, patch }];
+    configureNewer(rejecting, 'EnvoyFilter', { configPatches });
+    const { status, text } = await rejecting.move('--to', newer).result();
+    assert.equal(status, 1, text);
+    assert.match(text, /still uses 1-25-2: the new Envoy rejected its configuration/);
+    rejecting.expectRevision(older);
+  });
+
   const deleted = scene('deleted');
   test('a Deployment is deleted during a move: the command ends', async () => {
     const move = deleted.move('--to', newer);
@@ -187,6 +227,13 @@ describe('a move', { concurrency: 6 }, () => {
     assert.match(text, /was deleted during its move/);
   });
 });
+
+/** Creates configuration for the pods of a scene that only the new control plane reads. */
+function configureNewer({ name }: Scene, kind: string, spec: object): void {
+  const metadata = { name, namespace, labels: { 'istio.io/rev': newer } };
+  const workloadSelector = { labels: { app: name } };
+  apply({ apiVersion: 'networking.istio.io/v1alpha3', kind, metadata, spec: { workloadSelector, ...spec } });
+}
 
 /** @param annotation lets the injector return another proxy for this pod */
 async function expectFailure(broken: Scene, annotation: string, because: RegExp): Promise<void> {

@@ -9,6 +9,8 @@ export interface PodMove extends PodName {
   readonly destination: Destination;
   /** The pod as the destination's injector would create it. */
   readonly injected: Pod;
+  /** For the way back, a rollback or a hold. */
+  readonly isRescue?: boolean;
 }
 
 export interface MoveContext extends Access {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { recordOf, type Step, stepKey } from '../../core/sidecar/handover/index.ts';
+import { hasUnfinishedCall, recordOf, type Step, stepKey } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
@@ -17,6 +17,54 @@ async function move(faults: Faults) {
 
 test('a pod moves with one bridge', async () => {
   assert.deepEqual(await move({}), { kind: 'done', open: [ownAdminPort], bridges: 1 });
+});
+
+const isNew = (image: string | undefined): boolean => image === 'proxyv2:new';
+const applications: readonly (readonly [what: string, faults: Faults, expected: string])[] = [
+  ['gets ready slowly', { isUnready: (nowMs, image) => isNew(image) && nowMs < 60_000 }, 'done new'],
+  ['is not ready with the restarted proxy', { isUnready: (_, image) => isNew(image) }, 'failed undefined'],
+  ['is not ready as soon as the bridge runs', { isUnready: (nowMs) => nowMs > 2000 }, 'failed undefined'],
+  [
+    'is not ready while the bridge serves alone',
+    { active: 1, isUnready: (nowMs) => nowMs > 20_000 },
+    'failed undefined',
+  ],
+];
+for (const [what, faults, expected] of applications)
+  test(`the move of a pod whose application ${what}: ${expected}`, async () => {
+    const pod = new SimulatedPod(faults);
+    const context = pod.context();
+    const outcome = await movePod(context, pod.move, () => {});
+    assert.deepEqual([`${outcome.kind} ${recordOf(pod)?.revision}`, pod.open], [expected, [ownAdminPort]]);
+    if (outcome.kind === 'failed') assert.equal(outcome.because, 'the pod was not ready with the new proxy');
+    assert.ok(context.nowMs() >= 60_000);
+  });
+
+test('a pod that was not ready before its move does not have to get ready', async () => {
+  assert.equal((await move({ isUnready: () => true })).kind, 'done');
+});
+
+test('a bridge that rejects its configuration closes its ports at once', async () => {
+  const pod = new SimulatedPod({ isRejected: true });
+  const context = pod.context();
+  const outcome = await movePod(context, pod.move, () => assert.ok(context.nowMs() < 2000 || pod.open.length === 1));
+  assert.match(JSON.stringify(outcome), /failed.*rejected its configuration.*fairway-proxy-1/);
+  assert.deepEqual([pod.open, recordOf(pod)], [[ownAdminPort], undefined]);
+});
+
+test('the wait for a replica that is not ready is long, so that a hold can move that one meanwhile', async () => {
+  const pod = new SimulatedPod({
+    others: [{ metadata: { name: 'web-2', labels: { app: 'web' } }, spec: { containers: [] } }],
+  });
+  const steps: Step[] = [];
+  await movePod(pod.context(), pod.move, (step) => steps.push(step));
+  assert.ok(steps.some((step) => step.kind === 'wait' && step.until.startsWith('web-2') && step.isLong));
+});
+
+test('a pod whose own proxy does not start again keeps the record of its unfinished move', async () => {
+  const pod = new SimulatedPod({ isOwnBroken: true });
+  const { kind } = await movePod(pod.context(), pod.move, () => {});
+  assert.deepEqual([kind, recordOf(pod)?.revision, hasUnfinishedCall(pod)], ['stopped', 'old', true]);
 });
 
 test('a bridge that ends while the pod’s own proxy is closed leaves a proxy that accepts connections', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
 import { movePods } from './move-pods.ts';
 import { ProvenProxies } from './proven-proxies.ts';
 import { RestartGate } from './restart-gate.ts';
@@ -8,9 +9,9 @@ import { StartLimit } from './start-limit.ts';
 
 const podNamed = (name: string): Pod => ({ metadata: { name }, spec: { containers: [] } });
 
-test('a pod whose move the cluster refuses does not stop the moves of other pods', async () => {
-  const send = ({ path }: { readonly path: string }) =>
-    Promise.resolve({ status: path.endsWith('refused') ? 403 : 404, body: { message: 'forbidden' } });
+const destination = { revision: 'b', image: 'b', address: 'b' };
+
+async function resultsOf(send: Cluster['send'], pods: readonly Pod[], isRescue = false): Promise<readonly string[]> {
   const cluster = { send, follow: () => assert.fail() };
   const gate = new RestartGate(cluster, 'shop', () => 0);
   const context = {
@@ -23,13 +24,41 @@ test('a pod whose move the cluster refuses does not stop the moves of other pods
     nowMs: () => 0,
     sleep: () => assert.fail(),
   };
-  const destination = { revision: 'b', image: 'b', address: 'b' };
-  const pods = ['refused', 'deleted'].map((name) => {
-    return { pod: podNamed(name), move: { namespace: 'shop', name, destination, injected: podNamed(name) } };
-  });
+  const moves = pods.map((pod) => ({
+    pod,
+    move: { namespace: 'shop', name: pod.metadata.name, destination, injected: pod, isRescue },
+  }));
   const results: string[] = [];
   const onResult = (pod: string, { kind }: { readonly kind: string }): void => void results.push(`${pod}: ${kind}`);
   const { signal } = new AbortController();
-  await movePods(context, pods, { parallel: 1, signal, onStep: () => {}, onResult });
-  assert.deepEqual(results, ['refused: stopped', 'deleted: gone']);
+  await movePods(context, moves, { parallel: 1, signal, onStep: () => {}, onResult });
+  return results;
+}
+
+test('a pod whose move the cluster refuses does not stop the moves of other pods', async () => {
+  const send: Cluster['send'] = ({ path }) =>
+    Promise.resolve({ status: path.endsWith('refused') ? 403 : 404, body: { message: 'forbidden' } });
+  assert.deepEqual(await resultsOf(send, ['refused', 'deleted'].map(podNamed)), ['refused: stopped', 'deleted: gone']);
 });
+
+const replica = (name: string, owner: string, record?: object): Pod => ({
+  metadata: {
+    name,
+    ownerReferences: [{ kind: 'ReplicaSet', name: owner, controller: true }],
+    annotations: { 'fairway.dev/moved-proxy': JSON.stringify({ from: { revision: 'a', image: 'a' }, ...record }) },
+  },
+  spec: { containers: [] },
+});
+
+for (const [what, other, isRescue, expected] of [
+  ['a moved replica', replica('other', 'web', destination), false, 'skipped'],
+  ['a moved replica, on the way back', replica('other', 'web', destination), true, 'gone'],
+  ['a replica that still moves', replica('other', 'web', { ...destination, call: 'x' }), false, 'gone'],
+  ['a replica that has not moved', replica('other', 'web'), false, 'gone'],
+  ['a moved pod of another workload', replica('other', 'db', destination), false, 'gone'],
+] as const)
+  test(`a pod ${expected === 'skipped' ? 'does not begin' : 'begins'} beside ${what}, which is not ready`, async () => {
+    const send: Cluster['send'] = ({ path }) =>
+      Promise.resolve({ status: path.includes('labelSelector') ? 200 : 404, body: { items: [other] } });
+    assert.deepEqual(await resultsOf(send, [replica('next', 'web')], isRescue), [`next: ${expected}`]);
+  });

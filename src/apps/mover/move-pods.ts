@@ -5,6 +5,7 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { controllerKey } from '../../core/workload/index.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
+import { readReplicaRefusal } from './readiness.ts';
 
 export interface PodToMove {
   readonly pod: Pod;
@@ -43,9 +44,7 @@ export async function movePods(
   const moveNext = async ({ pod, move }: PodToMove): Promise<PodResult> => {
     const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(ownerOf(pod)));
     if (because !== undefined) return { kind: 'skipped', because };
-    const result = await movePod(context, { ...move, uid: pod.metadata.uid }, (step) =>
-      options.onStep(move.name, step),
-    ).catch((error: unknown) => stoppedBy(error, bugs));
+    const result = await moveOne(context, { pod, move }, options).catch((error: unknown) => stoppedBy(error, bugs));
     if (result.kind === 'failed' || result.kind === 'stopped') stops.set(ownerOf(pod), `${move.name} failed`);
     if (result.kind === 'taken-over') stops.set(anyOwner, `another call has taken over ${move.name}`);
     return result;
@@ -56,6 +55,12 @@ export async function movePods(
   };
   await Promise.all(Array.from({ length: options.parallel }, run));
   if (bugs.length > 0) throw bugs[0];
+}
+
+async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: MovePodsOptions): Promise<PodResult> {
+  const refusal = hasRunningBridge(pod) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
+  if (refusal !== undefined) return { kind: 'skipped', because: refusal.because };
+  return await movePod(context, { ...move, uid: pod.metadata.uid }, (step) => options.onStep(move.name, step));
 }
 
 /** Adds an unexpected error to `bugs`. */

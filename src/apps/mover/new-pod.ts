@@ -1,6 +1,6 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
 import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
-import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import {
   injectedRevision,
   type Labels,
@@ -41,9 +41,9 @@ export async function undoneByRestart(
   return [{ code: 'move-undone', severity: 'warning', path: namespace, message, hint }];
 }
 
-/** For example, a quota may forbid a new pod. */
+/** For example, a quota may forbid a new pod, or its injector may be down. That must not stop the way back. */
 function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof UsageError)) throw error;
+  if (!(error instanceof UsageError || error instanceof TransientError)) throw error;
 }
 
 /** Whether `revision` is a tag: new pods with it get the proxy of another revision, and pods with an unserved label get none. */

@@ -82,7 +82,7 @@ export class Observer {
     const isReady = own.isReady && ownStatus?.ready === true && ownStatus.started !== false;
     const isNew = own.isNew && !isDrained(pod);
     const readyMs = this.#readyMs(ownStatus, isReady);
-    return { own: { ...own, isServing: own.isReady, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
+    return { own: { ...own, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
   }
 
   /** Counts from the last time when it was not ready. */
@@ -95,20 +95,12 @@ export class Observer {
 
   async #proxy({ name, image }: Container, status: ContainerStatus | undefined): Promise<ProxyFacts> {
     const envoy = status?.state?.running === undefined ? undefined : await this.#envoy(name, status);
-    const { isReady = false, isOpen = true } = envoy ?? {};
+    const { isReady = false, isOpen = true, hasRejected = false } = envoy ?? {};
     const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic(name, envoy?.silentMs === undefined);
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
-    return {
-      name,
-      isNew,
-      isReady,
-      readyMs: this.#readyMs(status, isReady),
-      isOpen,
-      silentMs: envoy?.silentMs,
-      ...traffic,
-      problem: problemOf(status),
-    };
+    const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, silentMs: envoy?.silentMs };
+    return { name, isNew, ...state, readyMs: this.#readyMs(status, isReady), ...traffic, problem: problemOf(status) };
   }
 
   /** @param isAnswering Envoy has just answered another request, so only this one fails */
@@ -167,9 +159,9 @@ export class Observer {
     const port = adminPortOf(name);
     const last = this.#answers.get(containerID);
     try {
-      const { isReady, isOpen } = readEnvoy(await this.#ports('GET', port, envoyQuery));
+      const facts = readEnvoy(await this.#ports('GET', port, envoyQuery));
       const controlPlane = last?.controlPlane ?? controlPlaneOf(await this.#ports('GET', port, '/server_info'));
-      const answer = { isReady: isReady || last?.isReady === true, isOpen, controlPlane, atMs: this.#nowMs() };
+      const answer = { ...facts, isReady: facts.isReady || last?.isReady === true, controlPlane, atMs: this.#nowMs() };
       this.#answers.set(containerID, answer);
       return answer;
     } catch (error) {

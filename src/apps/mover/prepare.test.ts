@@ -51,6 +51,7 @@ async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists
     }
     if (method !== 'POST')
       return Promise.resolve({ status: 200, body: { items: lists[path.split('/').at(-1) ?? ''] } });
+    if (revision === 'down') return Promise.resolve({ status: 500, body: { message: 'failed calling webhook' } });
     const { labels: asked } = (body as Pod).metadata;
     if (tag !== undefined && asked?.['istio.io/rev'] !== tag) return Promise.resolve({ status: 200, body });
     const created = injectedPod(revision);
@@ -181,6 +182,10 @@ test('a pod of a held namespace moves only to the revision of the hold', async (
       JSON.stringify(await prepare(moved, 'a-1', { ...wanted, hold })),
       /refused.*held on b-2.*hold release -n shop/,
     );
+});
+
+test('a pod can go back while the injector of new pods is down', async () => {
+  assert.equal((await prepare(moved, 'down', { isBack: true })).kind, 'moves');
 });
 
 test('a pod that keeps its own image moves with a warning', async () => {

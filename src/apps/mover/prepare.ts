@@ -134,7 +134,8 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
     return refused(withOwnRevision(await overridden(cluster, injected, namespace, revision), pod, revision));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
-  return await tryBridge(cluster, pod, { namespace, name: pod.metadata.name, destination, injected }, wanted);
+  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(wanted) };
+  return await tryBridge(cluster, pod, move, wanted);
 }
 
 async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Wanted): Promise<Prepared> {

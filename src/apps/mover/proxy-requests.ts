@@ -42,8 +42,14 @@ async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
  * agent that counts connections.
  */
 export async function endProxy(client: PodClient, pod: Pod, name: string): Promise<void> {
-  if (name !== proxyName) return void (await client.request('POST', bridgePorts({ name }).status, '/quitquitquit'));
+  if (name !== proxyName) return await endBridge(client, bridgePorts({ name }).status);
   if (restartsAlways(pod) && (await isClosed(client))) await quit(client);
+}
+
+/** Without the first request, some agents would stay for the bridge's whole drain. */
+async function endBridge(client: PodClient, port: number): Promise<void> {
+  await client.request('POST', port, '/drain').catch(() => undefined);
+  await client.request('POST', port, '/quitquitquit');
 }
 
 /** In pods of Jobs, the kubelet does not restart a classic sidecar that has ended. It does if the image is written in another way. */

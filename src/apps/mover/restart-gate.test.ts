@@ -9,11 +9,14 @@ const pod: Pod = { ...unready, status: { conditions: [{ type: 'Ready', status: '
 const services = ['web', 'locked'].map((name) => ({ metadata: { name }, spec: { selector: { app: 'web' } } }));
 
 /** The changes of a move that ends at once. */
-async function changesFor(isReady: boolean): Promise<readonly string[]> {
+async function changesFor(isReady: boolean, bridge: object = { running: {} }): Promise<readonly string[]> {
   const patched: string[] = [];
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
+  const name = 'fairway-proxy-1';
+  const status = { conditions, ephemeralContainerStatuses: [{ name, state: bridge }] };
+  const after = { ...pod, spec: { ...pod.spec, ephemeralContainers: [{ name }] }, status };
   const send = ({ method, path, body }: ClusterRequest) => {
-    if (path.endsWith('web-1')) return Promise.resolve({ status: 200, body: { ...pod, status: { conditions } } });
+    if (path.endsWith('web-1')) return Promise.resolve({ status: 200, body: after });
     if (method === 'GET')
       return Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [pod] : services } });
     const { publishNotReadyAddresses } = (body as { spec: { publishNotReadyAddresses: boolean } }).spec;
@@ -31,8 +34,9 @@ test('if a Service may not be changed, the proxy does not restart, and only chan
   assert.deepEqual(await changesFor(true), ['web true', 'locked true', 'web false']);
 });
 
-test('a Service publishes its only pod until that is ready', async () => {
+test('a Service publishes its only pod until that is ready, or has no bridge', async () => {
   assert.deepEqual(await changesFor(false), ['web true', 'locked true']);
+  assert.deepEqual(await changesFor(false, { terminated: {} }), ['web true', 'locked true', 'web false']);
 });
 
 test('the Service of a single pod is restored when its endpoints say that the pod is ready, or before another pod starts', async () => {

@@ -4,10 +4,9 @@
 // An EndpointSlice of our own would publish only this pod, but Istio and kube-proxy choose by chance
 // between it and the control plane's slice, which says that the pod is not ready.
 import {
-  hasRunningBridge,
-  isDeleted,
-  isPodReady,
   isPublishing,
+  mayBeMoving,
+  needsPublishing,
   needsRenewal,
   type Pod,
   publishedFor,
@@ -28,18 +27,16 @@ import { readEntries } from './service-entries.ts';
 
 export type Permission =
   | { readonly kind: 'now' }
-  | { readonly kind: 'later'; readonly until: string }
+  | { readonly kind: 'later'; readonly until: string; readonly isLong?: true }
   /** `blocked`: another pod prevents the restart, and would prevent those of the whole workload. */
   | { readonly kind: 'never' | 'blocked'; readonly because: string };
 
 /** The time in which the control plane learns of a changed Service. */
 const settleMs = 1000;
-
 /** How long a pod waits for another one of its Service that starts or ends, or that another call restarts. */
 const otherMs = 5 * 60_000;
 
-type Alone = Extract<RestartPermission, { readonly kind: 'alone' }>;
-type Later = Extract<RestartPermission, { readonly kind: 'later' }>;
+type Of<Kind> = Extract<RestartPermission, { readonly kind: Kind }>;
 
 export class RestartGate {
   readonly #cluster: Cluster;
@@ -47,7 +44,7 @@ export class RestartGate {
   readonly #nowMs: () => number;
   readonly #restarting = new Set<string>();
   /** The pods that others of this call wait for, so that these need not list all pods meanwhile. By the name of the waiting pod. */
-  readonly #blocked = new Map<string, Later>();
+  readonly #blocked = new Map<string, Of<'later'>>();
   /** Since when pods wait for another one, by name. */
   readonly #waiting = new Map<string, number>();
   /** The Services that publish a pod, by the pod's name. */
@@ -93,16 +90,16 @@ export class RestartGate {
     return permission;
   }
 
-  /** A Service that already publishes the pod would publish the other one too. */
-  async #waitForOther(pod: string, { service, other }: Alone): Promise<Permission> {
+  /** A Service that already publishes the pod would publish the other one too. That one may need a move of its own to get ready. */
+  async #waitForOther(pod: string, { service, other }: Of<'alone'>): Promise<Permission> {
     await this.#restore(pod);
-    if (this.#mayWait(pod)) return { kind: 'later', until: `${other} has started or ended` };
+    if (this.#mayWait(pod)) return { kind: 'later', until: `${other} has started or ended`, isLong: true };
     const because = `no other pod of ${service} can take its requests, and ${other} is still starting, ending or moving`;
     return { kind: 'blocked', because };
   }
 
   /** The restarts of this call end by themselves. Others are known only from an annotation, which the owner of a pod can renew. */
-  #waitForRestart(pod: string, later: Later): Permission {
+  #waitForRestart(pod: string, later: Of<'later'>): Permission {
     this.#blocked.set(pod, later);
     if (this.#restarting.has(later.busy)) this.#waiting.delete(pod);
     else if (!this.#mayWait(pod)) return { kind: 'blocked', because: `the proxy of ${later.busy} is still restarting` };
@@ -126,13 +123,17 @@ export class RestartGate {
     await this.#restore(pod);
   }
 
-  /** If the pod is not ready at the end of its move, it stays published, and a later call restores its Services. */
+  /** If the pod has to stay published, a later call restores its Services. */
   async finish(pod: string): Promise<void> {
     this.#restarting.delete(pod);
     this.#waiting.delete(pod);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
-    if (found === undefined || isDeleted(found) || isPodReady(found)) await this.#restore(pod);
+    if (found === undefined || !needsPublishing(found)) await this.#restore(pod);
+  }
+
+  publishes(pod: string): boolean {
+    return this.#published.has(pod);
   }
 
   /** Another call has taken over the pod, and restores its Services. */
@@ -150,7 +151,7 @@ export class RestartGate {
     const pods = new Map((await this.#list('pods', leanPod)).map((pod) => [pod.metadata.name, pod]));
     for (const [name = '', services] of Map.groupBy(changed, publishedFor)) {
       const pod = pods.get(name);
-      if (pod === undefined || isDeleted(pod) || (isPodReady(pod) && !hasRunningBridge(pod)))
+      if (pod === undefined || !mayBeMoving(pod))
         for (const service of services) await this.#change(service, restoringPatch);
       else {
         const { services: known = [] } = this.#published.get(name) ?? {};

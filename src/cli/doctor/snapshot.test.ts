@@ -199,3 +199,10 @@ test('a webhook that validates resources of Istio, and whose Service is gone', a
   );
   assert.deepEqual(found, ['error validator-silent istiod-default-validator']);
 });
+
+test('doctor reports a Service that a move has published long ago, but not one of a running move', async () => {
+  const since = (name: string, seconds: string): object =>
+    named(name, { labels: { 'fairway.dev/published-at': seconds } });
+  const objects = { '/api/v1/services': [since('old', '-3600'), since('new', '-20'), named('other')] };
+  assert.deepEqual(await findings(objects, 'service-published'), ['warning service-published web/Service/old']);
+});

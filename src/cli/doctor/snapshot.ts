@@ -30,6 +30,7 @@ import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
 import { readPolicy } from './policy.ts';
 import { tryPods } from './probes.ts';
 import { readLost } from './selecting.ts';
+import { readForgottenServices } from './services.ts';
 import { hasNoReadyPod, readTrust } from './trust.ts';
 
 export interface DoctorOptions {
@@ -53,16 +54,16 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
   ]);
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const { facts, rules, held } = await withHolds(options, clusterFacts(configurations, namespaces, workloads));
-  const [nodes, webhooks, policy, stuck, lost, described, probes] = await Promise.all([
+  const [nodes, services, policy, stuck, lost, described, probes] = await Promise.all([
     readNodes(cluster),
-    readWebhooks(cluster, configurations),
+    readServices(options, configurations),
     readPolicy(cluster, { read, facts, hasWebhook: krisprsOf(configurations).length > 0 }),
     readStuck(cluster, workloads),
     readLost(cluster, { workloads, rules, versions: versionsOf(read, istiods) }),
     factsOf(cluster, workloads),
     probesOf(options, configurations, namespaces, rules),
   ]);
-  const looked = { configurations, namespaces, nodes, ...webhooks, policy, stuck, lost, probes, workloads: described };
+  const looked = { configurations, namespaces, nodes, ...services, policy, stuck, lost, probes, workloads: described };
   const ofPods = { ...podFacts({ pods, replicaSets, kinds }), ...istiodFacts(istiods, configurations) };
   return { ...looked, ...ofPods, rules, held, bundleExpiry, nowMs };
 }
@@ -74,13 +75,15 @@ async function withHolds({ cluster, read, nowMs }: DoctorOptions, known: Omit<Cl
   return { facts, rules: ruleFacts(read, facts), held };
 }
 
-async function readWebhooks(
-  cluster: Cluster,
+/** Those of webhooks, and those that moves have changed. */
+async function readServices(
+  { cluster, nowMs }: DoctorOptions,
   configurations: readonly Configuration[],
-): Promise<Pick<Snapshot, 'trust' | 'validators'>> {
+): Promise<Pick<Snapshot, 'trust' | 'validators' | 'services'>> {
   const found = validatorsOf(await validatingConfigurationsOf(cluster));
   const checked = found.map(async (each) => ({ ...each, isSilent: await hasNoReadyPod(cluster, each.service) }));
-  return { trust: await readTrust(cluster, configurations), validators: await Promise.all(checked) };
+  const [trust, validators] = [await readTrust(cluster, configurations), await Promise.all(checked)];
+  return { trust, validators, services: await readForgottenServices(cluster, nowMs) };
 }
 
 function versionsOf(read: ReadRules | undefined, istiods: Awaited<ReturnType<typeof readIstiods>>): ProxyVersions {

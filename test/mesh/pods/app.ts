@@ -28,6 +28,8 @@ const {
   CALLS = '100',
   CALL_URL = '',
   REPORT_URL = '',
+  /** If not empty, /ready fails when a call to this URL fails. */
+  READY_URL = '',
 } = process.env;
 const chunkMs = 250;
 const calls = { count: Number(CALLS), everyMs: 100, timeoutMs: 20_000 } as const;
@@ -82,6 +84,7 @@ function track(what: { on(event: 'close', then: () => void): unknown }): void {
 
 function answer(request: Request, response: Response): void {
   track(response);
+  if (request.url === '/ready' && READY_URL !== '') return void answerByDependency(response);
   const ms = request.url === '/ready' ? 0 : Number(DELAY_MS);
   const isGrpc = request.headers['content-type'] === grpc;
   const encode = isGrpc ? grpcMessage : (content: string) => Buffer.from(content);
@@ -91,6 +94,14 @@ function answer(request: Request, response: Response): void {
     if ('shouldKeepAlive' in response && !response.headersSent) response.shouldKeepAlive = !closing;
     response.end(encode(JSON.stringify({ pod: hostname(), running, headers: request.headers })));
   });
+}
+
+async function answerByDependency(response: Response): Promise<void> {
+  response.statusCode = await ask(READY_URL).then(
+    () => 200,
+    () => 503,
+  );
+  response.end();
 }
 
 /** A message that is not compressed, after its length. */

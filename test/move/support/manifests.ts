@@ -55,12 +55,20 @@ function podOf(workload: Workload, labels: Labels): PodTemplate {
           name: 'app',
           image,
           args: ['/app.ts'],
-          env: Object.entries({ ...env, ON_TERM: 'close', START_MS: String(startMs) }).map(([key, value]) => ({
-            name: key,
-            value,
-          })),
+          env: Object.entries({ ...env, ...workload.env, ON_TERM: 'close', START_MS: String(startMs) }).map(
+            ([key, value]) => ({
+              name: key,
+              value,
+            }),
+          ),
           lifecycle: { preStop: { sleep: { seconds: preStopSeconds } } },
-          readinessProbe: { ...probe, periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 30 },
+          readinessProbe: {
+            ...probe,
+            periodSeconds: 1,
+            timeoutSeconds: 10,
+            failureThreshold: 30,
+            ...workload.readiness,
+          },
           livenessProbe: { ...probe, timeoutSeconds: 10 },
         },
       ],

@@ -40,6 +40,9 @@ export interface Workload {
   readonly preStopSeconds?: number;
   /** How long the application needs until it listens. */
   readonly startMs?: number;
+  /** Further variables of the application, and fields of its readiness probe. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly readiness?: object;
 }
 
 export const everyKind: readonly Workload[] = [

@@ -8,6 +8,7 @@ import type { Cluster } from '../../../ports/cluster.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
+import { readReplicaRefusal } from '../readiness.ts';
 import { replaceRefusal } from '../replace-pod.ts';
 
 export interface WayContext {
@@ -56,7 +57,9 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
-  const refusal = warningRefusal(prepared.warnings, { isBack, mayStay: isUrgent || hasBegun });
+  const refusal =
+    warningRefusal(prepared.warnings, { isBack, mayStay: isUrgent || hasBegun }) ??
+    (hasBegun ? undefined : await readReplicaRefusal(cluster, pod, prepared.move));
   if (refusal !== undefined) return refused('in-place', refusal);
   return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
 }

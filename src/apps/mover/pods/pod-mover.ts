@@ -24,7 +24,7 @@ import { chooseWay, refused, type WayContext } from './choose-way.ts';
 export type PodMoverContext = WayContext & Pick<MoveContext, 'podHttp' | 'nowMs' | 'sleep'>;
 
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
-  /** Called repeatedly while the move waits for connections to end. */
+  /** Called repeatedly while the move waits for connections to end, or for a pod that is not ready. */
   readonly onDraining: () => void;
   /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
   readonly signal: AbortSignal;
@@ -97,7 +97,7 @@ export class PodMover {
       return await movePod({ ...this.#context, ...this.#shared, policy, gate: used.gate }, move, (step) => {
         // Other steps can repair the pod or end its move.
         if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
-        if (step.kind === 'wait' && step.isForConnections === true) onDraining();
+        if (step.kind === 'wait' && step.isLong === true) onDraining();
       });
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };

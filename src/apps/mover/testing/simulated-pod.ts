@@ -9,13 +9,14 @@ import {
 } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../../core/std/errors.ts';
-import { asList, asObject, isObject, type JsonObject } from '../../../core/std/json.ts';
+import { asObject, type JsonObject } from '../../../core/std/json.ts';
 import type { ClusterRequest, ClusterResponse } from '../../../ports/cluster.ts';
 import type { PodHttp } from '../../../ports/pod-http.ts';
 import type { MoveContext, PodMove } from '../move-context.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
+import { merged } from './merged.ts';
 
 interface Envoy {
   isOpen: boolean;
@@ -32,8 +33,17 @@ export interface Faults {
   readonly isCut?: (port: number, nowMs: number) => boolean;
   /** The control plane that the bridge reports. */
   readonly bridgeAddress?: string;
+  /** The Envoy of the new control plane rejects its clusters. */
+  readonly isRejected?: boolean;
+  /** The pod's own proxy does not get ready after a restart. */
+  readonly isOwnBroken?: boolean;
+  /** The other pods of the namespace. With them, a Service selects the pod. */
+  readonly others?: readonly Pod[];
+  /** Whether the application fails its readiness probe. `image` is that of the pod's own proxy. */
+  readonly isUnready?: (nowMs: number, image: string | undefined) => boolean;
 }
 
+const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' } } };
 const bootMs = 1000;
 const ownAdminPort = 15000;
 
@@ -95,14 +105,22 @@ export class SimulatedPod {
     if (this.#nowMs >= (this.#faults.bridgeDiesAtMs ?? Number.POSITIVE_INFINITY))
       for (const { name, state } of this.#statuses.bridges) if (state?.running !== undefined) this.#end(name, 137);
     const { own, bridges } = this.#statuses;
-    const status = { ...this.#object.status, initContainerStatuses: [own], ephemeralContainerStatuses: bridges };
+    const isUnready = this.#faults.isUnready?.(this.#nowMs, imageOf(this.#object)) === true;
+    const conditions = [{ type: 'Ready', status: isUnready ? 'False' : 'True' }];
+    const status = {
+      ...this.#object.status,
+      conditions,
+      initContainerStatuses: [own],
+      ephemeralContainerStatuses: bridges,
+    };
     const metadata = { ...this.metadata, resourceVersion: String(this.#version) };
     return structuredClone({ ...this.#object, metadata, status });
   }
 
   #answer({ method, path, body }: ClusterRequest): ClusterResponse {
-    if (path.endsWith('/services')) return { status: 200, body: { items: [] } };
-    if (path.endsWith('/pods')) return { status: 200, body: { items: [this.#read()] } };
+    const { others = [] } = this.#faults;
+    if (path.endsWith('/services')) return { status: 200, body: { items: others.length === 0 ? [] : [service] } };
+    if (path.endsWith('/pods')) return { status: 200, body: { items: [this.#read(), ...others] } };
     const { resourceVersion = String(this.#version), ...metadata } = asObject(asObject(body)['metadata']);
     if (resourceVersion !== String(this.#version)) return { status: 409, body: {} };
     if (method === 'PATCH') this.#patch({ ...asObject(body), metadata });
@@ -124,6 +142,7 @@ export class SimulatedPod {
   #restartOwn(): void {
     this.#statuses.own = running(proxyName, Number(this.#statuses.own.containerID?.split('-').at(-1)) + 1);
     this.#start(ownAdminPort, this.#address);
+    if (this.#faults.isOwnBroken === true) this.#statuses.own = { ...this.#statuses.own, ready: false };
   }
 
   /** The control plane of a proxy that starts now. */
@@ -160,8 +179,8 @@ export class SimulatedPod {
       return JSON.stringify({ node: { metadata: { PROXY_CONFIG: { discoveryAddress: address } } } });
     if (path.startsWith('/clusters')) return `inbound|80||::10.0.0.1:80::rq_active::${this.#faults.active ?? 0}\n`;
     if (!path.startsWith('/stats') || this.#nowMs - startedMs < bootMs) return '';
-    const ready =
-      'cluster_manager.cds.update_success: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.state: 0\n';
+    const clusters = this.#faults.isRejected === true && address === 'istiod-new:15012' ? 'rejected' : 'success';
+    const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.state: 0\n`;
     return isOpen ? ready : `${ready}listener_manager.listener_stopped: 3\n`;
   }
 }
@@ -172,21 +191,4 @@ function running(name: string, start: number): ContainerStatus {
 
 function imageOf({ spec }: Pod): string | undefined {
   return spec.initContainers?.find(({ name }: Container) => name === proxyName)?.image;
-}
-
-/** A strategic merge patch: null removes a member, and items of lists are merged by name. */
-function merged(before: JsonObject, patch: JsonObject): JsonObject {
-  const result = { ...before };
-  for (const [key, value] of Object.entries(patch)) {
-    if (value === null) delete result[key];
-    else if (Array.isArray(value)) result[key] = mergedList(asList(before[key]), value);
-    else result[key] = isObject(value) ? merged(asObject(before[key]), value) : value;
-  }
-  return result;
-}
-
-function mergedList(before: readonly unknown[], patch: readonly unknown[]): JsonObject[] {
-  const byName = new Map(before.map((item) => [asObject(item)['name'], asObject(item)]));
-  for (const item of patch.map(asObject)) byName.set(item['name'], merged(byName.get(item['name']) ?? {}, item));
-  return [...byName.values()];
 }

@@ -28,6 +28,8 @@ export interface Snapshot extends AgingFacts {
   readonly uninjected: readonly UninjectedPod[];
   /** About pods that `fairway move` has not finished. */
   readonly unfinishedCalls?: readonly Problem[];
+  /** About Services that a move has not restored. */
+  readonly services?: readonly Problem[];
   /** Undefined unless Krispr runs as a policy of the API server. */
   readonly policy: PolicyFacts | undefined;
   /** Updates of StatefulSets that cannot finish by themselves. */
@@ -68,7 +70,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...snapshot.workloads.flatMap((workload) => templateFindings(workload, injection)),
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
     ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf),
-    ...(snapshot.unfinishedCalls ?? []),
+    ...[snapshot.unfinishedCalls ?? [], snapshot.services ?? []].flat(),
     ...snapshot.stuck,
     ...snapshot.lost,
     ...(snapshot.held ?? []),

@@ -65,7 +65,7 @@ export function pendingPods(
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
-    const recalled = reason === 'interrupted' && isRecalled(group, target, rules) ? { isRecalled: true as const } : {};
+    const recalled = reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true as const } : {};
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
@@ -116,7 +116,7 @@ function reasonOf(
   return reasonToLeave(revision, target, fleet);
 }
 
-function isRecalled(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {
+function mustLeave(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {
   const revision = plannedRevision(group.metadata) ?? group.revision;
   if (target === undefined || target.revision === revision || isPaused || fleet.mover.pace === 'off') return false;
   return reasonToLeave(revision, target, fleet) !== 'upgrade';

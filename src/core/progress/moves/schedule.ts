@@ -26,7 +26,7 @@ export interface Schedule {
   readonly waves: readonly Wave[];
   readonly stops: readonly Stop[];
   readonly running: readonly Move[];
-  /** The uids of the running pods that wait for connections to end. New connections already reach their new proxy. */
+  /** The uids of the running pods that wait for connections to end, or for another pod. New connections already reach their new proxy. */
   readonly draining: ReadonlySet<string>;
   /** Pods that were tried and are still pending, by `triedKey`. */
   readonly tried: ReadonlyMap<string, { readonly count: number; readonly againMs: number }>;

@@ -122,7 +122,7 @@ function bridgeRights(): PolicyRules {
       onBridgesAndProxy(
         `p.?volumeMounts.orValue([]).all(o, o.mountPath == "${apiTokenPath}" || c.?volumeMounts.orValue([]).exists(m, m.mountPath == o.mountPath))`,
       ),
-    [`an ephemeral container must have the args and env of ${proxyName}, except for its ports and control plane`]:
+    [`an ephemeral container must have the args and env of ${proxyName}, except for its ports, drain and control plane`]:
       onBridgesAndProxy(hasSameEnvironment),
   };
 }

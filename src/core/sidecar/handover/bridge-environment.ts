@@ -1,6 +1,6 @@
 // The rule in CEL that compares the arguments and the environment of a bridge with those of the pod's own proxy. Both decide which program an
 // agent runs, and to whom it sends the token of the pod.
-import { configFields, startReference, startVariable } from './bridge.ts';
+import { addedVariables, configFields, startReference, startVariable } from './bridge.ts';
 
 /** It has no character with a meaning in a quoted text of YAML, and no `$(NAME)` that the kubelet would expand. */
 const hostAndPort = String.raw`([-\w.]+|\[[0-9a-fA-F:.]+\]):[0-9]+`;
@@ -50,17 +50,19 @@ const isResource = 'o.?valueFrom.?resourceFieldRef.hasValue()';
 /** Whether the variable `v` of a bridge is `o` of the pod's own proxy, with the changes that bridge.ts makes. */
 const isSameVariable = [
   'v == o',
-  `v.name == "CA_ADDR" && ${isAddress(bridgeValue)} && !${isUnverifiedCa(bridgeValue)}`,
   `v.name == "PROXY_CONFIG" && ${bridgeValue}.endsWith("${startReference}") && ${isSameConfig}`,
   `${isResource} && ${bridgeValue}.matches("^[0-9]+$")`,
 ].join(' || ');
 const isStartVariable = `v.name == "${startVariable.name}" && v.?valueFrom.?fieldRef.?fieldPath.orValue("") == "${startVariable.valueFrom.fieldRef.fieldPath}"`;
-const isOwnVariable = `v.name == "DNS_PROXY_ADDR" && ${bridgeValue}.matches("^localhost:[0-9]+$") || ${isStartVariable}`;
+const isOwnVariable = Object.entries(addedVariables)
+  .map(([name, value]) => `v.name == "${name}" && ${matches(bridgeValue, `^${value}$`)}`)
+  .concat(isStartVariable)
+  .join(' || ');
 
-const optionalNames = `["DNS_PROXY_ADDR", "${startVariable.name}"] + p.?env.orValue([]).filter(o, ${isResource}).map(o, o.name)`;
-/** The variables that both proxies have, in their order; of those that change, only the name. */
+const optionalNames = `${JSON.stringify([...Object.keys(addedVariables), startVariable.name])} + p.?env.orValue([]).filter(o, ${isResource}).map(o, o.name)`;
+/** The variables that both proxies have, in their order; of the one that changes, only the name. */
 const sharedVariables = (container: string): string =>
-  `${container}.?env.orValue([]).filter(v, !(v.name in optionals)).map(v, v.name in ["CA_ADDR", "PROXY_CONFIG"] ? dyn(v.name) : dyn(v))`;
+  `${container}.?env.orValue([]).filter(v, !(v.name in optionals)).map(v, v.name == "PROXY_CONFIG" ? dyn(v.name) : dyn(v))`;
 
 /** Whether a bridge `c` runs the same program as the pod's own proxy `p`. */
 export const hasSameEnvironment = [

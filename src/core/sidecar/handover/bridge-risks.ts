@@ -18,7 +18,7 @@ export function bridgeRisks({ ephemeralContainers = [] }: Spec): readonly Proble
       severity: 'warning',
       path: `spec.ephemeralContainers[${index}]`,
       message:
-        'a second proxy of `fairway move` serves the pod. The kubelet stops it at the same time as the application, so its last requests may fail',
+        'a second proxy of `fairway move` serves the pod. The kubelet signals it at the same time as the application, so requests may fail at the end of a long shutdown',
       hint: 'run `fairway move` again: it ends the second proxy, or says why that has to stay',
     },
   ];

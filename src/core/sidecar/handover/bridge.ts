@@ -1,8 +1,19 @@
 // The bridge: an ephemeral container with the proxy of the new revision. It serves the pod while the pod's own proxy restarts. Apart from its
-// image, ports and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
+// image, ports, drain and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
 // that moves pods cannot run other programs in them.
+import { parseDurationMs } from '../../std/duration.ts';
+import { textAt } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
-import { bridgePrefix, type Container, type Pod, proxyOf, runningBridges, type Variable, variableOf } from './pod.ts';
+import {
+  bridgePrefix,
+  type Container,
+  configOf,
+  type Pod,
+  proxyOf,
+  runningBridges,
+  type Variable,
+  variableOf,
+} from './pod.ts';
 
 /** Ports on the loopback interface. */
 export interface BridgePorts {
@@ -50,6 +61,16 @@ export const startVariable = {
 } as const;
 export const startReference = `$(${startVariable.name})`;
 
+/** The variables that a bridge has with its own values, and a regular expression for each value. */
+export const addedVariables = {
+  DNS_PROXY_ADDR: 'localhost:[0-9]+',
+  EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
+  MINIMUM_DRAIN_DURATION: '[0-9]+s',
+} as const;
+
+/** A pod with a grace period of hours must not need all of it when its application has ended. */
+const longestIdleSeconds = 60;
+
 /**
  * The next bridge of a pod.
  * @param injected the pod as the new revision's injector would create it
@@ -68,14 +89,28 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
     env: [
       startVariable, // before the variable that refers to it
       ...(own.env ?? []).flatMap((each) => variableFor(each, { own, wanted, ports }) ?? []),
-      // The pod's own agent already uses the usual port.
-      { name: 'DNS_PROXY_ADDR', value: `localhost:${ports.dns}` },
+      ...Object.entries(addedValues(pod, own, ports)).map(([key, value]) => ({ name: key, value })),
     ],
     // The same user, because Envoy shares its ports only with processes of that user.
     securityContext: { ...own.securityContext, readOnlyRootFilesystem: false },
     volumeMounts: (own.volumeMounts ?? [])
       .filter(({ subPath, mountPath }) => subPath === undefined && mountPath !== apiTokenPath)
       .map((mount) => (writtenPaths.includes(mount.mountPath) && spare ? { ...mount, name: spare } : mount)),
+  };
+}
+
+/**
+ * When the pod is deleted, the kubelet signals an ephemeral container at once: it has no hooks, and does not wait for the application as a native
+ * sidecar does. So the bridge stays for a fixed time, and then while it has connections.
+ */
+function addedValues(pod: Pod, own: Container, ports: BridgePorts): Record<keyof typeof addedVariables, string> {
+  const { terminationGracePeriodSeconds = 30 } = pod.spec;
+  const configured = [textAt(configOf(own), 'terminationDrainDuration'), variableOf(own, 'MINIMUM_DRAIN_DURATION')];
+  const longest = Math.max(longestIdleSeconds, ...configured.map((text = '') => (parseDurationMs(text) ?? 0) / 1000));
+  return {
+    DNS_PROXY_ADDR: `localhost:${ports.dns}`, // the pod's own agent already uses the usual port
+    EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
+    MINIMUM_DRAIN_DURATION: `${Math.ceil(Math.min(terminationGracePeriodSeconds, longest))}s`,
   };
 }
 
@@ -107,9 +142,10 @@ interface Proxies {
   readonly ports: BridgePorts;
 }
 
+/** CA_ADDR stays, as in the pod's own proxy. So if that CA is down, the move fails before it has ended a proxy that still has a certificate. */
 function variableFor(variable: Variable, { own, wanted, ports }: Proxies): Variable | undefined {
   const { name, value = '', valueFrom } = variable;
-  if (name === 'CA_ADDR') return { name, value: variableOf(wanted, name) ?? value };
+  if (Object.hasOwn(addedVariables, name)) return undefined;
   if (name === 'PROXY_CONFIG') return { name, value: configWith(value, variableOf(wanted, name) ?? '', ports) };
   const resource = valueFrom?.resourceFieldRef?.resource;
   if (resource === undefined) return variable;

@@ -1,13 +1,15 @@
 // The state of a proxy, from Envoy's admin port.
 import { detachText } from '../../std/detach.ts';
 import { type JsonValue, parseObject, valueAt } from '../../std/json.ts';
-import { checkReadiness, noLatches } from '../proxy/index.ts';
+import { checkReadiness, noLatches, parseStats } from '../proxy/index.ts';
 
 export interface EnvoyFacts {
   /** Whether it has its configuration and has started. */
   readonly isReady: boolean;
   /** Whether it accepts connections. */
   readonly isOpen: boolean;
+  /** Whether it has started although it has rejected its first clusters or listeners. It then gets connections that it cannot serve. */
+  readonly hasRejected: boolean;
 }
 
 const names = [
@@ -29,8 +31,13 @@ export function readEnvoy(text: string): EnvoyFacts {
     dnsTable: 'not-needed',
   } as const;
   const [{ ready }] = checkReadiness(noLatches, facts);
-  // Envoy does not report this counter before it has stopped a listener.
-  return { isReady: ready, isOpen: !/^listener_manager\.listener_stopped: [1-9]/m.test(text) };
+  // Envoy does not report a counter before it has counted something.
+  const { values } = parseStats(text);
+  const has = (name: string): boolean => (values.get(name) ?? 0) > 0;
+  const isRejected = (type: string): boolean => has(`${type}.update_rejected`) && !has(`${type}.update_success`);
+  const hasRejected =
+    has('listener_manager.workers_started') && ['cluster_manager.cds', 'listener_manager.lds'].some(isRejected);
+  return { isReady: ready, isOpen: !has('listener_manager.listener_stopped'), hasRejected };
 }
 
 /** The clusters of the application's traffic. Istio switches the statistics of listeners off, but not those of hosts. */

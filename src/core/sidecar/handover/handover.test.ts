@@ -30,7 +30,7 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
   assert.deepEqual([name, image, rest], ['fairway-proxy-1', 'proxyv2:1-26-0', { args: ['proxy', 'sidecar'] }]);
   assert.deepEqual(resolved(bridge, movedMetadata(old, destination).annotations), {
     [startVariable.name]: '}',
-    CA_ADDR: 'istiod-1-26-0:15012',
+    CA_ADDR: 'istiod-1-25-2:15012',
     PROXY_CONFIG: JSON.stringify({
       discoveryAddress: 'istiod-1-26-0:15012',
       proxyAdminPort: ports.admin,
@@ -40,6 +40,8 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
     ISTIO_CPU_LIMIT: '2',
     GOMEMLIMIT: String(2 ** 30),
     DNS_PROXY_ADDR: `localhost:${ports.dns}`,
+    EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
+    MINIMUM_DRAIN_DURATION: '30s',
   });
   assert.deepEqual(securityContext, { runAsUser: 1337, readOnlyRootFilesystem: false });
   assert.deepEqual(
@@ -47,6 +49,21 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
     ['istio-data', 'istio-data', 'istio-token'],
   );
 });
+
+for (const [graceSeconds, env, expected] of [
+  [10, [], '10s'],
+  [3600, [], '60s'],
+  [3600, [{ name: 'PROXY_CONFIG', value: '{"terminationDrainDuration":"90.5s"}' }], '91s'],
+  [100, [{ name: 'MINIMUM_DRAIN_DURATION', value: '2m' }], '100s'],
+] as const)
+  test(`with a grace period of ${graceSeconds} s and ${env[0]?.value ?? 'no drain time'}, a signalled bridge stays for ${expected}`, () => {
+    const spec = { containers: [{ name: 'istio-proxy', env }], terminationGracePeriodSeconds: graceSeconds };
+    const found = bridgeFor({ ...old, spec }, next).env?.filter(({ name }) => name === 'MINIMUM_DRAIN_DURATION');
+    assert.deepEqual(
+      found?.map(({ value }) => value),
+      [expected],
+    );
+  });
 
 test('a bridge does not share its sockets with a bridge that still runs', () => {
   const own = proxyOf(old) ?? assert.fail();
@@ -416,3 +433,16 @@ test('requests to one host do not hide a handshake with another, and a host that
     [0, 1, 0],
   );
 });
+
+for (const [what, image, periodSeconds, nowMs, isObstacle] of [
+  ['the same image and a liveness probe every 3 s', 'proxyv2:1-25-2', 3, 60_000, true],
+  ['the same image and a liveness probe every 10 s', 'proxyv2:1-25-2', 10, 60_000, false],
+  ['the same image after ten minutes', 'proxyv2:1-25-2', 3, 600_000, false],
+  ['another image', destination.image, 3, 60_000, false],
+] as const)
+  test(`the second restart of a proxy with ${what} ${isObstacle ? 'has to wait' : 'may begin'}`, () => {
+    const own = { name: 'istio-proxy', restartCount: 1, state: { running: { startedAt: '1970-01-01T00:00:00Z' } } };
+    const spec = { ...old.spec, containers: [{ name: 'app', livenessProbe: { periodSeconds } }] };
+    const pod = moved({ ...old, spec, status: { initContainerStatuses: [own] } }, { ...destination, image });
+    assert.equal(/within 15 seconds.*again in 9 minutes/.test(restartObstacle(pod, nowMs) ?? ''), isObstacle);
+  });

@@ -31,8 +31,9 @@ export {
   trafficQuery,
   withPendingRequests,
 } from './envoy-facts.ts';
+export { type HandoverFacts, type ProxyFacts, passingFailure } from './facts.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
-export { type Began, type HandoverFacts, nextStep, type ProxyFacts, type Step, stepKey } from './next-step.ts';
+export { type Began, nextStep, type Step, stepKey } from './next-step.ts';
 export {
   bridgeStatusOf,
   bridgesOf,
@@ -52,13 +53,18 @@ export {
 } from './pod.ts';
 export { type HandoverPolicy, usualPolicy } from './policy.ts';
 export {
+  forgottenService,
   isPublishing,
+  mayBeMoving,
+  needsPublishing,
   needsRenewal,
+  publishedAtKey,
   publishedFor,
   publishingPatch,
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';
+export { recoveryMs, replicaRefusal } from './readiness.ts';
 export {
   claimedMetadata,
   type Destination,
@@ -75,6 +81,7 @@ export {
   presentMetadata,
   recordKey,
   recordOf,
+  recoveringMetadata,
   unfinishedCallHint,
 } from './record.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';

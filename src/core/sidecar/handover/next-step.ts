@@ -6,41 +6,8 @@
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
+import type { HandoverFacts, ProxyFacts } from './facts.ts';
 import type { HandoverPolicy } from './policy.ts';
-
-export interface ProxyFacts {
-  /** The name of its container. */
-  readonly name: string;
-  /** Whether it has the destination's image and control plane, and was not drained before. */
-  readonly isNew: boolean;
-  /** Whether Envoy has started and had its configuration since. */
-  readonly isReady: boolean;
-  /** Whether Envoy is ready, also if the kubelet does not report that yet. Default: `isReady`. */
-  readonly isServing?: boolean;
-  /** How long it has been ready. */
-  readonly readyMs: number;
-  /** Whether Envoy accepts connections, or will when it has started. */
-  readonly isOpen: boolean;
-  /** Requests, and connections that are not HTTP; known when the proxy is closed. */
-  readonly active: number;
-  /** How long no request has begun; known when the proxy is closed. */
-  readonly quietMs: number;
-  /** Whether it may still have responses in its buffers; known when the proxy is closed. */
-  readonly isSending?: boolean;
-  /** How long Envoy has not answered; undefined if it answers. The other facts are from its last answer. */
-  readonly silentMs?: number | undefined;
-  /** Why its container does not run; undefined while it starts or runs. */
-  readonly problem?: string | undefined;
-}
-
-export interface HandoverFacts {
-  /** The proxy that the injector added. */
-  readonly own: ProxyFacts;
-  /** The bridges that have not ended. */
-  readonly bridges: readonly ProxyFacts[];
-  /** Why a bridge of this call ended by itself; undefined if none did. */
-  readonly failure?: string | undefined;
-}
 
 export type Step =
   | { readonly kind: 'start-bridge' }
@@ -49,15 +16,15 @@ export type Step =
   /** It restarts with the image and the control plane that it had before. */
   | { readonly kind: 'recover' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
-  /** `isForConnections`: that can take many minutes. */
-  | { readonly kind: 'wait'; readonly until: string; readonly isForConnections?: true }
+  /** `isLong`: that can take many minutes, in which new connections already reach the new proxy. */
+  | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }
   /** The pod has one proxy, and it is new. */
   | { readonly kind: 'done' }
   /** The bridge serves the pod until the pod is replaced or another call continues. */
   | { readonly kind: 'stays'; readonly because: string }
   /** The pod's own proxy serves as before. */
   | { readonly kind: 'failed'; readonly because: string }
-  /** The pod's own proxy does not start, so other pods must not follow. */
+  /** The pod or its own proxy does not get ready, so other pods must not follow. */
   | { readonly kind: 'stopped'; readonly because: string };
 
 /** When each step of this call began (see `stepKey`), and `call`: when the call itself began. */
@@ -77,20 +44,35 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const isProven = isRetiring || bridges.length === 0 || own.readyMs >= clock.policy.settleMs;
     if (!isProven) return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
-    return retireAll(bridges, clock) ?? { kind: 'done' };
+    return awaitPod(facts, clock) ?? retireAll(bridges, clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
   if (bridge === undefined && failure === undefined && !clock.began.has('start-bridge'))
     return { kind: 'start-bridge' };
   if (bridge === undefined) return giveUp(facts, clock);
-  if (!bridge.isReady) {
-    // A problem can end, because the kubelet tries again to pull an image.
-    if (isWithin('start-bridge', clock.policy.startMs, clock)) return { kind: 'wait', until: 'the new proxy is ready' };
-    return giveUp({ ...facts, failure: bridge.problem ?? 'the new proxy did not get ready' }, clock);
-  }
+  if (!bridge.isReady) return awaitBridge(facts, bridge, clock);
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
   return handOver(facts, bridge, clock);
+}
+
+const notReady =
+  "the new proxy did not get ready; it needs its control plane, and the pod's first one for its certificate";
+
+/** A problem can end, because the kubelet tries again to pull an image. But a bridge that has rejected its configuration loses connections. */
+function awaitBridge(facts: HandoverFacts, { hasRejected, problem }: ProxyFacts, clock: Clock): Step {
+  if (hasRejected !== true && isWithin('start-bridge', clock.policy.startMs, clock))
+    return { kind: 'wait', until: 'the new proxy is ready' };
+  return giveUp({ ...facts, failure: facts.failure ?? problem ?? notReady }, clock);
+}
+
+/** The application's readiness probe can fail while the pod's own proxy restarts, or because its calls do not work with the new proxy. */
+function awaitPod(facts: HandoverFacts, clock: Clock): Step | undefined {
+  if (facts.readiness === undefined) return undefined;
+  if (facts.readiness === 'missing') return { kind: 'wait', until: 'the pod is ready again' };
+  if (!facts.own.isNew) return giveUp(facts, clock);
+  // Only the call that has restarted the proxy knows what the pod had before.
+  return clock.began.has('restart') ? { kind: 'recover' } : { kind: 'stopped', because: reasonOf(facts, clock) };
 }
 
 function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step {
@@ -101,7 +83,8 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
       : giveUp({ ...facts, failure: 'the new proxy does not answer' }, clock);
   const { own, bridges } = facts;
   const others = bridges.filter((each) => each !== bridge);
-  return awaitProof(own, bridge, clock) ?? retire(own, clock) ?? retireAll(others, clock) ?? { kind: 'restart' };
+  const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
+  return waiting ?? retire(own, clock) ?? retireAll(others, clock) ?? { kind: 'restart' };
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */
@@ -126,7 +109,10 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
   if (isWithin('recover', clock.policy.startMs, clock))
     return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;
-  return { kind: 'stopped', because: `${because}${own.problem ? ` (${own.problem})` : ''}: replace the pod` };
+  return {
+    kind: 'stopped',
+    because: `${because}${own.problem ? ` (${own.problem})` : ''}. If that lasts, replace the pod`,
+  };
 }
 
 function reasonOf({ bridges, failure }: HandoverFacts, { began }: Clock): string {
@@ -139,7 +125,7 @@ function reasonOf({ bridges, failure }: HandoverFacts, { began }: Clock): string
 /** Ends the bridges that serve requests. */
 function endServing(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
   return retireAll(
-    bridges.filter(({ isReady, problem }) => isReady && problem === undefined),
+    bridges.filter(({ isReady, isServing = isReady, problem }) => isServing && problem === undefined),
     clock,
   );
 }
@@ -179,11 +165,11 @@ function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
   if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
   if (!isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
-  if (active > 0) return { kind: 'wait', until: `the last connections have ended (${active})`, isForConnections: true };
+  if (active > 0) return { kind: 'wait', until: `the last connections have ended (${active})`, isLong: true };
   if (!isSending) return undefined;
   // A proxy with idle connections needs up to `drainMs` to show that it sends nothing.
   const isLong = !isWithin(`close ${name}`, 2 * policy.drainMs, clock);
-  return { kind: 'wait', until: 'clients have their last responses', ...(isLong ? { isForConnections: true } : {}) };
+  return { kind: 'wait', until: 'clients have their last responses', ...(isLong ? { isLong } : {}) };
 }
 
 /** Whether less than `ms` have passed since a step. The steps of an earlier call count from the start of this one. */

@@ -69,6 +69,7 @@ export interface Container {
   readonly restartPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
+  readonly readinessProbe?: { readonly periodSeconds?: number; readonly successThreshold?: number };
   readonly livenessProbe?: {
     readonly exec?: object;
     readonly failureThreshold?: number;

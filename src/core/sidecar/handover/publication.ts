@@ -1,6 +1,8 @@
 // A Service that publishes a pod which is not ready also publishes the new pods of a roll-out, before they can serve. So a policy delays their
 // creation, which the ReplicaSet controller retries. The delay needs no process to end it: it expires, and it ends when the published pod is deleted.
+import type { Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
+import { hasRunningBridge, isDeleted, isPodReady, type Pod } from './pod.ts';
 import { publishedForKey, type Service } from './restart.ts';
 
 /** Label of a Service that publishes a pod: the time in seconds since 1970. Kubernetes copies it to the Service's EndpointSlices. */
@@ -91,4 +93,26 @@ export function publishedFor({ metadata }: Service): string | undefined {
 /** @param pod undefined: any pod */
 export function isPublishing(service: Service, pod: string | undefined): boolean {
   return pod === undefined ? publishedFor(service) !== undefined : publishedFor(service) === pod;
+}
+
+/** Whether a pod whose move has ended would get no requests without its publication, although a bridge serves it. */
+export function needsPublishing(pod: Pod): boolean {
+  return !isDeleted(pod) && !isPodReady(pod) && hasRunningBridge(pod);
+}
+
+/** Whether another call may still need the publication of the pod. */
+export function mayBeMoving(pod: Pod): boolean {
+  return !isDeleted(pod) && (!isPodReady(pod) || hasRunningBridge(pod));
+}
+
+/** A running move has restored a Service before this time. */
+const forgottenSeconds = 600;
+
+/** A warning if a move has changed the Service long ago, and not restored it. `path` names the Service. */
+export function forgottenService({ metadata }: Service, path: string, nowMs: number): readonly Problem[] {
+  if (!(nowMs / 1000 - Number(metadata.labels?.[publishedAtKey]) > forgottenSeconds)) return [];
+  const message =
+    'a move has set publishNotReadyAddresses and not restored it, so new pods get requests before they are ready';
+  const hint = 'run `fairway move` in this namespace; it restores the Service when the moved pod is ready or gone';
+  return [{ code: 'service-published', severity: 'warning', path, message, hint }];
 }

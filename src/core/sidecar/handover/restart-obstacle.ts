@@ -1,22 +1,32 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { type Container, type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf, variableOf } from './pod.ts';
+import { type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf, variableOf } from './pod.ts';
 import { recordOf } from './record.ts';
 
 /** The kubelet waits longer before each restart within this time. */
 const backOffMs = 10 * 60_000;
+const firstBackOffSeconds = 10;
 
 /** Why the pod's own proxy must not restart, so that the bridge has to stay; undefined if it may. */
 export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
   const lasting = lastingObstacle(pod, recordOf(pod)?.image);
   if (lasting !== undefined) return lasting;
-  const leftMs = Math.min(secondLastRestartMs(pod), nowMs) + backOffMs - nowMs;
   // A pod whose proxy is in a crash loop is not ready anyway, so a delay does no harm.
-  if (leftMs > 0 && proxyStatusOf(pod)?.state?.waiting === undefined) {
-    const minutes = Math.ceil(leftMs / 60_000);
-    return `the kubelet would delay the third restart of the proxy within 10 minutes; run the command again in ${minutes} minutes`;
-  }
-  return undefined;
+  if (proxyStatusOf(pod)?.state?.waiting !== undefined) return undefined;
+  const again = (restartMs: number, because: string): string | undefined => {
+    const minutes = Math.ceil((Math.min(restartMs, nowMs) + backOffMs - nowMs) / 60_000);
+    return minutes > 0 ? `${because}; run the command again in ${minutes} minutes` : undefined;
+  };
+  const third = again(
+    secondLastRestartMs(pod),
+    'the kubelet would delay the third restart of the proxy within 10 minutes',
+  );
+  const strict = strictProbe(pod, restartSeconds + firstBackOffSeconds);
+  if (third !== undefined || strict === undefined) return third;
+  return again(
+    sameImageRestartMs(pod),
+    `the kubelet would delay the second restart of the proxy with one image, and ${strict}`,
+  );
 }
 
 /** An obstacle to a restart with this image that lasts as long as the pod, and is known before the move. */
@@ -24,9 +34,8 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
   const { restartPolicy = 'Always' } = pod.spec;
   if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === image)
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
-  const strict = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find(hasStrictProbe);
-  if (strict !== undefined)
-    return `the liveness probe of ${strict.name} passes through the proxy and can fail within ${restartSeconds} seconds, so the application could restart too`;
+  const strict = strictProbe(pod, restartSeconds);
+  if (strict !== undefined) return strict;
   if (variableOf(proxyOf(pod), 'ISTIO_META_DNS_CAPTURE') === 'true')
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
   return undefined;
@@ -36,9 +45,23 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
 const restartSeconds = 5;
 
 /** The first of the failed probes can come at once. An `exec` probe runs in the container, and does not pass through the proxy. */
-function hasStrictProbe({ name, livenessProbe }: Container): boolean {
-  const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
-  return name !== proxyName && exec === undefined && (failureThreshold - 1) * periodSeconds < restartSeconds;
+function strictProbe({ spec }: Pod, seconds: number): string | undefined {
+  const strict = [...spec.containers, ...(spec.initContainers ?? [])].find(({ name, livenessProbe }) => {
+    const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
+    const isProxied = livenessProbe !== undefined && exec === undefined && name !== proxyName;
+    return isProxied && (failureThreshold - 1) * periodSeconds < seconds;
+  });
+  return (
+    strict &&
+    `the liveness probe of ${strict.name} passes through the proxy and can fail within ${seconds} seconds, so the application could restart too`
+  );
+}
+
+/** The kubelet has one back-off for each image of a container (`GetBackoffKey`), so only a restart that keeps the image continues the last one. */
+function sameImageRestartMs(pod: Pod): number {
+  const { restartCount = 0, state } = proxyStatusOf(pod) ?? {};
+  const isSame = restartCount > 0 && recordOf(pod)?.image === proxyOf(pod)?.image;
+  return parseTimestamp(isSame ? state?.running?.startedAt : undefined) ?? Number.NEGATIVE_INFINITY;
 }
 
 /** Reads the kubelet's status, because the record of a move lacks crashes and is deleted when the pod goes back. */

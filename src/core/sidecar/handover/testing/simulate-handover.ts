@@ -1,5 +1,6 @@
 // Runs handovers in virtual time on a simulated pod, which starts, drains and ends proxies as the kubelet and Envoy do.
-import { nextStep, type ProxyFacts, type Step, stepKey } from '../next-step.ts';
+import type { ProxyFacts } from '../facts.ts';
+import { nextStep, type Step, stepKey } from '../next-step.ts';
 import type { HandoverPolicy } from '../policy.ts';
 
 export interface Pod {

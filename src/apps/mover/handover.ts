@@ -1,0 +1,179 @@
+// Observes a pod that moves, and performs the next step of its handover.
+import {
+  bridgeFor,
+  bridgeStatusOf,
+  drainedMetadata,
+  endOfBridge,
+  finishedMetadata,
+  isOriginal,
+  isPodReady,
+  type Metadata,
+  movedMetadata,
+  nextStep,
+  type Pod,
+  passingFailure,
+  presentMetadata,
+  proxyName,
+  proxyOf,
+  recordOf,
+  recoveringMetadata,
+  restartedMetadata,
+  type Step,
+  stepKey,
+} from '../../core/sidecar/handover/index.ts';
+import { Claim } from './claim.ts';
+import type { MoveContext, Outcome, PodMove } from './move-context.ts';
+import { adminPortOf, Observer } from './observe.ts';
+import { PodClient } from './pod-client.ts';
+import { endProxy, restartProxy } from './proxy-requests.ts';
+import { Readiness } from './readiness.ts';
+
+const pollMs = 500;
+
+export class Handover {
+  readonly #context: MoveContext;
+  readonly #move: PodMove;
+  readonly #pod: PodClient;
+  readonly #claim: Claim;
+  readonly #observer: Observer;
+  readonly #readiness: Readiness;
+  readonly #began = new Map<string, number>();
+  /** The last bridge that this call has started. */
+  #started: string | undefined;
+  #failed: string | undefined;
+  /** The pod's metadata and the image of its own proxy before this call changed them. */
+  #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
+
+  constructor(context: MoveContext, move: PodMove) {
+    this.#context = context;
+    this.#move = move;
+    this.#pod = new PodClient(context, move);
+    this.#claim = new Claim(this.#pod);
+    this.#observer = new Observer((...request) => this.#pod.request(...request), move.destination, context.nowMs);
+    this.#readiness = new Readiness(context);
+    this.#began.set('call', context.nowMs());
+  }
+
+  /** One observation and one step. Returns the outcome at the end. */
+  async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
+    const { gate } = this.#context;
+    const pod = await this.#pod.read();
+    if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return { kind: 'gone' };
+    this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
+    if (this.#claim.isLost(pod)) {
+      gate.disown(this.#move.name);
+      return { kind: 'taken-over' };
+    }
+    if (!(await this.#claim.take(pod))) return await this.#decide(pod, onStep);
+    if (recordOf(pod)?.call === undefined) return undefined;
+    // The last request of the earlier call may be on its way.
+    await pause(this.#context);
+    await gate.restoreAll(this.#move.name);
+    return undefined;
+  }
+
+  async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
+    const { gate, policy, proven, nowMs } = this.#context;
+    const { own, bridges } = await this.#observer.observe(pod);
+    // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
+    const effective = bridges.filter(({ name, problem }) => problem === undefined || name === this.#started);
+    const seen = { own, bridges: effective, readiness: this.#readiness.observe(pod, own.isReady) };
+    this.#failed ??= passingFailure(seen);
+    const facts = { ...seen, failure: this.#failed ?? this.#failure(pod) };
+    const clock = { began: this.#began, policy: proven.policyFor(pod, this.#move.destination, policy), nowMs: nowMs() };
+    const step = nextStep(facts, clock);
+    onStep(step);
+    if (step.kind === 'failed') {
+      proven.delete(this.#move.destination);
+      await this.#undo(pod);
+    }
+    const hasSettled = own.isNew && own.readyMs >= clock.policy.settleMs && isPodReady(pod);
+    if (hasSettled) await gate.leave(this.#move.name);
+    if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#finish(pod) };
+    return 'because' in step ? step : await this.#perform(step, pod, onStep);
+  }
+
+  async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
+    if (step.kind === 'wait') return await pause(this.#context);
+    if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
+    const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod) : undefined;
+    if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
+    if (permission?.kind === 'blocked') return { kind: 'stopped', because: permission.because };
+    const until = permission?.kind === 'later' ? permission.until : this.#context.starts.begin(step, pod);
+    if (until !== undefined) {
+      onStep({ ...permission, kind: 'wait', until });
+      return await pause(this.#context);
+    }
+    await this.#claim.confirm(pod);
+    await this.#act(step, pod);
+    this.#began.set(stepKey(step), this.#context.nowMs());
+    return undefined;
+  }
+
+  async #act(step: Step, pod: Pod): Promise<void> {
+    switch (step.kind) {
+      case 'start-bridge':
+        return await this.#startBridge(pod);
+      case 'restart':
+        return await restartProxy(this.#pod, pod, {
+          image: this.#move.destination.image,
+          metadata: this.#claim.guard(restartedMetadata(pod, this.#context.nowMs())),
+        });
+      case 'recover':
+        return await this.#recover(pod);
+      case 'drain':
+      case 'close': {
+        if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
+        const query = step.kind === 'drain' ? '?graceful&skip_exit' : '';
+        return void (await this.#pod.request('POST', adminPortOf(step.proxy), `/drain_listeners${query}`));
+      }
+      case 'end':
+        return await endProxy(this.#pod, pod, step.proxy);
+      default:
+    }
+  }
+
+  /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
+  async #startBridge(pod: Pod): Promise<void> {
+    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id));
+    const bridge = bridgeFor(pod, this.#move.injected);
+    await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
+    this.#started = bridge.name;
+  }
+
+  /** Nothing serves the pod, so this waits for no other pod of its Services. */
+  async #recover(pod: Pod): Promise<void> {
+    const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
+    const recovering = recoveringMetadata(pod, metadata, this.#claim.id);
+    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recovering) });
+  }
+
+  /** Why the bridge of this call has ended although nothing ended it. */
+  #failure(pod: Pod): string | undefined {
+    if (this.#started === undefined || this.#began.has(`end ${this.#started}`)) return undefined;
+    return endOfBridge(pod, this.#started);
+  }
+
+  /** The pod's own proxy serves, so only the bridge and the metadata have to go. */
+  async #undo(pod: Pod): Promise<void> {
+    if (this.#before !== undefined) await this.#release(pod, this.#before.metadata);
+    const bridge = bridgeStatusOf(pod, this.#started ?? '');
+    if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
+  }
+
+  /** Returns whether the pod can go back. */
+  async #finish(pod: Pod): Promise<boolean> {
+    const metadata = finishedMetadata(pod, this.#move.destination);
+    if (metadata !== undefined) await this.#release(pod, metadata);
+    return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
+  }
+
+  async #release(pod: Pod, metadata: Metadata): Promise<void> {
+    await this.#claim.confirm(pod);
+    await this.#pod.patch({ metadata: this.#claim.release(metadata) });
+  }
+}
+
+export async function pause({ sleep }: MoveContext): Promise<undefined> {
+  await sleep(pollMs);
+}

@@ -1,0 +1,44 @@
+// Watches whether pods stay ready with their new proxy.
+import {
+  type HandoverFacts,
+  isPodReady,
+  type Pod,
+  type Refusal,
+  recoveryMs,
+  replicaRefusal,
+} from '../../core/sidecar/handover/index.ts';
+import { controllerKey, revisionKey, revisionName } from '../../core/workload/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { leanPod } from './lean-objects.ts';
+import { listAt } from './list-at.ts';
+import type { MoveContext, PodMove } from './move-context.ts';
+
+/** The readiness of one pod during its move. */
+export class Readiness {
+  readonly #context: MoveContext;
+  #wasReady: boolean | undefined;
+  #missingSinceMs: number | undefined;
+
+  constructor(context: MoveContext) {
+    this.#context = context;
+  }
+
+  observe(pod: Pod, isOwnReady: boolean): HandoverFacts['readiness'] {
+    const { gate, nowMs, policy } = this.#context;
+    // An interrupted call has published only a pod that was ready.
+    this.#wasReady ??= isPodReady(pod) || gate.publishes(pod.metadata.name);
+    const isMissing = this.#wasReady && isOwnReady && !isPodReady(pod);
+    this.#missingSinceMs = isMissing ? (this.#missingSinceMs ?? nowMs()) : undefined;
+    if (this.#missingSinceMs === undefined) return undefined;
+    return nowMs() - this.#missingSinceMs < policy.startMs + recoveryMs(pod) ? 'missing' : 'lost';
+  }
+}
+
+/** Why a pod must not follow the other replicas of its workload. Nothing stops the way back. */
+export async function readReplicaRefusal(cluster: Cluster, pod: Pod, move: PodMove): Promise<Refusal | undefined> {
+  if (move.isRescue === true || controllerKey(pod.metadata) === undefined) return undefined;
+  const { revision } = move.destination;
+  const selector = encodeURIComponent(`${revisionKey}=${revisionName(revision)}`);
+  const path = `/api/v1/namespaces/${move.namespace}/pods?labelSelector=${selector}`;
+  return replicaRefusal(pod, revision, await listAt(cluster, path, leanPod));
+}

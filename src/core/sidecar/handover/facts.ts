@@ -1,0 +1,49 @@
+// What is observed in a pod during a handover. The next step follows from it.
+
+export interface ProxyFacts {
+  /** The name of its container. */
+  readonly name: string;
+  /** Whether it has the destination's image and control plane, and was not drained before. */
+  readonly isNew: boolean;
+  /** Whether Envoy has started and had its configuration since. */
+  readonly isReady: boolean;
+  /** Whether Envoy gets connections, also if it is not reported as ready. Default: `isReady`. */
+  readonly isServing?: boolean;
+  /** Whether Envoy has started without the configuration that it has rejected. */
+  readonly hasRejected?: boolean;
+  /** How long it has been ready. */
+  readonly readyMs: number;
+  /** Whether Envoy accepts connections, or will when it has started. */
+  readonly isOpen: boolean;
+  /** Requests, and connections that are not HTTP; known when the proxy is closed. */
+  readonly active: number;
+  /** How long no request has begun; known when the proxy is closed. */
+  readonly quietMs: number;
+  /** Whether it may still have responses in its buffers; known when the proxy is closed. */
+  readonly isSending?: boolean;
+  /** How long Envoy has not answered; undefined if it answers. The other facts are from its last answer. */
+  readonly silentMs?: number | undefined;
+  /** Why its container does not run; undefined while it starts or runs. */
+  readonly problem?: string | undefined;
+}
+
+export interface HandoverFacts {
+  /** The proxy that the injector added. */
+  readonly own: ProxyFacts;
+  /** The bridges that have not ended. */
+  readonly bridges: readonly ProxyFacts[];
+  /** Why the new proxy has failed in this call, for example because its bridge ended; undefined if it has not. */
+  readonly failure?: string | undefined;
+  /** Set if the pod was ready before the move and is not now, although its own proxy is. `lost`: it has had enough time. */
+  readonly readiness?: 'missing' | 'lost' | undefined;
+}
+
+/** A failure that later facts do not show, because the handover removes its cause. The caller has to remember it. */
+export function passingFailure({ bridges, readiness }: HandoverFacts): string | undefined {
+  if (readiness === 'lost') return 'the pod was not ready with the new proxy';
+  const name = bridges.find(({ isNew, isOpen, hasRejected }) => isNew && isOpen && hasRejected)?.name;
+  return (
+    name &&
+    `the new Envoy rejected its configuration, and may have lost some connections; the log of the container ${name} says why`
+  );
+}

@@ -1,0 +1,33 @@
+// A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
+import { controllerKey } from '../../workload/index.ts';
+import type { Refusal } from './memory.ts';
+import { isOver, isPodReady, type Pod } from './pod.ts';
+import { recordOf } from './record.ts';
+
+/** A pod that never gets ready occupies a place of the mover. */
+const longestRecoveryMs = 600_000;
+
+/** How long the readiness probes of a pod need to pass again after they have failed. */
+export function recoveryMs({ spec }: Pod): number {
+  const longestMs = [...spec.containers, ...(spec.initContainers ?? [])].reduce((most, { readinessProbe }) => {
+    const { periodSeconds = 10, successThreshold = 1 } = readinessProbe ?? {};
+    return Math.max(most, periodSeconds * successThreshold * 1000);
+  }, 0);
+  return Math.min(longestMs, longestRecoveryMs);
+}
+
+/** Usual probes need half a minute to fail, which is longer than a move. So the next pod looks at the replicas that have moved before. */
+export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[]): Refusal | undefined {
+  const owner = controllerKey(pod.metadata);
+  const unready = pods.find((each) => {
+    if (owner === undefined || controllerKey(each.metadata) !== owner || isPodReady(each) || isOver(each)) return false;
+    const record = recordOf(each);
+    return record?.revision === revision && record.call === undefined && each.metadata.name !== pod.metadata.name;
+  });
+  return (
+    unready && {
+      because: `${unready.metadata.name} has moved to ${revision} and is not ready`,
+      hint: 'find the cause with `kubectl describe pod`; if it is the new revision, go back',
+    }
+  );
+}
