@@ -135,3 +135,15 @@ for (const step of ['restart', 'recover'])
     const kindAt = (nowMs: number) => nextStep(pod, { began, policy: usualPolicy, nowMs }).kind;
     assert.deepEqual([kindAt(usualPolicy.endMs - 1), kindAt(usualPolicy.endMs)], ['wait', 'end']);
   });
+
+for (const [active, nowMs, expected] of [
+  [0, 10_000, 'end'],
+  [1, 10_000, 'wait'],
+  [1, 30_000, 'end'],
+] as const)
+  test(`${nowMs} ms after its restart began, an old proxy in a hook with ${active} requests: ${expected}`, () => {
+    const own = { ...podWithOldProxy().own, isOpen: false, active };
+    const bridges = [{ ...own, name: 'fairway-proxy-1', isNew: true, isOpen: true }];
+    const began = new Map([['restart', 0]]);
+    assert.equal(nextStep({ own, bridges }, { began, policy: usualPolicy, nowMs }).kind, expected);
+  });

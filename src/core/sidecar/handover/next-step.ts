@@ -141,9 +141,10 @@ function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
   return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 
-/** Ends the old container of the pod's own proxy, which is closed, if a step has not ended it. */
-function endClosed({ name, isOpen }: ProxyFacts, step: 'restart' | 'recover', clock: Clock): Step | undefined {
-  const isLate = !isOpen && !isWithin(step, clock.policy.endMs, clock);
+/** Ends the old container of the pod's own proxy, which is closed, if a step has not ended it. Its idle connections can still bring requests. */
+function endClosed({ name, isOpen, active }: ProxyFacts, step: 'restart' | 'recover', clock: Clock): Step | undefined {
+  const { endMs, graceMs } = clock.policy;
+  const isLate = !isOpen && !isWithin(step, active > 0 ? graceMs : endMs, clock);
   return isLate && !clock.began.has(`end ${name}`) ? { kind: 'end', proxy: name } : undefined;
 }
 

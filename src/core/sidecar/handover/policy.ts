@@ -5,7 +5,7 @@ export interface HandoverPolicy {
   readonly startMs: number;
   /** How much longer that may take for the pod's own proxy, because the kubelet first waits until the old container ends. */
   readonly graceMs: number;
-  /** After this time the old container, which has nothing more to do, is asked to end at once. */
+  /** After this time the old container is asked to end at once, if it has no request. Otherwise that happens after `graceMs`. */
   readonly endMs: number;
   /** How long a new proxy must have been ready before the old one closes its ports. */
   readonly proofMs: number;
