@@ -99,7 +99,8 @@ export class Handover {
     const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod) : undefined;
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
     if (permission?.kind === 'blocked') return { kind: 'stopped', because: permission.because };
-    const until = permission?.kind === 'later' ? permission.until : this.#context.starts.begin(step, pod);
+    const start = { ...this.#move, nowMs: this.#context.nowMs() };
+    const until = permission?.kind === 'later' ? permission.until : this.#context.starts.begin(step, pod, start);
     if (until !== undefined) {
       onStep({ ...permission, kind: 'wait', until });
       return await pause(this.#context);

@@ -11,7 +11,10 @@ test('two proxies of a node start at the same time, and the next one when one of
     kind: 'start-bridge' | 'restart' | 'drain' = 'start-bridge',
   ): boolean => {
     const step: Step = kind === 'drain' ? { kind, proxy: 'istio-proxy' } : { kind };
-    return limit.begin(step, { metadata: { name }, spec: { containers: [], nodeName } }) !== undefined;
+    return (
+      limit.begin(step, { metadata: { name }, spec: { containers: [], nodeName } }, { namespace: 'shop', nowMs: 0 }) !==
+      undefined
+    );
   };
   assert.deepEqual([waits('a', 'one'), waits('b', 'one', 'restart'), waits('c', 'one')], [false, false, true]);
   assert.equal(waits('d', 'two'), false);
@@ -20,3 +23,16 @@ test('two proxies of a node start at the same time, and the next one when one of
   limit.end('a');
   assert.equal(waits('b', 'one', 'restart'), false);
 });
+
+for (const [what, start, expected] of [
+  ['an upgrade of another namespace', { namespace: 'other', nowMs: 1000 }, true],
+  ['a hold of the same namespace', { namespace: 'shop', isRescue: true, nowMs: 1000 }, true],
+  ['a hold of another namespace', { namespace: 'other', isRescue: true, nowMs: 1000 }, false],
+  ['an upgrade after 20 seconds', { namespace: 'other', nowMs: 20_000 }, false],
+] as const)
+  test(`beside two proxies that do not get ready, ${what} ${expected ? 'waits' : 'begins'}`, () => {
+    const limit = new StartLimit();
+    const podNamed = (name: string) => ({ metadata: { name }, spec: { containers: [] } });
+    for (const name of ['a', 'b']) limit.begin({ kind: 'restart' }, podNamed(name), { namespace: 'shop', nowMs: 0 });
+    assert.equal(limit.begin({ kind: 'start-bridge' }, podNamed('c'), start) !== undefined, expected);
+  });

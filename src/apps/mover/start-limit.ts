@@ -3,18 +3,32 @@
 import type { Pod, Step } from '../../core/sidecar/handover/index.ts';
 
 const startsPerNode = 2;
+/** A proxy that is not ready after this time waits for something else than the CPU. */
+const startMs = 20_000;
+
+interface Start {
+  readonly namespace: string;
+  readonly isRescue?: boolean;
+  readonly nowMs: number;
+}
 
 export class StartLimit {
-  /** The nodes of the starting proxies, by the uid of their pod. */
-  readonly #starting = new Map<string, string>();
+  /** The starting proxies, by the uid of their pod. */
+  readonly #starting = new Map<string, Start & { readonly nodeName: string }>();
 
   /** Call it before each step of a pod that is not `wait`. Returns what the step has to wait for; undefined if it may begin. */
-  begin({ kind }: Step, { metadata: { name, uid = name }, spec: { nodeName = '' } }: Pod): string | undefined {
+  begin({ kind }: Step, pod: Pod, { namespace, isRescue, nowMs }: Start): string | undefined {
+    const [uid, nodeName] = [pod.metadata.uid ?? pod.metadata.name, pod.spec.nodeName ?? ''];
     this.end(uid); // a handover waits until the proxy that it has started is ready
     if (kind !== 'start-bridge' && kind !== 'restart') return undefined;
-    const others = [...this.#starting.values()].filter((node) => node === nodeName);
-    if (others.length >= startsPerNode) return 'other proxies of the node have started';
-    this.#starting.set(uid, nodeName);
+    const others = [...this.#starting.values()].filter(
+      (each) => each.nodeName === nodeName && nowMs - each.nowMs < startMs,
+    );
+    // The pods of one team must not delay the way back of another.
+    const hasPriority = isRescue === true && others.every((each) => each.namespace !== namespace);
+    if (others.length >= (hasPriority ? 2 * startsPerNode : startsPerNode))
+      return 'other proxies of the node have started';
+    this.#starting.set(uid, { nodeName, namespace, nowMs });
     return undefined;
   }
 

@@ -12,7 +12,9 @@ import { PodMover } from './pod-mover.ts';
 async function stoppedUpgrade() {
   const pod = new SimulatedPod({ active: 1 });
   const context = pod.context();
+  const rights = { mayPatch: true };
   const send = async (request: ClusterRequest) => {
+    if (request.method === 'PATCH' && !rights.mayPatch) return { status: 403, body: { message: 'denied' } };
     if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
     const revision = (request.body as Partial<Pod>).metadata?.labels?.[revisionKey] ?? 'old';
     return { status: 200, body: injectedPod(revision === 'missing' ? 'old' : revision) };
@@ -35,7 +37,7 @@ async function stoppedUpgrade() {
   const upgrade = move({ to: 'new', reason: 'upgrade' }, () => stop.abort(new Error('stopped')), stop.signal);
   await assert.rejects(upgrade, /stopped/);
   assert.ok(context.nowMs() < 60_000);
-  return { pod, move };
+  return { pod, move, rights };
 }
 
 const never = new AbortController().signal;
@@ -51,3 +53,9 @@ for (const [what, changes, expected] of [
     const { kind } = await move({ reason: 'interrupted', ...changes });
     assert.deepEqual([kind, recordOf(pod)?.revision, pod.open], ['moved', expected, [15000]]);
   });
+
+test('a move that cannot continue because the mover has lost its rights is reported as failed', async () => {
+  const { move, rights } = await stoppedUpgrade();
+  rights.mayPatch = false;
+  assert.match(JSON.stringify(await move({ reason: 'interrupted', to: 'new' })), /"failed".*denied/);
+});

@@ -15,6 +15,7 @@ import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../cor
 import type { MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
 import { PodClient } from '../pod-client.ts';
+import { withWayOut } from '../prepare.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { replacePod } from '../replace-pod.ts';
 import { RestartGate } from '../restart-gate.ts';
@@ -44,6 +45,15 @@ export class PodMover {
 
   /** @throws if the cluster does not answer or the signal aborts; another call continues */
   async move(move: Move, options: MoveOptions): Promise<MoveResult> {
+    return await this.#move(move, options).catch((error: unknown) => {
+      if (!(error instanceof UsageError)) throw error;
+      const [way = 'in-place'] = options.ways;
+      // The status shows no refusal of a pod that is in the middle of its move.
+      return move.reason === 'interrupted' ? failed(way, error.message) : refused(way, withWayOut(error.message));
+    });
+  }
+
+  async #move(move: Move, options: MoveOptions): Promise<MoveResult> {
     const { ways } = options;
     const { namespace, to } = move;
     const client = new PodClient(this.#context, { namespace, ...move.pod });
