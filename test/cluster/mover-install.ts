@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { meshPath, meshStatus, newMesh } from '../../src/core/progress/index.ts';
 import { lateUpgrade } from '../../src/core/progress/testing/late-upgrade.ts';
-import { commandBlocks, file, run, runLines, work } from './follow-page.ts';
+import { commandBlocks, file, run, runLines } from './follow-page.ts';
 import { objectsIn, withHelm } from './helm.ts';
 import { apply, kubeconfigOf, kubectl, until } from './kube.ts';
 
@@ -101,12 +101,15 @@ async function checkReplacing(): Promise<void> {
 async function runMover(t: TestContext): Promise<void> {
   // With such a label, `fairway status` reads more than the mover may.
   kubectl(['label', 'namespace', 'shop', 'istio.io/rev=1-26-0']);
+  const config = (rollouts: string) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'fairway-config', namespace: 'fairway-system' },
+    data: { 'rollouts.yml': rollouts },
+  });
+  apply(config('production: {1-26-0: 100}'));
   const args = kubectl(['-n', 'fairway-system', 'get', 'deployment/fairway-mover', '-o', 'jsonpath={..args[*]}']);
-  const local = [
-    `--config=${work}`,
-    '--metrics-port=0',
-    `--kubeconfig=${kubeconfigOf('fairway-system', 'fairway-mover')}`,
-  ];
+  const local = ['--metrics-port=0', `--kubeconfig=${kubeconfigOf('fairway-system', 'fairway-mover')}`];
   const child = spawn(file('bin', 'fairway'), [...args.split(' '), ...local]);
   t.after(() => child.kill('SIGKILL'));
   let log = '';
@@ -114,6 +117,8 @@ async function runMover(t: TestContext): Promise<void> {
   const failure = /"level":[45]0|error/;
   await until('the status', () => failure.test(log) || kubectl(['get', 'mesh']).includes('finished'), 500);
   assert.doesNotMatch(log, failure);
+  apply(config('production: {1-26-0: 90}'));
+  await until('the mover has the edit', () => log.includes('cannot read the rules'));
   await runLines(commandBlocks('../reference/mesh.md').flat());
   await runLines(remove);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterResponse } from '../../ports/cluster.ts';
-import { configMapFiles } from './config-map.ts';
+import { configMapFiles } from '../shared/config-map.ts';
 import { fakeCluster } from './testing/fake-cluster.ts';
 
 const rules = (revision: string) => ({ data: { 'rollouts.yml': `production: {${revision}: 100}\n` } });

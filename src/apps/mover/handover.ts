@@ -18,6 +18,7 @@ import {
   recordOf,
   recoveringMetadata,
   restartedMetadata,
+  restartFailure,
   type Step,
   stepKey,
 } from '../../core/sidecar/handover/index.ts';
@@ -83,6 +84,7 @@ export class Handover {
     const clock = { began: this.#began, policy: proven.policyFor(pod, this.#move.destination, policy), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);
+    if (step.kind === 'recover' && this.#began.has('restart')) this.#failed ??= restartFailure(own);
     if (step.kind === 'failed') {
       proven.delete(this.#move.destination);
       await this.#undo(pod);

@@ -5,7 +5,7 @@ import { withClusterAccess } from '../shared/cluster-flags.ts';
 import { examples } from '../shared/examples.ts';
 import type { Io } from '../shared/io.ts';
 import { namespaceOption } from '../shared/namespace-flag.ts';
-import { clusterOption, configOption } from '../shared/rollout-flags.ts';
+import { clusterOption, configMapOption, configOption } from '../shared/rollout-flags.ts';
 import { build as buildManifests } from './manifests/command.ts';
 import type { MoverFlags } from './run.ts';
 
@@ -31,6 +31,7 @@ function buildServe(io: Io): Command {
     .addOption(new Option('--watch', 'repeat the dry run after each interval').implies({ dryRun: true }))
     .option('--metrics-port <port>', 'port of /metrics and /healthz', port, 9090)
     .addOption(configOption())
+    .addOption(configMapOption())
     .addOption(clusterOption())
     .addOption(namespaceOption('namespace of the Lease that elects one replica').default('fairway-system'))
     .addOption(

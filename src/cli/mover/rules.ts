@@ -1,10 +1,13 @@
 // The mover's rules: rollouts.yml and fairway.yml, which it reads repeatedly, and the holds of the cluster.
 import type { Caches } from '../../apps/mover/pods/caches.ts';
-import type { ReadRules } from '../../core/admission/review/index.ts';
+import { configMapFiles } from '../../apps/shared/config-map.ts';
+import { type ReadRules, readRules } from '../../core/admission/review/index.ts';
 import type { MoveRules } from '../../core/progress/moves/index.ts';
 import { wantedRevision } from '../../core/rollout/hold/index.ts';
 import type { RolloutRules } from '../../core/rollout/index.ts';
-import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import type { Log } from '../../ports/log.ts';
 import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
 import type { Io } from '../shared/io.ts';
 
@@ -20,22 +23,45 @@ export async function readFiles(flags: ClusterRulesFlags, io: Io): Promise<Read>
 
 const everyMs = 5000;
 
+export interface FilesSource {
+  /** @throws as `readFiles` */
+  readonly read: () => Promise<Read>;
+  readonly onChange?: ((changed: () => void) => void) | undefined;
+  readonly stop?: () => void;
+}
+
+/** Krispr sees an edit of the ConfigMap at once. A mover with older rules would move its new pods back. */
+export async function configMapSource(
+  {
+    namespace,
+    configMap: name,
+    cluster: rulesOf,
+  }: { readonly namespace: string; readonly configMap: string; readonly cluster?: string },
+  ports: { readonly cluster: Cluster; readonly log: Log },
+): Promise<FilesSource> {
+  const files = await configMapFiles({ ...ports, namespace, name, retryMs: everyMs, isRequired: true });
+  const read = async (): Promise<Read> => {
+    const parsed = readRules(await files.ruleFiles(), rulesOf);
+    if (parsed.kind === 'invalid') throw new SpecError(parsed.problems);
+    if (parsed.value.files === undefined)
+      throw new UsageError(`the ConfigMap ${namespace}/${name} has no rollouts.yml`);
+    return { ...parsed.value, files: parsed.value.files, problems: parsed.problems };
+  };
+  return { read, onChange: files.onRuleFiles, stop: files.stop };
+}
+
 /** The last valid files. They are read in the background, so that a slow server delays no hold. */
-export function followFiles(
-  first: Read,
-  flags: ClusterRulesFlags,
-  io: Io,
-  onError: (error: unknown) => void,
-): () => Read {
+export function followFiles(first: Read, source: FilesSource, onError: (error: unknown) => void): () => Read {
   let last = first;
-  const again = async (): Promise<void> => {
-    last = await readFiles(flags, io).catch((error: unknown) => {
+  const refresh = async (): Promise<void> => {
+    last = await source.read().catch((error: unknown) => {
       onError(error);
       return frozen(last);
     });
-    setTimeout(() => void again(), everyMs).unref();
   };
-  setTimeout(() => void again(), everyMs).unref();
+  const repeat = (): void => void setTimeout(() => void refresh().then(repeat), everyMs).unref();
+  repeat();
+  source.onChange?.(() => void refresh());
   return () => last;
 }
 

@@ -24,11 +24,12 @@ import { writeProblems } from '../shared/print.ts';
 import { openClouds } from './clouds.ts';
 import { printForecast } from './print.ts';
 import { printPods } from './print-pods.ts';
-import { followFiles, readFiles, withHolds } from './rules.ts';
+import { configMapSource, type FilesSource, followFiles, readFiles, withHolds } from './rules.ts';
 import { type Inputs, machineSources, podSources } from './sources.ts';
 
 export interface MoverFlags extends ClusterAccess, ClusterRulesFlags {
   readonly machines?: readonly string[];
+  readonly configMap?: string;
   readonly dryRun?: true;
   readonly watch?: true;
   readonly namespace: string;
@@ -44,30 +45,34 @@ interface Mover extends Inputs {
   readonly metrics: MoverMetrics;
 }
 
+const watchFailed = 'a watch has failed';
+
 export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
   const cloud = flags.machines && (await openClouds(flags.machines, io, flags.cluster));
-  const first = await readFiles(flags, io);
-  writeProblems(first.problems, io);
+  const { configMap } = flags;
+  const local = configMap === undefined ? await readFiles(flags, io) : undefined;
   const [log, metrics] = [pino({ base: null }, io.stderr), createMoverMetrics()];
-  const fail = (fields: object, message: string): void => {
-    metrics.countFailedPass();
-    log.error(fields, message);
-  };
-  const cluster = await connectCluster(
-    flags,
-    io,
-    (what, fields) => what === 'failed' && log.warn(fields, 'a watch has failed'),
-  );
-  const files = followFiles(first, flags, io, (err) => fail({ err }, 'cannot read the rules, so upgrades wait'));
+  const cluster = await connectCluster(flags, io, (what, at) => what === 'failed' && log.warn(at, watchFailed));
   const caches = startCaches(cluster);
-  const readRules = () => withHolds(files(), caches, io.nowMs());
-  const mover = { cluster, cloud, caches, readRules, log, metrics, nowMs: io.nowMs };
+  let source: FilesSource = { read: () => readFiles(flags, io) };
   try {
+    if (configMap !== undefined) source = await configMapSource({ ...flags, configMap }, { cluster, log });
+    const first = local ?? (await source.read());
+    writeProblems(first.problems, io);
+    const files = followFiles(first, source, (err) => failRules({ log, metrics }, err));
+    const readRules = () => withHolds(files(), caches, io.nowMs());
+    const mover = { cluster, cloud, caches, readRules, log, metrics, nowMs: io.nowMs };
     await (flags.dryRun === true && flags.watch !== true ? dryRunOnce(mover, io) : serve(mover, flags, io));
   } finally {
+    source.stop?.();
     caches.stop();
     cluster.close();
   }
+}
+
+function failRules({ log, metrics }: Pick<Mover, 'log' | 'metrics'>, err: unknown): void {
+  metrics.countFailedPass();
+  log.error({ err }, 'cannot read the rules, so upgrades wait');
 }
 
 /** Watches retry without a limit, so this first checks that the cluster answers and that the account has the rights. */

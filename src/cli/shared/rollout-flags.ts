@@ -30,6 +30,10 @@ export function configOption(): Option {
   return new Option('--config <place>', configText).default('.');
 }
 
+export function configMapOption(): Option {
+  return new Option('--config-map <name>', 'ConfigMap in --namespace with these files, instead of --config');
+}
+
 export function clusterOption(): Option {
   return new Option('--cluster <name>', 'use the rules that fairway.yml has for this cluster');
 }

@@ -4,7 +4,7 @@ import { Command, Option } from 'commander';
 import { withClusterAccess } from '../../shared/cluster-flags.ts';
 import { examples } from '../../shared/examples.ts';
 import type { Io } from '../../shared/io.ts';
-import { clusterOption, configOption } from '../../shared/rollout-flags.ts';
+import { clusterOption, configMapOption, configOption } from '../../shared/rollout-flags.ts';
 import { modeOption } from '../flags.ts';
 import type { ServeFlags } from './run.ts';
 
@@ -32,7 +32,7 @@ function withServerFlags(command: Command): Command {
   return command
     .addOption(modeOption())
     .addOption(configOption())
-    .option('--config-map <name>', 'ConfigMap in --namespace with these files, instead of --config')
+    .addOption(configMapOption())
     .option('--inject <revision...>', 'revisions whose pods the server injects', [])
     .addOption(new Option('--compat <injector>', "inject exactly as Istio's injector does").choices(['istio']))
     .option('--listen <address>', 'address for the webhooks', ':8443')

@@ -7,7 +7,6 @@ import { setTimeout } from 'node:timers/promises';
 import { pino } from 'pino';
 import type { Connection } from '../../../adapters/kube/connect.ts';
 import { allocateYoung, collectGarbage } from '../../../adapters/node/garbage.ts';
-import { type ConfigMapFiles, configMapFiles } from '../../../apps/admission/config-map.ts';
 import type { RulePorts } from '../../../apps/admission/follow-rules.ts';
 import type { LeaderElector } from '../../../apps/admission/leader-elector.ts';
 import { type AuthorityOptions, type OwnAuthority, startAuthority } from '../../../apps/admission/own-authority.ts';
@@ -15,6 +14,7 @@ import { tableSchedule } from '../../../apps/admission/policy-tables.ts';
 import { type AdmissionSettings, type RunningAdmission, serveAdmission } from '../../../apps/admission/serve.ts';
 import { servePolicy } from '../../../apps/admission/serve-policy.ts';
 import type { Certificate } from '../../../apps/admission/server.ts';
+import { type ConfigMapFiles, configMapFiles } from '../../../apps/shared/config-map.ts';
 import { defaultPolicy } from '../../../core/admission/authority/index.ts';
 import {
   appName,

@@ -22,7 +22,6 @@ export interface MoverOptions extends RightsOptions {
 const name = 'fairway-mover';
 const selector = { 'app.kubernetes.io/name': name };
 const labels = { ...selector, 'app.kubernetes.io/part-of': 'fairway' };
-const configFolder = '/etc/fairway';
 const metricsPort = 9090;
 
 export function moverObjects(options: MoverOptions): readonly KubeObject[] {
@@ -36,7 +35,6 @@ function deployment(options: MoverOptions): KubeObject {
     serviceAccountName: name,
     ...podDefaults(selector),
     containers: [container(options)],
-    volumes: [{ name: 'config', configMap: { name: configName } }],
   };
   const template = { metadata: { labels: { ...labels, [injectKey]: 'false' } }, spec };
   return {
@@ -59,13 +57,12 @@ function container(options: MoverOptions): KubeObject {
     livenessProbe: { ...probe, failureThreshold: 6 },
     readinessProbe: probe,
     ...containerDefaults,
-    volumeMounts: [{ name: 'config', mountPath: configFolder, readOnly: true }],
   };
 }
 
 function serveFlags({ namespace, cluster, machines = [], dryRun }: MoverOptions): readonly string[] {
   return [
-    `--config=${configFolder}`,
+    `--config-map=${configName}`,
     `--namespace=${namespace}`,
     `--metrics-port=${metricsPort}`,
     ...(cluster === undefined ? [] : [`--cluster=${cluster}`]),

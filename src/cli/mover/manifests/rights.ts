@@ -2,6 +2,7 @@
 import {
   type Account,
   accountWithRoles,
+  configRole,
   groupResourceOf,
   holdsRole,
   type InstallOptions,
@@ -34,6 +35,7 @@ export function moverRights(account: Account, options: RightsOptions): readonly 
     { purpose: 'observe', rules: [...observeRules, ...rulesByGroup(options.kinds, ['list'])] },
     { purpose: 'report', rules: reportRules },
     { purpose: 'lease', rules: leaseRules(account.name), namespace: account.namespace },
+    configRole(account.namespace),
     ...options.ways.map((way) => ({ purpose: way, rules: wayRules[way] })),
   ];
   return [...policy(account, options), ...accountWithRoles(account, roles)];

@@ -15,7 +15,15 @@ export {
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
 export { groupResourceOf, resourceOf } from './resource.ts';
-export { type Account, accountWithRoles, holdsRole, leaseRules, type Role, rulesByGroup } from './rights.ts';
+export {
+  type Account,
+  accountWithRoles,
+  configRole,
+  holdsRole,
+  leaseRules,
+  type Role,
+  rulesByGroup,
+} from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 export { admissionOptions, memoryOptions, priorityClass } from './workload.ts';

@@ -150,7 +150,7 @@ function injectorRole(revisions: readonly string[]): Role {
 }
 
 /** The ConfigMap with rollouts.yml, fairway.yml and rollouts.lock. */
-function configRole(namespace: string): Role {
+export function configRole(namespace: string): Role {
   const rules = [
     { apiGroups: [''], resources: ['configmaps'], resourceNames: [configName], verbs: ['get', ...watchVerbs] },
   ];

@@ -47,3 +47,9 @@ export function passingFailure({ bridges, readiness }: HandoverFacts): string | 
     `the new Envoy rejected its configuration, and may have lost some connections; the log of the container ${name} says why`
   );
 }
+
+/** Why the pod's own proxy gets its old image again. */
+export function restartFailure({ problem }: ProxyFacts): string {
+  const cause = problem === undefined ? '' : ` (${problem})`;
+  return `its own proxy did not get ready with the new image${cause}. Liveness probes may have restarted the application meanwhile`;
+}

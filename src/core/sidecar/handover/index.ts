@@ -31,7 +31,7 @@ export {
   trafficQuery,
   withPendingRequests,
 } from './envoy-facts.ts';
-export { type HandoverFacts, type ProxyFacts, passingFailure } from './facts.ts';
+export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
 export { type Began, nextStep, type Step, stepKey } from './next-step.ts';
 export {

@@ -147,3 +147,17 @@ for (const [active, nowMs, expected] of [
     const began = new Map([['restart', 0]]);
     assert.equal(nextStep({ own, bridges }, { began, policy: usualPolicy, nowMs }).kind, expected);
   });
+
+for (const [problem, nowMs, expected] of [
+  ['ErrImagePull: too many requests', 1000, 'wait'],
+  ['ErrImagePull: too many requests', 3000, 'recover'],
+  ['CrashLoopBackOff', 3000, 'wait'],
+] as const)
+  test(`${nowMs} ms after its restart began, a proxy with ${problem}: ${expected}`, () => {
+    const old = podWithOldProxy().own;
+    const facts = {
+      own: { ...old, isNew: true, isReady: false, problem },
+      bridges: [{ ...old, name: 'b', isNew: true }],
+    };
+    assert.equal(nextStep(facts, { began: new Map([['restart', 0]]), policy: usualPolicy, nowMs }).kind, expected);
+  });

@@ -6,7 +6,7 @@
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
-import type { HandoverFacts, ProxyFacts } from './facts.ts';
+import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
 import type { HandoverPolicy } from './policy.ts';
 
 export type Step =
@@ -115,9 +115,9 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
   };
 }
 
-function reasonOf({ bridges, failure }: HandoverFacts, { began }: Clock): string {
+function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): string {
   if (failure !== undefined) return failure;
-  if (began.has('restart')) return 'its own proxy did not get ready with the new image';
+  if (began.has('restart')) return restartFailure(own);
   const problem = bridges.find((each) => each.problem !== undefined)?.problem;
   return problem ?? 'the new proxy does not use the new control plane, or does not accept connections';
 }
@@ -136,8 +136,10 @@ export function stepKey(step: Step): string {
 
 /** Undefined if the pod's own proxy has had enough time. */
 function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
-  const { startMs, graceMs } = clock.policy;
-  if (!isWithin('restart', startMs + graceMs, clock)) return undefined;
+  const { startMs, graceMs, settleMs } = clock.policy;
+  // Liveness probes fail until an agent runs again. At first, the status can still show the problem of an earlier image.
+  const hasNoImage = /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
+  if (!isWithin('restart', hasNoImage ? settleMs : startMs + graceMs, clock)) return undefined;
   return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 

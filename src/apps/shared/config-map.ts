@@ -5,9 +5,11 @@ import type { RuleFiles } from '../../core/admission/review/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
-import type { RulePorts } from './follow-rules.ts';
 
-export interface ConfigMapFiles extends Pick<RulePorts, 'ruleFiles' | 'onRuleFiles'> {
+export interface ConfigMapFiles {
+  readonly ruleFiles: () => Promise<RuleFiles>;
+  /** Registers the only listener for changes. */
+  readonly onRuleFiles?: (changed: () => void) => void;
   readonly stop: () => void;
 }
 
