@@ -195,7 +195,7 @@ describe('a move', { concurrency: 6 }, () => {
   });
 
   const env = { READY_URL: `http://istiod-${older}.istio-system.svc:8080/ready` };
-  const dependent = scene('dependent', { env, readiness: { failureThreshold: 3 } });
+  const dependent = scene('dependent', { env, readiness: { failureThreshold: 1 } });
   test('the new revision blocks a call that the application needs: the pod gets its old proxy again', async () => {
     const blocking = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
     configureNewer(dependent, 'Sidecar', blocking);

@@ -51,7 +51,7 @@ export class Handover {
     this.#pod = new PodClient(context, move);
     this.#claim = new Claim(this.#pod);
     this.#observer = new Observer((...request) => this.#pod.request(...request), move.destination, context.nowMs);
-    this.#readiness = new Readiness(context);
+    this.#readiness = new Readiness(context, move);
     this.#began.set('call', context.nowMs());
   }
 
@@ -78,7 +78,7 @@ export class Handover {
     const { own, bridges } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = bridges.filter(({ name, problem }) => problem === undefined || name === this.#started);
-    const seen = { own, bridges: effective, readiness: this.#readiness.observe(pod, own.isReady) };
+    const seen = { own, bridges: effective, readiness: this.#readiness.observe(pod, own) };
     this.#failed ??= passingFailure(seen);
     const facts = { ...seen, failure: this.#failed ?? this.#failure(pod) };
     const clock = { began: this.#began, policy: proven.policyFor(pod, this.#move.destination, policy), nowMs: nowMs() };
@@ -147,8 +147,7 @@ export class Handover {
   /** Nothing serves the pod, so this waits for no other pod of its Services. */
   async #recover(pod: Pod): Promise<void> {
     const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
-    const recovering = recoveringMetadata(pod, metadata, this.#claim.id);
-    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recovering) });
+    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recoveringMetadata(metadata)) });
   }
 
   /** Why the bridge of this call has ended although nothing ended it. */

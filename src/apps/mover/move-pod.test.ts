@@ -22,7 +22,7 @@ test('a pod moves with one bridge', async () => {
 const isNew = (image: string | undefined): boolean => image === 'proxyv2:new';
 const applications: readonly (readonly [what: string, faults: Faults, expected: string])[] = [
   ['gets ready slowly', { isUnready: (nowMs, image) => isNew(image) && nowMs < 60_000 }, 'done new'],
-  ['is not ready with the restarted proxy', { isUnready: (_, image) => isNew(image) }, 'failed undefined'],
+  ['is not ready with the restarted proxy', { isUnready: (_, image) => isNew(image) }, 'stopped new'],
   ['is not ready as soon as the bridge runs', { isUnready: (nowMs) => nowMs > 2000 }, 'failed undefined'],
   [
     'is not ready while the bridge serves alone',
@@ -40,8 +40,21 @@ for (const [what, faults, expected] of applications)
     assert.ok(context.nowMs() >= 60_000);
   });
 
-test('a pod that was not ready before its move does not have to get ready', async () => {
-  assert.equal((await move({ isUnready: () => true })).kind, 'done');
+for (const [when, fromMs, longestMs] of [
+  ['from the start', 0, 30_000],
+  ['a moment after the start', 2000, 120_000],
+] as const)
+  test(`the way back finishes for a pod that is not ready ${when}`, async () => {
+    const pod = new SimulatedPod({ isUnready: (nowMs) => nowMs >= fromMs });
+    const context = pod.context();
+    assert.equal((await movePod(context, { ...pod.move, isRescue: true }, () => {})).kind, 'done');
+    assert.ok(context.nowMs() < longestMs);
+  });
+
+test('a second call does not report success for a pod that its new proxy has made unready', async () => {
+  const pod = new SimulatedPod({ isUnready: (_, image) => isNew(image) });
+  for (const call of [1, 2])
+    assert.equal((await movePod(pod.context(), pod.move, () => {})).kind, 'stopped', `call ${call}`);
 });
 
 test('a bridge that rejects its configuration closes its ports at once', async () => {
@@ -64,7 +77,7 @@ test('the wait for a replica that is not ready is long, so that a hold can move 
 test('a pod whose own proxy does not start again keeps the record of its unfinished move', async () => {
   const pod = new SimulatedPod({ isOwnBroken: true });
   const { kind } = await movePod(pod.context(), pod.move, () => {});
-  assert.deepEqual([kind, recordOf(pod)?.revision, hasUnfinishedCall(pod)], ['stopped', 'old', true]);
+  assert.deepEqual([kind, hasUnfinishedCall(pod)], ['stopped', true]);
 });
 
 test('a bridge that ends while the pod’s own proxy is closed leaves a proxy that accepts connections', async () => {

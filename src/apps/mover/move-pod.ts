@@ -11,10 +11,11 @@ const patienceMs = 60_000;
 export async function movePod(context: MoveContext, move: PodMove, onStep: (step: Step) => void): Promise<Outcome> {
   const handover = new Handover(context, move);
   let failingSinceMs: number | undefined;
+  let outcome: Outcome | undefined;
   try {
     for (;;) {
       try {
-        const outcome = await handover.advance(onStep);
+        outcome = await handover.advance(onStep);
         if (outcome !== undefined) return outcome;
         failingSinceMs = undefined;
       } catch (error) {
@@ -25,6 +26,6 @@ export async function movePod(context: MoveContext, move: PodMove, onStep: (step
     }
   } finally {
     context.starts.end(move.uid ?? move.name);
-    await context.gate.finish(move.name);
+    await context.gate.finish(move.name, outcome?.kind === 'failed');
   }
 }

@@ -3,6 +3,7 @@ import {
   type HandoverFacts,
   isPodReady,
   type Pod,
+  type ProxyFacts,
   type Refusal,
   recoveryMs,
   replicaRefusal,
@@ -13,24 +14,27 @@ import { leanPod } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 
-/** The readiness of one pod during its move. */
+/** The readiness of one pod during its move. The way back never fails because of it, and waits for it only at the end. */
 export class Readiness {
   readonly #context: MoveContext;
+  readonly #isRescue: boolean;
   #wasReady: boolean | undefined;
   #missingSinceMs: number | undefined;
 
-  constructor(context: MoveContext) {
+  constructor(context: MoveContext, { isRescue = false }: PodMove) {
     this.#context = context;
+    this.#isRescue = isRescue;
   }
 
-  observe(pod: Pod, isOwnReady: boolean): HandoverFacts['readiness'] {
+  observe(pod: Pod, own: ProxyFacts): HandoverFacts['readiness'] {
     const { gate, nowMs, policy } = this.#context;
-    // An interrupted call has published only a pod that was ready.
-    this.#wasReady ??= isPodReady(pod) || gate.publishes(pod.metadata.name);
-    const isMissing = this.#wasReady && isOwnReady && !isPodReady(pod);
+    // Other moves, also interrupted ones, have begun with a ready pod. So has one that has published it.
+    this.#wasReady ??= !this.#isRescue || isPodReady(pod) || gate.publishes(pod.metadata.name);
+    const isMissing = this.#wasReady && own.isReady && (own.isNew || !this.#isRescue) && !isPodReady(pod);
     this.#missingSinceMs = isMissing ? (this.#missingSinceMs ?? nowMs()) : undefined;
     if (this.#missingSinceMs === undefined) return undefined;
-    return nowMs() - this.#missingSinceMs < policy.startMs + recoveryMs(pod) ? 'missing' : 'lost';
+    if (nowMs() - this.#missingSinceMs < policy.startMs + recoveryMs(pod)) return 'missing';
+    return this.#isRescue ? undefined : 'lost';
   }
 }
 

@@ -9,7 +9,11 @@ const pod: Pod = { ...unready, status: { conditions: [{ type: 'Ready', status: '
 const services = ['web', 'locked'].map((name) => ({ metadata: { name }, spec: { selector: { app: 'web' } } }));
 
 /** The changes of a move that ends at once. */
-async function changesFor(isReady: boolean, bridge: object = { running: {} }): Promise<readonly string[]> {
+async function changesFor(
+  isReady: boolean,
+  bridge: object = { running: {} },
+  hasEnded = false,
+): Promise<readonly string[]> {
   const patched: string[] = [];
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
   const name = 'fairway-proxy-1';
@@ -26,7 +30,7 @@ async function changesFor(isReady: boolean, bridge: object = { running: {} }): P
   const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
   const permission = await gate.enter(pod);
   assert.equal(permission.kind, 'never');
-  await gate.finish('web-1');
+  await gate.finish('web-1', hasEnded);
   return patched;
 }
 
@@ -37,6 +41,7 @@ test('if a Service may not be changed, the proxy does not restart, and only chan
 test('a Service publishes its only pod until that is ready, or has no bridge', async () => {
   assert.deepEqual(await changesFor(false), ['web true', 'locked true']);
   assert.deepEqual(await changesFor(false, { terminated: {} }), ['web true', 'locked true', 'web false']);
+  assert.deepEqual(await changesFor(false, { running: {} }, true), ['web true', 'locked true', 'web false']);
 });
 
 test('the Service of a single pod is restored when its endpoints say that the pod is ready, or before another pod starts', async () => {
@@ -93,7 +98,9 @@ test('a call that continues a move restores the Service that an interrupted call
   let conditions = [{ type: 'Ready', status: 'False' }];
   const send = ({ method, path, body }: ClusterRequest) => {
     if (method === 'PATCH') sent.push(body);
-    const moving = { ...pod, status: { conditions } };
+    const record = JSON.stringify({ revision: 'b', image: 'b', from: { revision: 'a', image: 'a' }, call: 'x' });
+    const annotations = { 'fairway.dev/moved-proxy': record };
+    const moving = { ...pod, metadata: { ...pod.metadata, annotations }, status: { conditions } };
     const items = path.endsWith('pods') ? [moving] : [{ metadata: published }];
     return Promise.resolve({ status: 200, body: path.endsWith('web-1') ? moving : { items } });
   };

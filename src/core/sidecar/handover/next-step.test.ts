@@ -148,16 +148,17 @@ for (const [active, nowMs, expected] of [
     assert.equal(nextStep({ own, bridges }, { began, policy: usualPolicy, nowMs }).kind, expected);
   });
 
-for (const [problem, nowMs, expected] of [
-  ['ErrImagePull: too many requests', 1000, 'wait'],
-  ['ErrImagePull: too many requests', 3000, 'recover'],
-  ['CrashLoopBackOff', 3000, 'wait'],
+for (const [problem, hasServed, expected] of [
+  ['ErrImagePull: too many requests', true, 'recover'],
+  ['ErrImagePull: an earlier image', false, 'wait'],
+  ['CrashLoopBackOff', true, 'wait'],
 ] as const)
-  test(`${nowMs} ms after its restart began, a proxy with ${problem}: ${expected}`, () => {
+  test(`a second after its restart began, a proxy with ${problem}: ${expected}`, () => {
     const old = podWithOldProxy().own;
     const facts = {
       own: { ...old, isNew: true, isReady: false, problem },
       bridges: [{ ...old, name: 'b', isNew: true }],
     };
-    assert.equal(nextStep(facts, { began: new Map([['restart', 0]]), policy: usualPolicy, nowMs }).kind, expected);
+    const began = new Map(['restart', ...(hasServed ? ['close istio-proxy'] : [])].map((step) => [step, 0]));
+    assert.equal(nextStep(facts, { began, policy: usualPolicy, nowMs: 1000 }).kind, expected);
   });

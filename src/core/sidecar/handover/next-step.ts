@@ -44,7 +44,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const isProven = isRetiring || bridges.length === 0 || own.readyMs >= clock.policy.settleMs;
     if (!isProven) return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
-    return awaitPod(facts, clock) ?? retireAll(bridges, clock) ?? { kind: 'done' };
+    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
@@ -70,9 +70,12 @@ function awaitBridge(facts: HandoverFacts, { hasRejected, problem }: ProxyFacts,
 function awaitPod(facts: HandoverFacts, clock: Clock): Step | undefined {
   if (facts.readiness === undefined) return undefined;
   if (facts.readiness === 'missing') return { kind: 'wait', until: 'the pod is ready again' };
-  if (!facts.own.isNew) return giveUp(facts, clock);
-  // Only the call that has restarted the proxy knows what the pod had before.
-  return clock.began.has('restart') ? { kind: 'recover' } : { kind: 'stopped', because: reasonOf(facts, clock) };
+  if (!facts.own.isNew || !facts.own.isOpen) return giveUp(facts, clock);
+  // Another restart of a proxy that serves needs a new bridge, and so a new call.
+  return {
+    kind: 'stopped',
+    because: 'the pod is not ready with its new proxy; `fairway move --back` gives it the first one',
+  };
 }
 
 function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step {
@@ -136,17 +139,17 @@ export function stepKey(step: Step): string {
 
 /** Undefined if the pod's own proxy has had enough time. */
 function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
-  const { startMs, graceMs, settleMs } = clock.policy;
-  // Liveness probes fail until an agent runs again. At first, the status can still show the problem of an earlier image.
-  const hasNoImage = /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
-  if (!isWithin('restart', hasNoImage ? settleMs : startMs + graceMs, clock)) return undefined;
+  const { startMs, graceMs } = clock.policy;
+  // Liveness probes fail until an agent runs again. A proxy that this call has not closed can still show the problem of an earlier image.
+  const hasNoImage = clock.began.has(`close ${own.name}`) && /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
+  if (hasNoImage || !isWithin('restart', startMs + graceMs, clock)) return undefined;
   return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 
 /** Ends the old container of the pod's own proxy, which is closed, if a step has not ended it. Its idle connections can still bring requests. */
 function endClosed({ name, isOpen, active }: ProxyFacts, step: 'restart' | 'recover', clock: Clock): Step | undefined {
   const { endMs, graceMs } = clock.policy;
-  const isLate = !isOpen && !isWithin(step, active > 0 ? graceMs : endMs, clock);
+  const isLate = !isOpen && !isWithin(step, step === 'restart' && active > 0 ? graceMs : endMs, clock);
   return isLate && !clock.began.has(`end ${name}`) ? { kind: 'end', proxy: name } : undefined;
 }
 

@@ -3,6 +3,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { hasRunningBridge, isDeleted, isPodReady, type Pod } from './pod.ts';
+import { recordOf } from './record.ts';
 import { publishedForKey, type Service } from './restart.ts';
 
 /** Label of a Service that publishes a pod: the time in seconds since 1970. Kubernetes copies it to the Service's EndpointSlices. */
@@ -102,7 +103,7 @@ export function needsPublishing(pod: Pod): boolean {
 
 /** Whether another call may still need the publication of the pod. */
 export function mayBeMoving(pod: Pod): boolean {
-  return !isDeleted(pod) && (!isPodReady(pod) || hasRunningBridge(pod));
+  return !isDeleted(pod) && (hasRunningBridge(pod) || (!isPodReady(pod) && recordOf(pod)?.call !== undefined));
 }
 
 /** A running move has restored a Service before this time. */

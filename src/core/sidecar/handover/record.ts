@@ -154,11 +154,12 @@ export function presentMetadata(pod: Pod): Metadata {
   };
 }
 
-/** The result of `presentMetadata`, with a record of the call. The pod depends on its bridge until its own proxy is ready again. */
-export function recoveringMetadata(pod: Pod, { labels, annotations }: Metadata, call: string): Metadata {
-  const { from } = recordOf(pod) ?? {};
-  const before = parseObject(annotations[recordKey] ?? '') ?? { revision: from?.revision, image: from?.image, from };
-  return { labels, annotations: { ...annotations, [recordKey]: JSON.stringify({ ...before, call }) } };
+/** The result of `presentMetadata` without the record. That stays, because the pod depends on its bridge until its own proxy is ready again. */
+export function recoveringMetadata({
+  labels,
+  annotations: { [recordKey]: _record, ...annotations },
+}: Metadata): Metadata {
+  return { labels, annotations };
 }
 
 /** Takes a pod that has a record from the call that has moved it so far. */
