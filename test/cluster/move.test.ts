@@ -11,7 +11,14 @@ import { RestartGate } from '../../src/apps/mover/restart-gate.ts';
 import { StartLimit } from '../../src/apps/mover/start-limit.ts';
 import { accountObjects } from '../../src/cli/move/manifests/objects.ts';
 import { revisionSelectors, selectPods } from '../../src/cli/move/select-pods.ts';
-import { bridgeFor, type Pod, startKey, startVariable, usualPolicy } from '../../src/core/sidecar/handover/index.ts';
+import {
+  bridgeFor,
+  type Pod,
+  type Service,
+  startKey,
+  startVariable,
+  usualPolicy,
+} from '../../src/core/sidecar/handover/index.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../src/ports/cluster.ts';
 import { FakeNode } from './fake-node.ts';
 import { apply, clusterDown, clusterUp, kubeconfigOf, until } from './kube.ts';
@@ -143,9 +150,9 @@ const replaced = <T>(value: T, from: string, to: string): T =>
   JSON.parse(JSON.stringify(value).replaceAll(from, to)) as T;
 
 /** Changes the answers to dry runs as the injector of a revision would. */
-function injecting(from: string, to: string, sent: string[]): Cluster {
+function injecting(from: string, to: string, sent: ClusterRequest[]): Cluster {
   const send = async (request: ClusterRequest): Promise<ClusterResponse> => {
-    sent.push(`${request.method} ${request.path}`);
+    sent.push(request);
     const response = await mover.send(request);
     return request.method === 'POST' ? replaced(replaced(response, from, to), 'fairway-no-injector', to) : response;
   };
@@ -157,7 +164,7 @@ for (const [way, from, to] of [
   ['back', 'b-2', 'a-1'],
 ] as const)
   test(`the account can move a pod: ${way}`, async () => {
-    const sent: string[] = [];
+    const sent: ClusterRequest[] = [];
     const cluster = injecting(from, to, sent);
     const [pod] = await selectPods(cluster, { namespace, workloads: ['pod/web'], selector: undefined });
     assert.ok(pod);
@@ -172,7 +179,9 @@ for (const [way, from, to] of [
     const context = { cluster, podHttp, policy: usualPolicy, gate, proven, starts, nowMs, sleep };
     const outcome = await movePod(context, prepared.move, () => {});
     assert.deepEqual(outcome, { kind: 'done', canGoBack: way !== 'back' });
-    assert.equal(sent.filter((each) => each === `PATCH ${services}/web`).length, 2);
+    // After a conflict, the move can renew the publication.
+    const changes = sent.filter(({ method, path }) => method === 'PATCH' && path === `${services}/web`);
+    assert.match(changes.map(({ body }) => (body as Service).spec?.publishNotReadyAddresses).join(), /^(true,)+false$/);
   });
 
 test('the policy stays within the limits of the API server for a large pod', async () => {

@@ -206,3 +206,19 @@ test('a rollback also moves the only pod of a Service if its proxy keeps crashin
   await untilMoved(t, older);
   assert.equal(podsIn(namespace)[0]?.metadata.uid, pod.metadata.uid);
 });
+
+test('a hold moves all replicas of a workload that its revision has made unready', async () => {
+  const held = 'mover-held';
+  repository.write('rollouts.yml', `production: {${older}: 100}\n${held}: {${newer}: 100}\n`);
+  await newNamespace(held);
+  const env = { READY_URL: `http://istiod-${older}.istio-system.svc:8080/ready` };
+  const workload = { ...(more[0] as Workload), traffic: 'kept connections', replicas: 3, env } as const;
+  await startWorkloads({ namespace: held, revision: newer }, [{ ...workload, readiness: { failureThreshold: 3 } }]);
+  const spec = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
+  const metadata = { name: 'closed', namespace: held, labels: { 'istio.io/rev': newer } };
+  apply({ apiVersion: 'networking.istio.io/v1', kind: 'Sidecar', metadata, spec });
+  await untilReady(held, 1);
+  await succeed('hold', '-n', held, '--revision', older, '--for', '1d', '--because', 'no pod is ready');
+  await until('all pods have moved', () => podsIn(held).every((pod) => hasMoved(pod, older)), 2000);
+  kubectl(['delete', 'namespace', held, '--wait=false']);
+});
