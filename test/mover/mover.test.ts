@@ -209,16 +209,18 @@ test('a rollback also moves the only pod of a Service if its proxy keeps crashin
 
 test('a hold moves all replicas of a workload that its revision has made unready', async () => {
   const held = 'mover-held';
-  repository.write('rollouts.yml', `production: {${older}: 100}\n${held}: {${newer}: 100}\n`);
+  const haveMoved = (revision: Revision): boolean => podsIn(held).every((pod) => hasMoved(pod, revision));
   await newNamespace(held);
   const env = { READY_URL: `http://istiod-${older}.istio-system.svc:8080/ready` };
   const workload = { ...(more[0] as Workload), traffic: 'kept connections', replicas: 3, env } as const;
-  await startWorkloads({ namespace: held, revision: newer }, [{ ...workload, readiness: { failureThreshold: 3 } }]);
+  await startWorkloads({ namespace: held, revision: older }, [{ ...workload, readiness: { failureThreshold: 3 } }]);
+  repository.write('rollouts.yml', `production: {${older}: 100}\n${held}: {${newer}: 100}\n`);
+  await until('the upgrade', () => haveMoved(newer), 2000);
   const spec = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
   const metadata = { name: 'closed', namespace: held, labels: { 'istio.io/rev': newer } };
   apply({ apiVersion: 'networking.istio.io/v1', kind: 'Sidecar', metadata, spec });
   await untilReady(held, 1);
   await succeed('hold', '-n', held, '--revision', older, '--for', '1d', '--because', 'no pod is ready');
-  await until('all pods have moved', () => podsIn(held).every((pod) => hasMoved(pod, older)), 2000);
+  await until('the way back', () => haveMoved(older), 2000).catch(() => assert.fail(mover.log()));
   kubectl(['delete', 'namespace', held, '--wait=false']);
 });
