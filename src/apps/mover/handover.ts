@@ -41,6 +41,7 @@ export class Handover {
   readonly #began = new Map<string, number>();
   /** The last bridge that this call has started. */
   #started: string | undefined;
+  /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
   /** The pod's metadata and the image of its own proxy before this call changed them. */
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;

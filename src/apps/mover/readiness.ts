@@ -28,7 +28,7 @@ export class Readiness {
 
   observe(pod: Pod, own: ProxyFacts): HandoverFacts['readiness'] {
     const { gate, nowMs, policy } = this.#context;
-    // Other moves, also interrupted ones, have begun with a ready pod. So has one that has published it.
+    // Only the way back can begin with a pod that is not ready. A published pod was ready when an earlier call began.
     this.#wasReady ??= !this.#isRescue || isPodReady(pod) || gate.publishes(pod.metadata.name);
     const isMissing = this.#wasReady && own.isReady && (own.isNew || !this.#isRescue) && !isPodReady(pod);
     this.#missingSinceMs = isMissing ? (this.#missingSinceMs ?? nowMs()) : undefined;

@@ -12,7 +12,7 @@ const services = ['web', 'locked'].map((name) => ({ metadata: { name }, spec: { 
 async function changesFor(
   isReady: boolean,
   bridge: object = { running: {} },
-  hasEnded = false,
+  hasFailed = false,
 ): Promise<readonly string[]> {
   const patched: string[] = [];
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
@@ -30,7 +30,7 @@ async function changesFor(
   const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
   const permission = await gate.enter(pod);
   assert.equal(permission.kind, 'never');
-  await gate.finish('web-1', hasEnded);
+  await gate.finish('web-1', hasFailed);
   return patched;
 }
 

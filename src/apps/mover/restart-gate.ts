@@ -123,13 +123,13 @@ export class RestartGate {
     await this.#restore(pod);
   }
 
-  /** If the pod has to stay published, a later call restores its Services. The status can still list a bridge that `hasEnded`. */
-  async finish(pod: string, hasEnded = false): Promise<void> {
+  /** If the pod has to stay published, a later call restores its Services. `hasFailed`: its bridge has ended, whatever its status says. */
+  async finish(pod: string, hasFailed = false): Promise<void> {
     this.#restarting.delete(pod);
     this.#waiting.delete(pod);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
-    if (hasEnded || found === undefined || !needsPublishing(found)) await this.#restore(pod);
+    if (hasFailed || found === undefined || !needsPublishing(found)) await this.#restore(pod);
   }
 
   publishes(pod: string): boolean {

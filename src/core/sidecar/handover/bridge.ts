@@ -68,7 +68,7 @@ export const addedVariables = {
   MINIMUM_DRAIN_DURATION: '[0-9]+s',
 } as const;
 
-/** A pod with a grace period of hours must not need all of it when its application has ended. */
+/** How long a signalled bridge stays without connections. A grace period can have hours, and the pod would wait for the bridge. */
 const longestIdleSeconds = 60;
 
 /**

@@ -34,11 +34,11 @@ export interface HandoverFacts {
   readonly bridges: readonly ProxyFacts[];
   /** Why the new proxy has failed in this call, for example because its bridge ended; undefined if it has not. */
   readonly failure?: string | undefined;
-  /** Set if the pod was ready before the move and is not now, although its own proxy is. `lost`: it has had enough time. */
+  /** Set while the pod's own proxy is ready and the pod is not. `missing`: the move still waits for it. `lost`: the time is over. */
   readonly readiness?: 'missing' | 'lost' | undefined;
 }
 
-/** A failure that later facts do not show, because the handover removes its cause. The caller has to remember it. */
+/** A failure that is visible only until the handover has closed the bridge. The caller has to remember it. */
 export function passingFailure({ bridges, readiness }: HandoverFacts): string | undefined {
   if (readiness === 'lost') return 'the pod was not ready with the new proxy';
   const name = bridges.find(({ isNew, isOpen, hasRejected }) => isNew && isOpen && hasRejected)?.name;

@@ -57,9 +57,9 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
 }
 
 const notReady =
-  "the new proxy did not get ready; it needs its control plane, and the pod's first one for its certificate";
+  'the new proxy did not get ready; check its control plane, and the one that injected the pod, which is its CA';
 
-/** A problem can end, because the kubelet tries again to pull an image. But a bridge that has rejected its configuration loses connections. */
+/** It also waits after a failed pull, which the kubelet repeats. It does not wait for a bridge that has rejected its configuration: that loses connections. */
 function awaitBridge(facts: HandoverFacts, { hasRejected, problem }: ProxyFacts, clock: Clock): Step {
   if (hasRejected !== true && isWithin('start-bridge', clock.policy.startMs, clock))
     return { kind: 'wait', until: 'the new proxy is ready' };
@@ -74,7 +74,7 @@ function awaitPod(facts: HandoverFacts, clock: Clock): Step | undefined {
   // Another restart of a proxy that serves needs a new bridge, and so a new call.
   return {
     kind: 'stopped',
-    because: 'the pod is not ready with its new proxy; `fairway move --back` gives it the first one',
+    because: 'the pod is not ready with its new proxy; `fairway move --back` restores its original proxy',
   };
 }
 

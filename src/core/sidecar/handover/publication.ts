@@ -96,7 +96,7 @@ export function isPublishing(service: Service, pod: string | undefined): boolean
   return pod === undefined ? publishedFor(service) !== undefined : publishedFor(service) === pod;
 }
 
-/** Whether a pod whose move has ended would get no requests without its publication, although a bridge serves it. */
+/** Whether a bridge serves a pod that is not ready. It gets requests only while its Services publish it. */
 export function needsPublishing(pod: Pod): boolean {
   return !isDeleted(pod) && !isPodReady(pod) && hasRunningBridge(pod);
 }
@@ -106,7 +106,7 @@ export function mayBeMoving(pod: Pod): boolean {
   return !isDeleted(pod) && (hasRunningBridge(pod) || (!isPodReady(pod) && recordOf(pod)?.call !== undefined));
 }
 
-/** A running move has restored a Service before this time. */
+/** A move usually restores a Service long before this time. */
 const forgottenSeconds = 600;
 
 /** A warning if a move has changed the Service long ago, and not restored it. `path` names the Service. */

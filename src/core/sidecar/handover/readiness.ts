@@ -4,7 +4,7 @@ import type { Refusal } from './memory.ts';
 import { isOver, isPodReady, type Pod } from './pod.ts';
 import { recordOf } from './record.ts';
 
-/** A pod that never gets ready occupies a place of the mover. */
+/** Limits how long a pod with slow probes occupies a place of the mover. */
 const longestRecoveryMs = 600_000;
 
 /** How long the readiness probes of a pod need to pass again after they have failed. */

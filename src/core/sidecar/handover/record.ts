@@ -154,7 +154,7 @@ export function presentMetadata(pod: Pod): Metadata {
   };
 }
 
-/** The result of `presentMetadata` without the record. That stays, because the pod depends on its bridge until its own proxy is ready again. */
+/** The metadata to restore while the old proxy restarts. The record is not restored yet, because the pod still depends on its bridge. */
 export function recoveringMetadata({
   labels,
   annotations: { [recordKey]: _record, ...annotations },
