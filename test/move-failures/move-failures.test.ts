@@ -195,16 +195,18 @@ describe('a move', { concurrency: 6 }, () => {
   });
 
   const env = { READY_URL: `http://istiod-${older}.istio-system.svc:8080/ready` };
-  const dependent = scene('dependent', { env, readiness: { failureThreshold: 1 } });
-  test('the new revision blocks a call that the application needs: the pod gets its old proxy again', async () => {
-    const blocking = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
-    configureNewer(dependent, 'Sidecar', blocking);
-    const { status, text } = await dependent.move('--to', newer).result();
-    assert.equal(status, 1, text);
-    assert.match(text, /still uses 1-25-2: the pod was not ready with the new proxy/);
-    await until('the pod is ready', () => isPodReady(dependent.pod()), 1000);
-    dependent.expectRevision(older);
-  });
+  for (const failureThreshold of [1, 30]) {
+    const dependent = scene(`dependent-${failureThreshold}`, { env, readiness: { failureThreshold } });
+    test(`the new revision makes the application unready after ${failureThreshold} s: the pod gets its old proxy again`, async () => {
+      const blocking = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
+      configureNewer(dependent, 'Sidecar', blocking);
+      const { status, text } = await dependent.move('--to', newer).result();
+      assert.equal(status, 1, text);
+      assert.match(text, /still uses 1-25-2: the pod was not ready with the new proxy/);
+      await until('the pod is ready', () => isPodReady(dependent.pod()), 1000);
+      dependent.expectRevision(older);
+    });
+  }
 
   const rejecting = scene('rejecting');
   test('the new Envoy rejects its clusters: the move fails without waiting for it', async () => {

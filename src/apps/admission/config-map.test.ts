@@ -42,3 +42,11 @@ test('an optional ConfigMap may be created later', async () => {
 test('a missing ConfigMap is an error', async () => {
   await assert.rejects(read([{ status: 404, body: {} }]), /there is no ConfigMap fairway-system\/fairway-config/);
 });
+
+test('a command that runs once does not wait for a ConfigMap that it may not read', async () => {
+  const none = (): void => {};
+  const log = { debug: none, info: none, warn: () => assert.fail('it waits'), error: none };
+  const cluster = fakeCluster(() => ({ status: 403, body: {} }));
+  const reading = configMapFiles({ cluster, ...place, retryMs: undefined, log, isRequired: true });
+  await assert.rejects(reading, /cannot read the ConfigMap fairway-system\/fairway-config: HTTP 403/);
+});

@@ -82,7 +82,7 @@ export class Handover {
     const seen = { own, bridges: effective, readiness: this.#readiness.observe(pod, own) };
     this.#failed ??= passingFailure(seen);
     const facts = { ...seen, failure: this.#failed ?? this.#failure(pod) };
-    const clock = { began: this.#began, policy: proven.policyFor(pod, this.#move.destination, policy), nowMs: nowMs() };
+    const clock = { began: this.#began, policy: proven.policyFor(pod, this.#move, policy), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);
     if (step.kind === 'recover' && this.#began.has('restart')) this.#failed ??= restartFailure(own);
@@ -100,6 +100,7 @@ export class Handover {
     if (step.kind === 'wait') return await pause(this.#context);
     if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
     const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod) : undefined;
+    if (permission?.kind === 'never') this.#passTrial(pod);
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
     if (permission?.kind === 'blocked') return { kind: 'stopped', because: permission.because };
     const start = { ...this.#move, nowMs: this.#context.nowMs() };
@@ -166,9 +167,15 @@ export class Handover {
 
   /** Returns whether the pod can go back. */
   async #finish(pod: Pod): Promise<boolean> {
+    this.#passTrial(pod);
     const metadata = finishedMetadata(pod, this.#move.destination);
     if (metadata !== undefined) await this.#release(pod, metadata);
     return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
+  }
+
+  /** A call that only finishes an earlier one has not watched the application. */
+  #passTrial(pod: Pod): void {
+    if (this.#began.has(`close ${proxyName}`)) this.#context.proven.addWorkload(pod, this.#move);
   }
 
   async #release(pod: Pod, metadata: Metadata): Promise<void> {

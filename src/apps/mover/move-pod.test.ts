@@ -4,6 +4,7 @@ import { hasUnfinishedCall, recordOf, type Step, stepKey } from '../../core/side
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
+import { ProvenProxies } from './proven-proxies.ts';
 import { type Faults, SimulatedPod } from './testing/simulated-pod.ts';
 
 const ownAdminPort = 15000;
@@ -29,6 +30,7 @@ const applications: readonly (readonly [what: string, faults: Faults, expected: 
     { active: 1, isUnready: (nowMs) => nowMs > 20_000 },
     'failed undefined',
   ],
+  ['needs 30 s to fail its probe', { hasProbe: true, isUnready: (nowMs) => nowMs > 41_000 }, 'failed undefined'],
 ];
 for (const [what, faults, expected] of applications)
   test(`the move of a pod whose application ${what}: ${expected}`, async () => {
@@ -39,6 +41,24 @@ for (const [what, faults, expected] of applications)
     if (outcome.kind === 'failed') assert.equal(outcome.because, 'the pod was not ready with the new proxy');
     assert.ok(context.nowMs() >= 60_000);
   });
+
+test('an application that fails after the restart has cut its connections stops the move', async () => {
+  const pod = new SimulatedPod({ hasProbe: true, active: 1, isUnready: (nowMs) => nowMs > 70_000 });
+  const context = pod.context();
+  const policy = { ...context.policy, connectionsMs: 5000 };
+  assert.equal((await movePod({ ...context, policy }, pod.move, () => {})).kind, 'stopped');
+});
+
+test('only the first pod of a workload has a trial, and the way back has none', async () => {
+  const proven = new ProvenProxies();
+  const hasTrial = async (isRescue: boolean): Promise<boolean> => {
+    const pod = new SimulatedPod({ hasProbe: true });
+    const context = { ...pod.context(), proven };
+    await movePod(context, { ...pod.move, isRescue }, () => {});
+    return context.nowMs() > 33_000;
+  };
+  assert.deepEqual([await hasTrial(true), await hasTrial(false), await hasTrial(false)], [false, true, false]);
+});
 
 for (const [when, fromMs, longestMs] of [
   ['from the start', 0, 30_000],

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { movePods } from './move-pods.ts';
@@ -11,7 +12,12 @@ const podNamed = (name: string): Pod => ({ metadata: { name }, spec: { container
 
 const destination = { revision: 'b', image: 'b', address: 'b' };
 
-async function resultsOf(send: Cluster['send'], pods: readonly Pod[], isRescue = false): Promise<readonly string[]> {
+async function resultsOf(
+  send: Cluster['send'],
+  pods: readonly Pod[],
+  isRescue = false,
+  parallel = 1,
+): Promise<readonly string[]> {
   const cluster = { send, follow: () => assert.fail() };
   const gate = new RestartGate(cluster, 'shop', () => 0);
   const context = {
@@ -22,7 +28,7 @@ async function resultsOf(send: Cluster['send'], pods: readonly Pod[], isRescue =
     policy: usualPolicy,
     proven: new ProvenProxies(),
     nowMs: () => 0,
-    sleep: () => assert.fail(),
+    sleep: () => setImmediate(),
   };
   const moves = pods.map((pod) => ({
     pod,
@@ -31,7 +37,7 @@ async function resultsOf(send: Cluster['send'], pods: readonly Pod[], isRescue =
   const results: string[] = [];
   const onResult = (pod: string, { kind }: { readonly kind: string }): void => void results.push(`${pod}: ${kind}`);
   const { signal } = new AbortController();
-  await movePods(context, moves, { parallel: 1, signal, onStep: () => {}, onResult });
+  await movePods(context, moves, { parallel, signal, onStep: () => {}, onResult });
   return results;
 }
 
@@ -61,4 +67,16 @@ for (const [what, other, isRescue, expected] of [
     const send: Cluster['send'] = ({ path }) =>
       Promise.resolve({ status: path.includes('labelSelector') ? 200 : 404, body: { items: [other] } });
     assert.deepEqual(await resultsOf(send, [replica('next', 'web')], isRescue), [`next: ${expected}`]);
+  });
+
+for (const [what, readinessProbe, isRescue, expected] of [
+  ['with a readiness probe', {}, false, 'skipped'],
+  ['without one', undefined, false, 'stopped'],
+  ['on the way back', {}, true, 'stopped'],
+] as const)
+  test(`the second replica ${what} ${expected === 'skipped' ? 'waits' : 'does not wait'} for the first`, async () => {
+    const spec = { containers: [{ name: 'app', ...(readinessProbe && { readinessProbe }) }] };
+    const pods = ['web-1', 'web-2'].map((name) => ({ ...replica(name, 'web'), spec }));
+    const send: Cluster['send'] = () => Promise.resolve({ status: 403, body: {} });
+    assert.deepEqual((await resultsOf(send, pods, isRescue, 2)).toSorted(), ['web-1: stopped', `web-2: ${expected}`]);
   });

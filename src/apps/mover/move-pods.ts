@@ -1,8 +1,9 @@
-// Moves several pods of a namespace, some at the same time. If a pod fails, the other pods of its workload do not begin.
+// Moves several pods of a namespace, some at the same time. The other pods of a workload wait for its trial, and do not begin if a pod fails.
 // If another call takes over a pod, no further pod begins.
 import { hasRunningBridge, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { controllerKey } from '../../core/workload/index.ts';
+import { pause } from './handover.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
 import { readReplicaRefusal } from './readiness.ts';
@@ -29,32 +30,54 @@ export interface MovePodsOptions {
 
 const anyOwner = '*';
 
-/**
- * The pods of an interrupted call come first, because others may have to wait for them.
- * @throws the first unexpected error, after all pods that have begun are finished
- */
+/** @throws the first unexpected error, after all pods that have begun are finished */
 export async function movePods(
   context: MoveContext,
   pods: readonly PodToMove[],
   options: MovePodsOptions,
 ): Promise<void> {
-  const queue = pods.toSorted((a, b) => Number(hasRunningBridge(b.pod)) - Number(hasRunningBridge(a.pod)));
-  const stops = new Map<string, string>();
-  const bugs: unknown[] = [];
-  const moveNext = async ({ pod, move }: PodToMove): Promise<PodResult> => {
-    const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(ownerOf(pod)));
-    if (because !== undefined) return { kind: 'skipped', because };
-    const result = await moveOne(context, { pod, move }, options).catch((error: unknown) => stoppedBy(error, bugs));
-    if (result.kind === 'failed' || result.kind === 'stopped') stops.set(ownerOf(pod), `${move.name} failed`);
-    if (result.kind === 'taken-over') stops.set(anyOwner, `another call has taken over ${move.name}`);
-    return result;
-  };
+  const queue = inOrder(pods);
+  const state: State = { stops: new Map(), trials: new Set(), bugs: [] };
   const run = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift())
-      options.onResult(next.move.name, await moveNext(next));
+      options.onResult(next.move.name, await moveInTurn(context, next, state, options));
   };
   await Promise.all(Array.from({ length: options.parallel }, run));
-  if (bugs.length > 0) throw bugs[0];
+  if (state.bugs.length > 0) throw state.bugs[0];
+}
+
+interface State {
+  /** Why no further pod of an owner begins. */
+  readonly stops: Map<string, string>;
+  /** The owners of the pods that are in their trial. */
+  readonly trials: Set<string>;
+  readonly bugs: unknown[];
+}
+
+/** The pods of an interrupted call come first, then one pod of each workload, because others may have to wait for them. */
+function inOrder(pods: readonly PodToMove[]): PodToMove[] {
+  const firsts = new Set(Array.from(Map.groupBy(pods, ({ pod }) => ownerOf(pod)).values(), ([first]) => first));
+  const rankOf = (each: PodToMove): number => (hasRunningBridge(each.pod) ? 0 : 2 - Number(firsts.has(each)));
+  return pods.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+async function moveInTurn(
+  context: MoveContext,
+  { pod, move }: PodToMove,
+  { stops, trials, bugs }: State,
+  options: MovePodsOptions,
+): Promise<PodResult> {
+  const owner = ownerOf(pod);
+  while (trials.has(owner) && !hasRunningBridge(pod)) await pause(context);
+  const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(owner));
+  if (because !== undefined) return { kind: 'skipped', because };
+  const isTrial = !trials.has(owner) && context.proven.needsTrial(pod, move);
+  if (isTrial) trials.add(owner);
+  const result = await moveOne(context, { pod, move }, options).catch((error: unknown) => stoppedBy(error, bugs));
+  if (isTrial) trials.delete(owner);
+  if (result.kind === 'failed' || result.kind === 'stopped') stops.set(owner, `${move.name} failed`);
+  if (result.kind === 'taken-over') stops.set(anyOwner, `another call has taken over ${move.name}`);
+  return result;
 }
 
 async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: MovePodsOptions): Promise<PodResult> {

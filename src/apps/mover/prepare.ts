@@ -1,6 +1,6 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
 
-import { describeHold, type Hold, releaseCommand } from '../../core/rollout/hold/index.ts';
+import type { Hold } from '../../core/rollout/hold/index.ts';
 import { pinnedProblems, unreachedHint } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
@@ -34,10 +34,12 @@ import {
   withoutForeign,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
 import { patchAt } from './pod-client.ts';
+import { held, notServed, ofGateway, retired, withWayOut } from './refusals.ts';
 import { readEntryObstacle } from './service-entries.ts';
 
 export type Prepared =
@@ -107,21 +109,6 @@ function isRescue({ isBack, isUrgent, hold }: Wanted): boolean {
   return isBack || isUrgent === true || hold !== undefined;
 }
 
-/** Adds a hint to the API server's reason for rejecting a dry run. Quotas count new pods of dry runs too. */
-export function withWayOut(because: string): Refusal {
-  if (/^Pod "[^"]*" is invalid/.test(because))
-    return {
-      because,
-      hint: "check this field in the workload and in the revision's injection template; if new pods are valid, restart the pod instead",
-    };
-  if (!because.includes('exceeded quota'))
-    return { because, hint: "ask the cluster's administrator to allow the request, or restart the pod instead" };
-  return {
-    because,
-    hint: 'a dry run creates a new pod; give the quota room for one more pod until the move has ended',
-  };
-}
-
 async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
   const { namespace, revision, isBack } = wanted;
   // The pod itself has what its first injector said. So going back needs no injector, and works against rollouts.yml and labels.
@@ -149,7 +136,8 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     bridgeRefusal(pod, wanted.metrics.get(name), revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
-  const because = incompatibility(pod, injected);
+  const because =
+    incompatibility(pod, injected) ?? (hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod));
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   const bridge = { spec: { ephemeralContainers: [bridgeFor(pod, injected)] } };
   await patchAt(cluster, `/api/v1/namespaces/${namespace}/pods/${name}/ephemeralcontainers?dryRun=All`, bridge);
@@ -177,23 +165,4 @@ function isCurrent(pod: Pod, { revision, image }: Pick<Destination, 'revision' |
 function withOwnRevision(refusal: Refusal, pod: Pod, revision: string): Refusal {
   if (!isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' })) return refusal;
   return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
-}
-
-const ofGateway: Refusal = {
-  because: 'it belongs to a Gateway, whose pods istiod creates',
-  hint: unreachedHint('gateway'),
-};
-
-function held(hold: Hold): Refusal {
-  const hint = `leave out --to and --back to follow the hold, or end it: ${releaseCommand(hold.namespace)}`;
-  return { because: describeHold(hold), hint };
-}
-
-function retired(revision: string): Refusal {
-  return { because: `fairway.yml marks the revision ${revision} as retired`, hint: 'choose another with --to' };
-}
-
-function notServed(revision: string | undefined): Refusal {
-  if (revision === undefined) return { because: 'a new pod would get no proxy', hint: 'name the revision with --to' };
-  return { because: `no injector serves the revision ${revision}`, hint: '`fairway doctor` lists the injectors' };
 }

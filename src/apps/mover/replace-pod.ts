@@ -18,7 +18,7 @@ import { proxyRevision, replacedKey, revisionKey, revisionName } from '../../cor
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import { sourceOf } from './new-pod.ts';
 import { bodyOf, sendTo } from './pod-client.ts';
-import { withWayOut } from './prepare.ts';
+import { withWayOut } from './refusals.ts';
 import { readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
 
 export interface ReplaceDependencies {

@@ -19,6 +19,7 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { readCaObstacle } from './certificate-authority.ts';
 import { readIsServing } from './endpoints.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
@@ -69,7 +70,7 @@ export class RestartGate {
     const { name } = pod.metadata;
     const blocked = this.#blocked.get(name);
     if (blocked !== undefined && this.#restarting.has(blocked.busy)) return blocked;
-    const obstacle = restartObstacle(pod, this.#nowMs());
+    const obstacle = restartObstacle(pod, this.#nowMs()) ?? (await readCaObstacle(this.#cluster, pod));
     if (obstacle !== undefined) return { kind: 'never', because: obstacle };
     const [pods, services, entries] = await Promise.all([
       this.#list('pods', leanPod),
@@ -141,10 +142,7 @@ export class RestartGate {
     this.#published.delete(pod);
   }
 
-  /**
-   * Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a pod that still moves are restored at the
-   * end of its move, by this call if it continues that.
-   */
+  /** Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a moving pod wait for the end of its move. */
   async restoreAll(only?: string): Promise<void> {
     const changed = (await this.#list('services', leanService)).filter((each) => isPublishing(each, only));
     if (changed.length === 0) return;

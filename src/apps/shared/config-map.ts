@@ -2,7 +2,7 @@
 // an edit only after the kubelet's next sync, a minute or more later.
 import { setTimeout } from 'node:timers/promises';
 import type { RuleFiles } from '../../core/admission/review/index.ts';
-import { UsageError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 
@@ -17,8 +17,8 @@ interface Options {
   readonly cluster: Cluster;
   readonly namespace: string;
   readonly name: string;
-  /** Pause between two attempts of the first read. */
-  readonly retryMs: number;
+  /** Pause between two attempts of the first read. Undefined: there is only one. */
+  readonly retryMs: number | undefined;
   readonly log: Log;
   /** Whether a missing ConfigMap is an error. Otherwise there are no files until it is created. */
   readonly isRequired: boolean;
@@ -61,9 +61,16 @@ async function firstFiles({ cluster, namespace, name, retryMs, log, isRequired }
         hint: 'fairway admission manifests --only server prints its manifest',
       });
     const error = typeof answer === 'string' ? answer : `HTTP ${answer.status}`;
+    if (retryMs === undefined) throw unreadable(`${namespace}/${name}`, error);
     log.warn({ configMap: `${namespace}/${name}`, error }, 'cannot read the rules yet');
     await setTimeout(retryMs);
   }
+}
+
+function unreadable(configMap: string, error: string): Error {
+  const message = `cannot read the ConfigMap ${configMap}: ${error}`;
+  if (error !== 'HTTP 403') return new TransientError(message);
+  return new UsageError(message, { hint: 'use an account that may get it, or name a folder with --config' });
 }
 
 function filesOf(object: unknown): RuleFiles {

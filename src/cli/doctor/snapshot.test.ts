@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { diagnose } from '../../core/admission/injectors/index.ts';
+import { moverKey } from '../../core/workload/index.ts';
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import { readSnapshot } from './snapshot.ts';
 
@@ -149,6 +150,20 @@ test('doctor finds a workload with a pod that `fairway move` has not finished', 
   const annotations = { ...injected('a-1').annotations, 'fairway.dev/moved-proxy': '{"revision":"b-2","call":"id"}' };
   const objects = { '/api/v1/pods': [named('alone', { ...injected('a-1'), annotations })] };
   assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
+});
+
+test('doctor finds a workload with a pod that the mover has left on a bridge', async () => {
+  const annotations = { ...injected('a-1').annotations, [moverKey]: 'bridged' };
+  const objects = { '/api/v1/pods': [named('alone', { annotations })] };
+  assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
+});
+
+test('doctor tries no pod in a namespace that is terminating', async () => {
+  const namespaces = [named('ending', { deletionTimestamp: '2026-01-02T00:00:00Z' }), named('web')];
+  const server = clusterWith({ ...cluster, '/api/v1/namespaces': namespaces });
+  await readSnapshot({ cluster: server.cluster, namespace: undefined, read: undefined, nowMs: 0 });
+  const tried = server.requests.flatMap(({ method, path }) => (method === 'POST' ? path.split('/')[4] : []));
+  assert.deepEqual([...new Set(tried)], ['web']);
 });
 
 test('doctor finds Services and policies that select pods by an old revision', async () => {

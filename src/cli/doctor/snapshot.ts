@@ -1,5 +1,6 @@
 // Reads everything that `fairway doctor` checks from a cluster.
 import { X509Certificate } from 'node:crypto';
+import { readEndpoints } from '../../apps/shared/service-endpoints.ts';
 import {
   type Configuration,
   injectorsOf,
@@ -31,7 +32,7 @@ import { readPolicy } from './policy.ts';
 import { tryPods } from './probes.ts';
 import { readLost } from './selecting.ts';
 import { readForgottenServices } from './services.ts';
-import { hasNoReadyPod, readTrust } from './trust.ts';
+import { readTrust } from './trust.ts';
 
 export interface DoctorOptions {
   readonly cluster: Cluster;
@@ -81,7 +82,10 @@ async function readServices(
   configurations: readonly Configuration[],
 ): Promise<Pick<Snapshot, 'trust' | 'validators' | 'services'>> {
   const found = validatorsOf(await validatingConfigurationsOf(cluster));
-  const checked = found.map(async (each) => ({ ...each, isSilent: await hasNoReadyPod(cluster, each.service) }));
+  const checked = found.map(async (each) => ({
+    ...each,
+    isSilent: (await readEndpoints(cluster, each.service)).isSilent,
+  }));
   const [trust, validators] = [await readTrust(cluster, configurations), await Promise.all(checked)];
   return { trust, validators, services: await readForgottenServices(cluster, nowMs) };
 }
@@ -135,11 +139,13 @@ function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapsho
   });
 }
 
-/** The first that is not a system namespace, preferably one whose labels do not decide about its pods. */
+/** The first that is neither terminating nor a system namespace, preferably one whose labels do not decide about its pods. */
 function namespaceForPods(namespaces: Snapshot['namespaces']): Snapshot['namespaces'][number] | undefined {
   const ordinary = namespaces.filter(
-    ({ name, labels }) =>
-      !/^kube-|^istio-|-system$/.test(name) && membershipOf({ namespace: { name, labels } }).kind !== 'out',
+    ({ name, labels, isDeleted }) =>
+      isDeleted !== true &&
+      !/^kube-|^istio-|-system$/.test(name) &&
+      membershipOf({ namespace: { name, labels } }).kind !== 'out',
   );
   return ordinary.find(({ labels }) => overridingLabel(labels) === undefined) ?? ordinary[0];
 }

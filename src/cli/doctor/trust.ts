@@ -1,12 +1,12 @@
 // Checks whether each webhook's caBundle matches the certificate that its server presents. Fairway's own webhooks are also compared with the Secret of
 // their certificate authority. A server that cannot be reached from here is not an error.
 import { X509Certificate } from 'node:crypto';
+import { readEndpoints, type Service } from '../../apps/shared/service-endpoints.ts';
 import type { Configuration, Trust } from '../../core/admission/injectors/index.ts';
 import { appName, caSecretName } from '../../core/admission/install/index.ts';
 import { asObject, textAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { list } from '../shared/list-objects.ts';
-import { type Address, handshake } from './handshake.ts';
+import { handshake } from './handshake.ts';
 
 /** All replicas present the same certificate, so a few of them are enough. */
 const mostAddresses = 3;
@@ -15,12 +15,6 @@ interface Target {
   readonly webhook: string;
   readonly bundle: string;
   readonly service: Service;
-}
-
-interface Service {
-  readonly namespace: string;
-  readonly name: string;
-  readonly port?: number;
 }
 
 /** One result for each Service and bundle, with the name of the first webhook that uses them. */
@@ -42,7 +36,7 @@ async function trustIn(cluster: Cluster, { webhook, bundle, service }: Target): 
   const secret = service.name === appName ? await secretTrust(cluster, service, ca) : undefined;
   if (secret !== undefined && secret !== 'trusted') return { kind: 'untrusted', webhook, ...secret };
   const servername = `${service.name}.${service.namespace}.svc`;
-  const { addresses, isSilent } = await endpointsOf(cluster, service).catch(() => unknown);
+  const { addresses, isSilent } = await readEndpoints(cluster, service);
   if (isSilent) return { kind: 'silent', webhook, service, isTrusted: secret === 'trusted' };
   const results = await Promise.all(
     addresses.slice(0, mostAddresses).map((at) => handshake({ ...at, ca, servername })),
@@ -82,56 +76,4 @@ function fingerprints(pem: string): readonly string[] {
       return [];
     }
   });
-}
-
-interface Slice {
-  readonly ports?: readonly { readonly name?: string; readonly port?: number }[] | null;
-  readonly endpoints?:
-    | readonly { readonly addresses: readonly string[]; readonly conditions?: { readonly ready?: boolean } }[]
-    | null;
-}
-
-interface ServiceObject {
-  readonly spec?: {
-    readonly type?: string;
-    readonly ports?: readonly { readonly name?: string; readonly port: number }[];
-  };
-}
-
-interface Endpoints {
-  readonly addresses: readonly Address[];
-  /** There is no Service, or none of its pods is ready. */
-  readonly isSilent: boolean;
-}
-
-const unknown: Endpoints = { addresses: [], isSilent: false };
-
-/** There is no Service, or none of its pods is ready. */
-export async function hasNoReadyPod(cluster: Cluster, service: Service): Promise<boolean> {
-  return (await endpointsOf(cluster, service).catch(() => unknown)).isSilent;
-}
-
-/** The addresses of the Service's pods. The Service's own address is valid only in the cluster; outside, it may belong to another machine. */
-async function endpointsOf(cluster: Cluster, { namespace, name, port = 443 }: Service): Promise<Endpoints> {
-  const path = `/api/v1/namespaces/${namespace}/services/${name}`;
-  const { status, body } = await cluster.send({ method: 'GET', path });
-  if (status === 404) return { addresses: [], isSilent: true };
-  const { type, ports = [] } = (body as ServiceObject | undefined)?.spec ?? {};
-  if (status !== 200 || type === 'ExternalName') return unknown;
-  const portName = ports.find((each) => each.port === port)?.name ?? '';
-  const selector = encodeURIComponent(`kubernetes.io/service-name=${name}`);
-  const slicesPath = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=${selector}`;
-  const slices = await list<Slice>(cluster, slicesPath);
-  const ready = slices.flatMap(({ ports: offered, endpoints }) =>
-    (endpoints ?? [])
-      .filter(({ conditions }) => conditions?.ready !== false)
-      .map(({ addresses }) => ({
-        hosts: addresses,
-        target: offered?.find((each) => (each.name ?? '') === portName)?.port,
-      })),
-  );
-  const addresses = ready.flatMap(({ hosts, target }) =>
-    target === undefined ? [] : hosts.map((host) => ({ host, port: target })),
-  );
-  return { addresses, isSilent: ready.length === 0 };
 }

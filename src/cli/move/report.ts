@@ -182,7 +182,7 @@ function resultText(result: PodResult, { from, to }: Route, seconds: number): st
         ? `has the current proxy of ${to} after ${seconds} s`
         : `moved from ${from} to ${to} in ${seconds} s`;
     case 'stays':
-      return `uses ${to} through a second proxy, which stays until the pod is replaced: ${result.because}`;
+      return `uses ${to} through a second proxy, which has to stay: ${result.because}`;
     case 'failed':
       return `still uses ${from}: ${result.because}`;
     case 'stopped':

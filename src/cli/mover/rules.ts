@@ -37,9 +37,10 @@ export async function configMapSource(
     configMap: name,
     cluster: rulesOf,
   }: { readonly namespace: string; readonly configMap: string; readonly cluster?: string },
-  ports: { readonly cluster: Cluster; readonly log: Log },
+  { isOnce, ...ports }: { readonly cluster: Cluster; readonly log: Log; readonly isOnce: boolean },
 ): Promise<FilesSource> {
-  const files = await configMapFiles({ ...ports, namespace, name, retryMs: everyMs, isRequired: true });
+  const retryMs = isOnce ? undefined : everyMs;
+  const files = await configMapFiles({ ...ports, namespace, name, retryMs, isRequired: true });
   const read = async (): Promise<Read> => {
     const parsed = readRules(await files.ruleFiles(), rulesOf);
     if (parsed.kind === 'invalid') throw new SpecError(parsed.problems);

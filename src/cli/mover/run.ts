@@ -49,20 +49,20 @@ const watchFailed = 'a watch has failed';
 
 export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
   const cloud = flags.machines && (await openClouds(flags.machines, io, flags.cluster));
-  const { configMap } = flags;
+  const [configMap, isOnce] = [flags.configMap, flags.dryRun === true && flags.watch !== true];
   const local = configMap === undefined ? await readFiles(flags, io) : undefined;
   const [log, metrics] = [pino({ base: null }, io.stderr), createMoverMetrics()];
   const cluster = await connectCluster(flags, io, (what, at) => what === 'failed' && log.warn(at, watchFailed));
   const caches = startCaches(cluster);
   let source: FilesSource = { read: () => readFiles(flags, io) };
   try {
-    if (configMap !== undefined) source = await configMapSource({ ...flags, configMap }, { cluster, log });
+    if (configMap !== undefined) source = await configMapSource({ ...flags, configMap }, { cluster, log, isOnce });
     const first = local ?? (await source.read());
     writeProblems(first.problems, io);
     const files = followFiles(first, source, (err) => failRules({ log, metrics }, err));
     const readRules = () => withHolds(files(), caches, io.nowMs());
     const mover = { cluster, cloud, caches, readRules, log, metrics, nowMs: io.nowMs };
-    await (flags.dryRun === true && flags.watch !== true ? dryRunOnce(mover, io) : serve(mover, flags, io));
+    await (isOnce ? dryRunOnce(mover, io) : serve(mover, flags, io));
   } finally {
     source.stop?.();
     caches.stop();

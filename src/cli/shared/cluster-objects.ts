@@ -44,8 +44,8 @@ function leanEntry(entry: JsonObject): JsonObject {
 
 export async function namespacesOf(cluster: ApiServer): Promise<readonly LabelledNamespace[]> {
   return await list(cluster, '/api/v1/namespaces', metadataOnly, (namespace) => {
-    const { name, labels = {} } = (namespace as Named).metadata;
-    return { name, labels };
+    const { name, labels = {}, deletionTimestamp } = (namespace as Named).metadata;
+    return { name, labels, ...(deletionTimestamp === undefined ? {} : { isDeleted: true as const }) };
   });
 }
 

@@ -7,6 +7,7 @@ import {
   type Controller,
   injectedRevision,
   membershipOf,
+  moverKey,
   notEnded,
   proxyRevision,
   revisionKey,
@@ -44,7 +45,7 @@ export function podFacts({
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
-    unfinishedCalls: Array.from(new Set(owned.filter(hasUnfinishedCall).map(keyOf)), unfinishedCall),
+    unfinishedCalls: Array.from(new Set(owned.filter(isUnfinished).map(keyOf)), unfinishedCall),
     uninjected: owned
       .filter(lacksProxy)
       .map((pod) => ({ workload: keyOf(pod), namespace: pod.metadata.namespace ?? '' })),
@@ -60,8 +61,12 @@ function keyOf({ metadata, owner }: OwnedPod): string {
   return `${metadata.namespace}/${owner.kind}/${owner.name}`;
 }
 
+function isUnfinished(pod: OwnedPod): boolean {
+  return hasUnfinishedCall(pod) || pod.metadata.annotations?.[moverKey] === 'bridged';
+}
+
 function unfinishedCall(path: string): Problem {
-  const message = '`fairway move` has not finished a pod, which may depend on a second proxy that is never restarted';
+  const message = 'a move has not finished a pod, which may depend on a second proxy that is never restarted';
   return { code: 'move-unfinished', severity: 'warning', path, message, hint: unfinishedCallHint };
 }
 

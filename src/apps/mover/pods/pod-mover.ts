@@ -15,8 +15,8 @@ import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../cor
 import type { MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
 import { PodClient } from '../pod-client.ts';
-import { withWayOut } from '../prepare.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
+import { withWayOut } from '../refusals.ts';
 import { replacePod } from '../replace-pod.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
@@ -73,13 +73,14 @@ export class PodMover {
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
   async #resume(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
-    const { namespace, to: wanted, isRecalled = false } = move;
-    const choose = (to: string, isRescue = false) =>
-      chooseWay(this.#context, pod, { namespace, to, ways: ['in-place'], hasBegun: true, isUrgent: isRescue });
+    const { namespace, to: wanted, isRecalled = false, isRescue = isRecalled } = move;
+    const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
     const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
-    let choice = await choose(isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded, isRecalled);
+    const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
+    let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue });
     // Otherwise a move that has been stopped would leave the pod on its bridge.
-    if (isRecalled && choice.kind === 'refused') choice = await choose(recorded);
+    if (isRecalled && choice.kind === 'refused')
+      choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
     if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move, options);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;

@@ -39,6 +39,8 @@ export interface Faults {
   readonly isOwnBroken?: boolean;
   /** The other pods of the namespace. With them, a Service selects the pod. */
   readonly others?: readonly Pod[];
+  /** The application has a readiness probe with Kubernetes' defaults. */
+  readonly hasProbe?: boolean;
   /** Whether the application fails its readiness probe. `image` is that of the pod's own proxy. */
   readonly isUnready?: (nowMs: number, image: string | undefined) => boolean;
 }
@@ -57,6 +59,8 @@ export class SimulatedPod {
 
   constructor(faults: Faults = {}) {
     this.#faults = faults;
+    if (faults.hasProbe)
+      this.#object = injectedPod('old', { spec: { containers: [{ name: 'app', readinessProbe: {} }] } });
     this.#statuses = { own: running(proxyName, 1), bridges: [] };
     this.#start(ownAdminPort, 'istiod-old:15012');
   }

@@ -31,9 +31,9 @@ export const podsRole: Role = {
     { apiGroups: [''], resources: ['pods/ephemeralcontainers'], verbs: ['patch'] },
     // Kubernetes 1.35 and newer also need `create` for a WebSocket.
     { apiGroups: [''], resources: ['pods/portforward'], verbs: ['get', 'create'] },
-    { apiGroups: [''], resources: ['services'], verbs: ['list', 'patch'] },
+    { apiGroups: [''], resources: ['services'], verbs: ['get', 'list', 'patch'] },
     { apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: ['list'] },
-    // To restore a Service as soon as the control plane knows that its pod is ready.
+    // To restore a Service as soon as the control plane knows that its pod is ready, and to see whether a pod's CA runs.
     { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list'] },
     // To find the pods of a workload, and objects that select pods by their revision.
     { apiGroups: [''], resources: ['replicationcontrollers'], verbs: ['list'] },

@@ -12,6 +12,8 @@ import {
 import { type Injector, matching } from './configuration.ts';
 
 export interface LabelledNamespace {
+  /** It accepts no new pods. */
+  readonly isDeleted?: true;
   readonly name: string;
   readonly labels: Labels;
 }

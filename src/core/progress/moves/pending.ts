@@ -3,7 +3,14 @@ import type { Fleet } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { hasUnfinishedCall, startKey } from '../../sidecar/handover/index.ts';
-import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
+import {
+  injectedRevision,
+  injectionStatusKey,
+  moverKey,
+  replacedKey,
+  revisionName,
+  topControllers,
+} from '../../workload/index.ts';
 import { plannedRevision } from '../replace/index.ts';
 import type { Replicas } from './pod-index.ts';
 
@@ -37,6 +44,8 @@ export interface Pending {
   readonly reason: (typeof reasons)[number];
   /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */
   readonly isRecalled?: true;
+  /** The move that has to continue belongs to a hold or a rollback. */
+  readonly isRescue?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
   readonly labelled?: string | undefined;
 }
@@ -65,14 +74,14 @@ export function pendingPods(
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
-    const recalled = reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true as const } : {};
+    const urgency = urgencyOf(reason, group, target, rules);
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
       const [[podUid, podName] = ['', '']] = pods;
       const controller = controllerOf({ metadata: { name: podName, ...metadata } });
       const { kind, name = '', uid = kind === 'Pod' ? podUid : undefined } = controller;
-      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...recalled });
+      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...urgency });
     }
   }
   return pending;
@@ -114,6 +123,19 @@ function reasonOf(
   if (target === undefined) return undefined;
   if (target.revision === revision) return isBridged(metadata) ? 'bridged' : undefined;
   return reasonToLeave(revision, target, fleet);
+}
+
+/** For a pod whose move has begun. */
+function urgencyOf(
+  reason: Pending['reason'],
+  group: Group,
+  target: Target | undefined,
+  rules: MoveRules,
+): Pick<Pending, 'isRecalled' | 'isRescue'> {
+  if (reason === 'interrupted' && mustLeave(group, target, rules)) return { isRecalled: true };
+  if (!['interrupted', 'crashed', 'bridged'].includes(reason) || target?.revision !== group.revision) return {};
+  const first = revisionName(injectedRevision(group.metadata) ?? group.revision);
+  return reasonToLeave(first, target, rules.fleet) === 'upgrade' ? {} : { isRescue: true };
 }
 
 function mustLeave(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {

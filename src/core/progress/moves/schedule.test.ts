@@ -245,6 +245,21 @@ test('a refusal is forgotten when the move of the workload has begun', () => {
   assert.deepEqual(cluster.schedule.stops, []);
 });
 
+for (const [what, namespace, from, to, isRescue] of [
+  ['an upgrade', 'shop', older, newer, undefined],
+  ['a hold', 'held', older, newer, true],
+  ['a rollback', 'shop', newer, older, true],
+] as const)
+  test(`a new leader continues ${what} as ${isRescue ? 'a rescue' : 'an upgrade'}`, () => {
+    const cluster = new Cluster({}, []);
+    cluster.wanted = to;
+    cluster.put(`${namespace}/a/0`, from, { [moverKey]: 'moving', [movedProxyKey]: JSON.stringify({ revision: to }) });
+    assert.deepEqual(
+      cluster.pending.map((each) => [each.reason, each.isRescue]),
+      [['interrupted', isRescue]],
+    );
+  });
+
 test('a paused mover finishes an interrupted move, and begins no other', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'held/b/0']);
   cluster.put('shop/a/1', newer, { [moverKey]: 'moving' });

@@ -64,7 +64,7 @@ export {
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';
-export { recoveryMs, replicaRefusal } from './readiness.ts';
+export { recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
   claimedMetadata,
   type Destination,
@@ -95,5 +95,5 @@ export {
   type ServiceEntry,
   servicesOf,
 } from './restart.ts';
-export { restartObstacle } from './restart-obstacle.ts';
+export { caServiceOf, restartObstacle } from './restart-obstacle.ts';
 export { stayingSettings } from './settings.ts';

@@ -44,7 +44,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const isProven = isRetiring || bridges.length === 0 || own.readyMs >= clock.policy.settleMs;
     if (!isProven) return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
-    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? { kind: 'done' };
+    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitSecondTrial(own, clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
@@ -87,7 +87,22 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   const { own, bridges } = facts;
   const others = bridges.filter((each) => each !== bridge);
   const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
-  return waiting ?? retire(own, clock) ?? retireAll(others, clock) ?? { kind: 'restart' };
+  const retiring = waiting ?? retire(own, clock) ?? retireAll(others, clock);
+  return retiring ?? awaitTrial(`close ${own.name}`, clock) ?? { kind: 'restart' };
+}
+
+/** From this step on, the application uses the new proxy. */
+function awaitTrial(step: string, clock: Clock): Step | undefined {
+  const { trialMs } = clock.policy;
+  if (!clock.began.has(step) || !isWithin(step, trialMs, clock)) return undefined;
+  return { kind: 'wait', until: `the application has stayed ready for ${trialMs / 1000} s`, isLong: true };
+}
+
+/** An application that kept its connections until the restart cut them has not used the new proxy in its first trial. */
+function awaitSecondTrial({ name }: ProxyFacts, clock: Clock): Step | undefined {
+  const { began, policy } = clock;
+  const drainedMs = (began.get('restart') ?? 0) - (began.get(`close ${name}`) ?? 0);
+  return drainedMs >= policy.connectionsMs ? awaitTrial('restart', clock) : undefined;
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */

@@ -44,6 +44,7 @@ export interface PodSpec {
     readonly emptyDir?: object;
   }[];
   readonly readinessGates?: readonly { readonly conditionType: string }[];
+  readonly hostAliases?: readonly { readonly hostnames?: readonly string[] }[];
   readonly subdomain?: string;
   readonly nodeName?: string;
   readonly restartPolicy?: string;
@@ -69,7 +70,9 @@ export interface Container {
   readonly restartPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
-  readonly readinessProbe?: { readonly periodSeconds?: number; readonly successThreshold?: number };
+  readonly readinessProbe?: Readonly<
+    Partial<Record<'periodSeconds' | 'successThreshold' | 'failureThreshold', number>>
+  >;
   readonly livenessProbe?: {
     readonly exec?: object;
     readonly failureThreshold?: number;

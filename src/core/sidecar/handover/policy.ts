@@ -9,6 +9,8 @@ export interface HandoverPolicy {
   readonly endMs: number;
   /** How long a new proxy must have been ready before the old one closes its ports. */
   readonly proofMs: number;
+  /** How long the application must stay ready without the old proxy. Until then the pod can still get that one again. */
+  readonly trialMs: number;
   /** How long the pod's own proxy must be ready after its restart before the bridge closes its ports and Services are restored. */
   readonly settleMs: number;
   /**
@@ -27,6 +29,7 @@ export const usualPolicy: HandoverPolicy = {
   graceMs: 30_000,
   endMs: 10_000,
   proofMs: 10_000,
+  trialMs: 0,
   settleMs: 2000,
   quietMs: 3000,
   drainMs: 10_000,

@@ -1,7 +1,7 @@
 // A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
 import { controllerKey } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
-import { isOver, isPodReady, type Pod } from './pod.ts';
+import { isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { recordOf } from './record.ts';
 
 /** Limits how long a pod with slow probes occupies a place of the mover. */
@@ -16,7 +16,21 @@ export function recoveryMs({ spec }: Pod): number {
   return Math.min(longestMs, longestRecoveryMs);
 }
 
-/** Usual probes need half a minute to fail, which is longer than a move. So the next pod looks at the replicas that have moved before. */
+const longestTrialMs = 120_000;
+/** The last probe has to time out, and the kubelet has to report it. */
+const reportMs = 3000;
+
+/** How long the readiness probes of the application need to fail; 0 if it has none. With Kubernetes' defaults that is longer than a move. */
+export function trialMs({ spec }: Pod): number {
+  const longestMs = [...spec.containers, ...(spec.initContainers ?? [])].reduce((most, { name, readinessProbe }) => {
+    if (readinessProbe === undefined || name === proxyName) return most;
+    const { periodSeconds = 10, failureThreshold = 3 } = readinessProbe;
+    return Math.max(most, periodSeconds * failureThreshold * 1000 + reportMs);
+  }, 0);
+  return Math.min(longestMs, longestTrialMs);
+}
+
+/** An application can also fail after its trial. So the next pod looks at the replicas that have moved before. */
 export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[]): Refusal | undefined {
   const owner = controllerKey(pod.metadata);
   const unready = pods.find((each) => {

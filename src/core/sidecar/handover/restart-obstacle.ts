@@ -41,6 +41,15 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
   return undefined;
 }
 
+/** The Service of the CA that the pod's proxies use; undefined if the CA is not a Service of this cluster, or that is not certain. */
+export function caServiceOf(pod: Pod): { readonly namespace: string; readonly name: string } | undefined {
+  const address = variableOf(proxyOf(pod), 'CA_ADDR') ?? '';
+  const [, name, namespace] = /^([-a-z0-9]+)\.([-a-z0-9]+)\.svc(?:\.cluster\.local)?:\d+$/.exec(address) ?? [];
+  const isUnused = variableOf(proxyOf(pod), 'FILE_MOUNTED_CERTS') === 'true';
+  const isAliased = pod.spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
+  return name === undefined || namespace === undefined || isUnused || isAliased ? undefined : { namespace, name };
+}
+
 /** How long a proxy usually does not answer probes during its restart. */
 const restartSeconds = 5;
 

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Pod } from '../../core/sidecar/handover/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { preparePod } from './prepare.ts';
+import { RestartGate } from './restart-gate.ts';
+
+interface Service {
+  readonly status: number;
+  readonly type?: string;
+  readonly endpoints?: readonly object[];
+}
+
+const down = { status: 200, endpoints: [{ addresses: ['10.0.0.1'], conditions: { ready: false } }] };
+
+function clusterWith({ status, type, endpoints }: Service): Cluster {
+  const send: Cluster['send'] = ({ method, path }) => {
+    if (method === 'POST') return Promise.resolve({ status: 201, body: injectedPod('new') });
+    if (path.endsWith('/istio-system/services/istiod')) return Promise.resolve({ status, body: { spec: { type } } });
+    return Promise.resolve({ status: 200, body: { items: path.includes('endpointslices') ? [{ endpoints }] : [] } });
+  };
+  return { send, follow: () => assert.fail() };
+}
+
+const podWith = (address: string): Pod =>
+  JSON.parse(JSON.stringify(injectedPod('old')).replace('"istiod-old:15012"', JSON.stringify(address)));
+const inCluster = 'istiod.istio-system.svc:15012';
+
+for (const [what, address, service, expected] of [
+  ['has a ready pod', inCluster, { status: 200, endpoints: [{ addresses: ['10.0.0.1'] }] }, 'moves'],
+  ['has no ready pod', inCluster, down, 'refused'],
+  ['has been removed', inCluster, { status: 404 }, 'refused'],
+  ['may not be read', inCluster, { status: 403 }, 'moves'],
+  ['is an ExternalName', inCluster, { status: 200, type: 'ExternalName' }, 'moves'],
+  ['is outside the cluster', 'istiod.istio-system.example.com:15012', down, 'moves'],
+] as const)
+  test(`a pod whose CA ${what}: ${expected}`, async () => {
+    const wanted = { namespace: 'shop', revision: 'new', isBack: false, selecting: [], metrics: new Map() };
+    assert.equal((await preparePod(clusterWith(service), podWith(address), wanted)).kind, expected);
+  });
+
+test('a proxy does not restart if its CA has failed during the move', async () => {
+  const permission = await new RestartGate(clusterWith(down), 'shop', () => 0).enter(podWith(inCluster));
+  assert.match(JSON.stringify(permission), /never.*istio-system\/istiod/);
+});
