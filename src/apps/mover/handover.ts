@@ -5,6 +5,7 @@ import {
   drainedMetadata,
   endOfBridge,
   finishedMetadata,
+  type HandoverPolicy,
   isOriginal,
   isPodReady,
   type Metadata,
@@ -45,6 +46,7 @@ export class Handover {
   #failed: string | undefined;
   /** The pod's metadata and the image of its own proxy before this call changed them. */
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
+  #trialMs: number | undefined;
 
   constructor(context: MoveContext, move: PodMove) {
     this.#context = context;
@@ -75,17 +77,18 @@ export class Handover {
   }
 
   async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
-    const { gate, policy, proven, nowMs } = this.#context;
+    const { gate, proven, nowMs } = this.#context;
     const { own, bridges } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = bridges.filter(({ name, problem }) => problem === undefined || name === this.#started);
     const seen = { own, bridges: effective, readiness: this.#readiness.observe(pod, own) };
     this.#failed ??= passingFailure(seen);
     const facts = { ...seen, failure: this.#failed ?? this.#failure(pod) };
-    const clock = { began: this.#began, policy: proven.policyFor(pod, this.#move, policy), nowMs: nowMs() };
+    const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);
     if (step.kind === 'recover' && this.#began.has('restart')) this.#failed ??= restartFailure(own);
+    if (step.kind === 'failed' || step.kind === 'stopped') proven.forgetTrial(pod, this.#move);
     if (step.kind === 'failed') {
       proven.delete(this.#move.destination);
       await this.#undo(pod);
@@ -94,6 +97,12 @@ export class Handover {
     if (hasSettled) await gate.leave(this.#move.name);
     if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
+  }
+
+  #policyFor(pod: Pod): HandoverPolicy {
+    const { policy, proven, nowMs } = this.#context;
+    this.#trialMs ??= proven.beginMove(pod, this.#move, nowMs());
+    return { ...proven.policyFor(pod, this.#move.destination, policy), trialMs: this.#trialMs };
   }
 
   async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
@@ -175,7 +184,8 @@ export class Handover {
 
   /** A call that only finishes an earlier one has not watched the application. */
   #passTrial(pod: Pod): void {
-    if (this.#began.has(`close ${proxyName}`)) this.#context.proven.addWorkload(pod, this.#move);
+    const { proven, nowMs } = this.#context;
+    if (this.#trialMs !== 0 && this.#began.has(`close ${proxyName}`)) proven.passTrial(pod, this.#move, nowMs());
   }
 
   async #release(pod: Pod, metadata: Metadata): Promise<void> {

@@ -49,16 +49,35 @@ test('an application that fails after the restart has cut its connections stops 
   assert.equal((await movePod({ ...context, policy }, pod.move, () => {})).kind, 'stopped');
 });
 
-test('only the first pod of a workload has a trial, and the way back has none', async () => {
-  const proven = new ProvenProxies();
-  const hasTrial = async (isRescue: boolean): Promise<boolean> => {
-    const pod = new SimulatedPod({ hasProbe: true });
-    const context = { ...pod.context(), proven };
-    await movePod(context, { ...pod.move, isRescue }, () => {});
-    return context.nowMs() > 33_000;
-  };
-  assert.deepEqual([await hasTrial(true), await hasTrial(false), await hasTrial(false)], [false, true, false]);
-});
+interface Replica extends Faults {
+  readonly isBack?: boolean;
+  readonly beginMs?: number;
+}
+
+const replicas: readonly (readonly [what: string, moves: readonly Replica[], hasTrial: boolean])[] = [
+  ['as the first one', [{}], true],
+  ['after another one', [{}, {}], false],
+  ['back', [{ isBack: true }], false],
+  ['after a rollback', [{}, { isBack: true }, {}], true],
+  ['after a failure', [{}, { isRejected: true }, {}], true],
+  ['an hour after another one', [{}, { beginMs: 3_600_000 }], true],
+];
+for (const [what, moves, expected] of replicas)
+  test(`a replica that moves ${what} has ${expected ? 'a' : 'no'} trial`, async () => {
+    const proven = new ProvenProxies();
+    const waits = new Set<string>();
+    for (const { isBack = false, beginMs = 0, ...faults } of moves) {
+      const pod = new SimulatedPod({ ...faults, hasProbe: true });
+      const context = { ...pod.context(), proven };
+      const destination = { ...pod.move.destination, ...(isBack && { image: 'proxyv2:older' }) };
+      await context.sleep(beginMs);
+      waits.clear();
+      await movePod(context, { ...pod.move, destination, isRescue: isBack }, (step) => {
+        if (step.kind === 'wait') waits.add(step.until);
+      });
+    }
+    assert.equal(waits.has('the application has stayed ready for 33 s'), expected);
+  });
 
 for (const [when, fromMs, longestMs] of [
   ['from the start', 0, 30_000],

@@ -71,7 +71,7 @@ async function moveInTurn(
   while (trials.has(owner) && !hasRunningBridge(pod)) await pause(context);
   const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(owner));
   if (because !== undefined) return { kind: 'skipped', because };
-  const isTrial = !trials.has(owner) && context.proven.needsTrial(pod, move);
+  const isTrial = !trials.has(owner) && context.proven.needsTrial(pod, move, context.nowMs());
   if (isTrial) trials.add(owner);
   const result = await moveOne(context, { pod, move }, options).catch((error: unknown) => stoppedBy(error, bugs));
   if (isTrial) trials.delete(owner);

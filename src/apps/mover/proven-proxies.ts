@@ -18,12 +18,13 @@ interface Route {
   readonly isRescue?: boolean;
 }
 
-/** A mover runs for months. A workload that it has forgotten only has another trial. */
-const mostWorkloads = 20_000;
+/** The configuration of a revision can change, so a later pod of the workload has another trial. */
+const trialLastsMs = 10 * 60_000;
 
 export class ProvenProxies {
   readonly #keys = new Set<string>();
-  readonly #workloads = new Set<string>();
+  /** The last trial that each workload has passed, oldest first. */
+  readonly #trials = new Map<string, { readonly proxy: string; readonly untilMs: number }>();
 
   add(proxy: Destination): void {
     this.#keys.add(keyOf(proxy));
@@ -33,27 +34,41 @@ export class ProvenProxies {
     this.#keys.delete(keyOf(proxy));
   }
 
-  /** The pod has moved, and has stayed ready. */
-  addWorkload(pod: Pod, route: Route): void {
-    if (this.#workloads.size >= mostWorkloads) this.#workloads.clear();
-    if (this.needsTrial(pod, route)) this.#workloads.add(workloadKeyOf(pod, route));
+  /** The way back waits for no trial. */
+  needsTrial(pod: Pod, route: Route, nowMs: number): boolean {
+    const passed = this.#trials.get(workloadKeyOf(pod, route));
+    const isProven = passed?.proxy === keyOf(route.destination) && nowMs < passed.untilMs;
+    return route.isRescue !== true && trialMs(pod) > 0 && !isProven;
   }
 
-  /** The way back waits for no trial. */
-  needsTrial(pod: Pod, route: Route): boolean {
-    return route.isRescue !== true && trialMs(pod) > 0 && !this.#workloads.has(workloadKeyOf(pod, route));
+  /** Returns how long the trial of the pod takes; 0 if it has none. A move to another proxy ends the proof of the workload. */
+  beginMove(pod: Pod, route: Route, nowMs: number): number {
+    const key = workloadKeyOf(pod, route);
+    if (this.#trials.get(key)?.proxy !== keyOf(route.destination)) this.#trials.delete(key);
+    return this.needsTrial(pod, route, nowMs) ? trialMs(pod) : 0;
+  }
+
+  passTrial(pod: Pod, route: Route, nowMs: number): void {
+    for (const [key, { untilMs }] of this.#trials) {
+      if (untilMs > nowMs) break;
+      this.#trials.delete(key);
+    }
+    this.forgetTrial(pod, route);
+    this.#trials.set(workloadKeyOf(pod, route), { proxy: keyOf(route.destination), untilMs: nowMs + trialLastsMs });
+  }
+
+  forgetTrial(pod: Pod, route: Route): void {
+    this.#trials.delete(workloadKeyOf(pod, route));
   }
 
   /** A pod that goes back had this proxy before, which is proof enough. */
-  policyFor(pod: Pod, route: Route, policy: HandoverPolicy): HandoverPolicy {
-    const { destination } = route;
-    const isProven = this.#keys.has(keyOf(destination)) || isOriginal(recordOf(pod), destination);
+  policyFor(pod: Pod, proxy: Destination, policy: HandoverPolicy): HandoverPolicy {
+    const isProven = this.#keys.has(keyOf(proxy)) || isOriginal(recordOf(pod), proxy);
     // The limits keep one pod from delaying the other pods of its node.
     const graceMs = 1000 * Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, 600);
     // The kubelet of 1.37 reports a restarted container as ready, and takes that back at the next run of its startup probe.
     const settleMs = policy.settleMs + 1000 * Math.min(proxyOf(pod)?.startupProbe?.periodSeconds ?? 0, 120);
-    const trial = this.needsTrial(pod, route) ? { trialMs: trialMs(pod) } : {};
-    return { ...policy, graceMs, settleMs, ...trial, ...(isProven ? { proofMs: 0 } : {}) };
+    return { ...policy, graceMs, settleMs, ...(isProven ? { proofMs: 0 } : {}) };
   }
 }
 
@@ -61,6 +76,6 @@ function keyOf({ image, address }: Destination): string {
   return `${image} ${address}`;
 }
 
-function workloadKeyOf({ metadata }: Pod, { namespace, destination }: Route): string {
-  return `${namespace}/${controllerKey(metadata) ?? metadata.name} ${keyOf(destination)}`;
+function workloadKeyOf({ metadata }: Pod, { namespace }: Route): string {
+  return `${namespace}/${controllerKey(metadata) ?? metadata.name}`;
 }
