@@ -102,7 +102,7 @@ export class Handover {
   #policyFor(pod: Pod): HandoverPolicy {
     const { policy, proven, nowMs } = this.#context;
     this.#trialMs ??= proven.beginMove(pod, this.#move, nowMs());
-    return { ...proven.policyFor(pod, this.#move.destination, policy), trialMs: this.#trialMs };
+    return { ...proven.policyFor(pod, this.#move, policy), trialMs: this.#trialMs };
   }
 
   async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {

@@ -56,7 +56,13 @@ const replica = (name: string, owner: string, record?: object): Pod => ({
   spec: { containers: [] },
 });
 
+const returned: Pod = {
+  metadata: { ...replica('other', 'web').metadata, annotations: { 'sidecar.istio.io/status': '{"revision":"b"}' } },
+  spec: { containers: [], ephemeralContainers: [{ name: 'fairway-proxy-1' }] },
+};
+
 for (const [what, other, isRescue, expected] of [
+  ['a replica that has returned to its first revision', returned, false, 'skipped'],
   ['a moved replica', replica('other', 'web', destination), false, 'skipped'],
   ['a moved replica, on the way back', replica('other', 'web', destination), true, 'gone'],
   ['a replica that still moves', replica('other', 'web', { ...destination, call: 'x' }), false, 'gone'],
@@ -65,7 +71,7 @@ for (const [what, other, isRescue, expected] of [
 ] as const)
   test(`a pod ${expected === 'skipped' ? 'does not begin' : 'begins'} beside ${what}, which is not ready`, async () => {
     const send: Cluster['send'] = ({ path }) =>
-      Promise.resolve({ status: path.includes('labelSelector') ? 200 : 404, body: { items: [other] } });
+      Promise.resolve({ status: path.endsWith('/pods') ? 200 : 404, body: { items: [other] } });
     assert.deepEqual(await resultsOf(send, [replica('next', 'web')], isRescue), [`next: ${expected}`]);
   });
 

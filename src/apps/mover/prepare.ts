@@ -12,6 +12,7 @@ import {
   incompatibility,
   isDrained,
   isFromSameRepository,
+  isPodReady,
   moverRefusal,
   type Pod,
   type PodMetrics,
@@ -81,7 +82,7 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   if (uninjected !== undefined)
     return (await hasRevision(cluster, pod, revision)) ? { kind: 'current' } : refused(uninjected);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
-  const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(wanted));
+  const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(pod, wanted));
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {
@@ -105,8 +106,9 @@ async function hasRevision(cluster: Cluster, pod: Pod, revision: string | undefi
   return own !== undefined && (await readTaggedRevision(cluster, revision)) === own;
 }
 
-function isRescue({ isBack, isUrgent, hold }: Wanted): boolean {
-  return isBack || isUrgent === true || hold !== undefined;
+/** The mover also returns pods to their first revision when a hold ends. That revision may be the broken one, so a ready pod is not rescued. */
+function isRescue(pod: Pod, { isBack, isMover, isUrgent, hold }: Wanted): boolean {
+  return (isBack && !(isMover === true && isPodReady(pod))) || isUrgent === true || hold !== undefined;
 }
 
 async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
@@ -121,7 +123,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
     return refused(withOwnRevision(await overridden(cluster, injected, namespace, revision), pod, revision));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
-  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(wanted) };
+  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(pod, wanted) };
   return await tryBridge(cluster, pod, move, wanted);
 }
 
@@ -129,7 +131,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const { revision, selecting } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
-  const stopping = isRescue(wanted)
+  const stopping = isRescue(pod, wanted)
     ? lostObjects(pod, destination, { namespace, selecting: withoutForeign(selecting, namespace) })
     : lost;
   const refusal =

@@ -62,8 +62,8 @@ export class ProvenProxies {
   }
 
   /** A pod that goes back had this proxy before, which is proof enough. */
-  policyFor(pod: Pod, proxy: Destination, policy: HandoverPolicy): HandoverPolicy {
-    const isProven = this.#keys.has(keyOf(proxy)) || isOriginal(recordOf(pod), proxy);
+  policyFor(pod: Pod, { destination, isRescue = false }: Route, policy: HandoverPolicy): HandoverPolicy {
+    const isProven = this.#keys.has(keyOf(destination)) || (isRescue && isOriginal(recordOf(pod), destination));
     // The limits keep one pod from delaying the other pods of its node.
     const graceMs = 1000 * Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, 600);
     // The kubelet of 1.37 reports a restarted container as ready, and takes that back at the next run of its startup probe.

@@ -8,7 +8,7 @@ import {
   recoveryMs,
   replicaRefusal,
 } from '../../core/sidecar/handover/index.ts';
-import { controllerKey, revisionKey, revisionName } from '../../core/workload/index.ts';
+import { controllerKey } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
@@ -41,8 +41,6 @@ export class Readiness {
 /** Why a pod must not follow the other replicas of its workload. Nothing stops the way back. */
 export async function readReplicaRefusal(cluster: Cluster, pod: Pod, move: PodMove): Promise<Refusal | undefined> {
   if (move.isRescue === true || controllerKey(pod.metadata) === undefined) return undefined;
-  const { revision } = move.destination;
-  const selector = encodeURIComponent(`${revisionKey}=${revisionName(revision)}`);
-  const path = `/api/v1/namespaces/${move.namespace}/pods?labelSelector=${selector}`;
-  return replicaRefusal(pod, revision, await listAt(cluster, path, leanPod));
+  const pods = await listAt(cluster, `/api/v1/namespaces/${move.namespace}/pods`, leanPod);
+  return replicaRefusal(pod, move.destination.revision, pods);
 }

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
 import { example, labels, podOf } from '../../../core/progress/replace/testing/example.ts';
+import { movedMetadata } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
+import { textMap } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import { chooseWay } from './choose-way.ts';
 
@@ -81,4 +83,27 @@ for (const [what, request, expected] of [
     };
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
     assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
+
+for (const [what, request, isReady, expected] of [
+  ['a hold', { isUrgent: true, isForward: true }, true, true],
+  ['an upgrade after a hold', { isForward: true }, true, false],
+  ['an edit of an unknown direction', {}, true, false],
+  ['such an edit, for a pod that is not ready,', {}, false, true],
+] as const)
+  test(`the return to the first revision for ${what} is ${expected ? 'a' : 'no'} rescue`, async () => {
+    const first = injectedPod('b');
+    const { annotations } = movedMetadata(first, { revision: 'a', image: 'proxyv2:a', address: 'istiod-a:15012' });
+    const pod = injectedPod('a', {
+      metadata: { name: 'web-1', annotations: { ...first.metadata.annotations, ...textMap(annotations) } },
+      status: isReady ? {} : { conditions: [] },
+    });
+    const context = {
+      cluster: { send: async () => ({ status: 200, body: first }), follow: () => assert.fail() },
+      isServed: () => true,
+      readSelecting: async () => [],
+      readMetrics: async () => new Map(),
+    };
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
+    assert.equal(choice.kind === 'in-place' ? choice.move.isRescue : JSON.stringify(choice), expected);
   });

@@ -24,6 +24,8 @@ interface Request {
   readonly to: string;
   readonly ways: readonly Way[];
   readonly isUrgent?: boolean;
+  /** The revision has a higher version than the pod's, so the move is no way back, even if the pod was created with it. */
+  readonly isForward?: boolean;
   /** An earlier move of the pod continues. */
   readonly hasBegun?: boolean;
 }
@@ -45,7 +47,7 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const { cluster, isServed, readMetrics } = context;
   const { namespace, to, isUrgent = false, hasBegun = false } = request;
-  const isBack = recordOf(pod)?.from.revision === to && isServed(to);
+  const isBack = goesBack(pod, request) && isServed(to);
   const prepared = await preparePod(cluster, pod, {
     selecting: await selectingFor(context, request),
     metrics: await readMetrics(namespace),
@@ -94,9 +96,13 @@ async function lossRefusal(
   const after = { revision: to, image: proxyOf(created)?.image ?? '', labels: created.metadata.labels ?? {} };
   const all = lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
   // As in place, a pod may lose configuration when it returns to the revision that it was created with.
-  const isBack = recordOf(pod)?.from.revision === to;
+  const isBack = goesBack(pod, request);
   const lost = all.find(({ code }) => !isBack || code !== 'config-loses-pods');
   return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
+}
+
+function goesBack(pod: Pod, { to, isUrgent, isForward }: Request): boolean {
+  return recordOf(pod)?.from.revision === to && (isUrgent === true || isForward !== true);
 }
 
 async function selectingFor(

@@ -66,7 +66,7 @@ export class PodMover {
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
     if (because !== undefined) return { kind: 'later', because };
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
-    const choice = await chooseWay(this.#context, pod, { namespace, to, ways, isUrgent: isUrgent(move) });
+    const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, to, options);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : choice;
   }

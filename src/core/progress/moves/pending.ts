@@ -44,6 +44,8 @@ export interface Pending {
   readonly reason: (typeof reasons)[number];
   /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */
   readonly isRecalled?: true;
+  /** An upgrade to a higher version. Others lead to a lower version, or to one that is not known. */
+  readonly isForward?: true;
   /** The move that has to continue belongs to a hold or a rollback. */
   readonly isRescue?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
@@ -74,14 +76,14 @@ export function pendingPods(
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
-    const urgency = urgencyOf(reason, group, target, rules);
+    const direction = directionOf(reason, group, target, rules);
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
       const [[podUid, podName] = ['', '']] = pods;
       const controller = controllerOf({ metadata: { name: podName, ...metadata } });
       const { kind, name = '', uid = kind === 'Pod' ? podUid : undefined } = controller;
-      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...urgency });
+      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...direction });
     }
   }
   return pending;
@@ -125,13 +127,14 @@ function reasonOf(
   return reasonToLeave(revision, target, fleet);
 }
 
-/** For a pod whose move has begun. */
-function urgencyOf(
+function directionOf(
   reason: Pending['reason'],
   group: Group,
   target: Target | undefined,
   rules: MoveRules,
-): Pick<Pending, 'isRecalled' | 'isRescue'> {
+): Pick<Pending, 'isRecalled' | 'isRescue' | 'isForward'> {
+  if (reason === 'upgrade')
+    return isLowerVersion(group.revision, target?.revision ?? '', rules.fleet) ? { isForward: true } : {};
   if (reason === 'interrupted' && mustLeave(group, target, rules)) return { isRecalled: true };
   if (!['interrupted', 'crashed', 'bridged'].includes(reason) || target?.revision !== group.revision) return {};
   const first = revisionName(injectedRevision(group.metadata) ?? group.revision);

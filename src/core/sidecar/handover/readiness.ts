@@ -1,7 +1,7 @@
 // A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
-import { controllerKey } from '../../workload/index.ts';
+import { controllerKey, injectedRevision } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
-import { isOver, isPodReady, type Pod, proxyName } from './pod.ts';
+import { bridgePrefix, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { recordOf } from './record.ts';
 
 /** Limits how long a pod with slow probes occupies a place of the mover. */
@@ -35,8 +35,7 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   const owner = controllerKey(pod.metadata);
   const unready = pods.find((each) => {
     if (owner === undefined || controllerKey(each.metadata) !== owner || isPodReady(each) || isOver(each)) return false;
-    const record = recordOf(each);
-    return record?.revision === revision && record.call === undefined && each.metadata.name !== pod.metadata.name;
+    return hasMovedTo(each, revision) && each.metadata.name !== pod.metadata.name;
   });
   return (
     unready && {
@@ -44,4 +43,12 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
       hint: 'find the cause with `kubectl describe pod`; if it is the new revision, go back',
     }
   );
+}
+
+/** A pod that has returned to its first revision has no record, but it still lists its bridges. */
+function hasMovedTo(pod: Pod, revision: string): boolean {
+  const record = recordOf(pod);
+  if (record !== undefined) return record.revision === revision && record.call === undefined;
+  const hadBridge = pod.spec.ephemeralContainers?.some(({ name }) => name.startsWith(bridgePrefix)) === true;
+  return hadBridge && injectedRevision(pod.metadata) === revision;
 }
