@@ -7,7 +7,7 @@ import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
 import { progressOf, type Straggler } from '../../core/progress/index.ts';
-import { pendingPods } from '../../core/progress/moves/index.ts';
+import { pendingPods, withoutTag } from '../../core/progress/moves/index.ts';
 import { labelledRevision } from '../../core/rollout/inventory/index.ts';
 import { slots } from '../../core/rollout/spec/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
@@ -64,7 +64,7 @@ function withoutRelabelling(straggler: Straggler): Straggler {
   return straggler.because === 'namespace-label' ? { ...straggler, remedy } : straggler;
 }
 
-export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
+export function machineSources({ cluster, caches, readRules }: Inputs, cloud: Cloud) {
   return {
     cloud,
     readReport,
@@ -75,9 +75,9 @@ export function machineSources({ cluster, readRules }: Inputs, cloud: Cloud) {
     },
     readRules: async (): Promise<UpdateRules> => {
       const mesh = await readMesh(cluster);
-      const { fleet, targetOf } = readRules();
+      const [{ fleet, targetOf }, tags] = [readRules(), caches.tags()];
       return {
-        targetOf: (namespace) => targetOf(namespace)?.revision,
+        targetOf: (namespace) => withoutTag(targetOf(namespace), tags)?.revision,
         isPaused: isMeshPaused(mesh),
         slotOf: slots(fleet.salt),
         mover: fleet.mover,

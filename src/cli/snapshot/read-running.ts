@@ -23,6 +23,7 @@ interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' 
   moving?: Map<string, number>;
   unfinishedMoves?: number;
   hasUnfinishedCall?: true;
+  isBridged?: true;
 }
 
 /** What is counted of a pod. Its controller is still the direct one, so that pods and ReplicaSets can be listed at the same time. */
@@ -32,7 +33,7 @@ interface PodProxy {
   readonly label: string | undefined;
   readonly proxy: string;
   readonly injected: string;
-  readonly move: 'call' | 'moving' | 'unfinished' | undefined;
+  readonly move: 'call' | 'moving' | 'bridged' | 'unfinished' | undefined;
 }
 
 /** One for each running pod; undefined if it has no proxy. @param pods those that have not ended, if they are known */
@@ -64,7 +65,8 @@ function moveOf(metadata: Named['metadata']): PodProxy['move'] {
   if (hasUnfinishedCall({ metadata })) return 'call';
   // Until its bridge has started, a pod of `fairway move` has only its old proxy.
   if (annotations[startKey] !== undefined || annotations[moverKey] === 'moving') return 'moving';
-  return annotations[moverKey] !== undefined || isGoingBack({ metadata }) ? 'unfinished' : undefined;
+  if (annotations[moverKey] !== undefined) return 'bridged';
+  return isGoingBack({ metadata }) ? 'unfinished' : undefined;
 }
 
 /** The proxies by their workload. */
@@ -90,6 +92,7 @@ function addProxy(workload: Running, { proxy, injected, move }: PodProxy): void 
   increment(proxy, workload.counts);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
   if (move === 'call') workload.hasUnfinishedCall = true;
+  if (move === 'bridged') workload.isBridged = true;
   if (move === 'call' || move === 'moving') workload.moving = increment(proxy, workload.moving);
   if (move !== undefined) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
 }
@@ -120,6 +123,7 @@ function countsOf(found: Running): Partial<InventoryWorkload> {
     moving: moving && Object.fromEntries(moving),
     unfinishedMoves,
     hasUnfinishedCall: found.hasUnfinishedCall,
+    isBridged: found.isBridged,
   });
 }
 

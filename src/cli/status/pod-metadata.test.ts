@@ -60,7 +60,7 @@ for (const [title, annotations, code] of [
 for (const [title, call, annotations, expected] of [
   ['has not finished', 'id', {}, [1, ['move-unfinished']]],
   ['has finished', undefined, {}, [0, []]],
-  ['has left to the mover', 'id', { [moverKey]: 'bridged' }, [0, []]],
+  ['has left to the mover', 'id', { [moverKey]: 'bridged' }, [1, ['move-unfinished']]],
 ] as const)
   test(`status exits with ${expected[0]} for a pod that \`fairway move\` ${title}`, async () => {
     const record = JSON.stringify({ ...proxy, from: { revision: '1-25-2', image: 'old' }, drained: 'c1', call });

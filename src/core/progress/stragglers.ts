@@ -10,6 +10,7 @@
 //   a running mover has a way for it                none
 //   it is stuck                                     the reason of `plan`
 //   its roll-out fails                              failing-rollout
+//   the mover has left a pod on a bridge            move-unfinished
 import { type Hold, releaseCommand } from '../rollout/hold/index.ts';
 import { labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
 import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
@@ -46,7 +47,8 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
     if (hold !== undefined && hold.revision !== to)
       return stopOf(workload, hold.revision) ?? held(hold, workload, cluster);
     if (workload.isMachines) return undefined;
-    return failureOf(workload, to) ?? (isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload));
+    const reason = isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload);
+    return failureOf(workload, to) ?? reason ?? (workload.isBridged ? bridged : undefined);
   };
 }
 
@@ -81,6 +83,12 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
     return isRunning ? undefined : ownReason(workload);
   };
 }
+
+const bridged: Reason = {
+  because: 'move-unfinished',
+  message: 'a second proxy serves a pod, and only the mover starts it again after a crash',
+  remedy: 'restart the workload, unless the mover has finished the pod after 20 minutes; its log has the reason',
+};
 
 const revisionStopped: Reason = {
   because: 'revision-stopped',
@@ -136,14 +144,14 @@ function ownReason({ stuck, activity: { failure } }: Counted): Reason | undefine
 
 function held(
   { namespace, revision, untilMs, because }: Hold,
-  { size, remaining, isMachines }: Counted,
+  { size, remaining, isMachines, isBridged }: Counted,
   cluster: ClusterState,
 ): Reason {
   const hasArrived = remaining.pods === size && remaining.from.every((each) => each === revision);
   const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : `, but not all ${isMachines ? 'VMs' : 'pods'} are there yet`}`;
   return {
     because: 'held',
-    message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}`,
+    message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}${isBridged ? `; ${bridged.message}` : ''}`,
     remedy: `wait, or run: ${releaseCommand(namespace)}${contextFlag(cluster)}`,
   };
 }

@@ -22,6 +22,8 @@ export interface Counted {
   readonly isMoving: boolean;
   /** `fairway move` has not finished one of its pods. */
   readonly hasUnfinishedCall?: true | undefined;
+  /** The mover has left one of its pods on a bridge. */
+  readonly isBridged?: true | undefined;
   /** Its pods or machines, moved or not. */
   readonly size: number;
   readonly remaining: Remaining;
@@ -39,7 +41,7 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
   const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }], inventory));
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
-      const { namespace, kind, running, injected, hasUnfinishedCall } = workload;
+      const { namespace, kind, running, injected, hasUnfinishedCall, isBridged } = workload;
       const assignment = resolve(namespace);
       if (assignment.kind !== 'assigned' || running === undefined) return [];
       const { bucket, revision } = assignment;
@@ -49,7 +51,7 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const remaining = remainingOf({ ...workload, ...(stuck && { stuck }) }, to, name);
       const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
       const size = sum(Object.entries(running));
-      const moves = { isMoving: workload.moving !== undefined, hasUnfinishedCall };
+      const moves = { isMoving: workload.moving !== undefined, hasUnfinishedCall, isBridged };
       return { kind, bucket, isMachines, ...moves, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];

@@ -1,6 +1,14 @@
 // Public API of moves.
 export { forecastMoves } from './due.ts';
-export { isUrgent, type Move, type MoveRules, type Pending, pendingPods, recalledMoves } from './pending.ts';
+export {
+  isUrgent,
+  type Move,
+  type MoveRules,
+  type Pending,
+  pendingPods,
+  recalledMoves,
+  withoutTag,
+} from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
 export {
   endMove,

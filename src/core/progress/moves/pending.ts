@@ -107,7 +107,7 @@ function* splitCrashed(groups: Iterable<Replicas>, crashed: Uids = new Set()): I
 /** The revision of each revision tag. */
 type Tags = ReadonlyMap<string | undefined, string>;
 
-function withoutTag(target: Target | undefined, tags: Tags | undefined): Target | undefined {
+export function withoutTag(target: Target | undefined, tags: Tags | undefined): Target | undefined {
   const revision = target && tags?.get(target.revision);
   return target === undefined || revision === undefined ? target : { ...target, revision };
 }

@@ -14,7 +14,8 @@ import { hasRoom, mayFail } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 
 export type MoveResult =
-  | { readonly kind: 'moved'; readonly way: Way }
+  /** `staysBecause`: why a bridge still serves the pod. */
+  | { readonly kind: 'moved'; readonly way: Way; readonly staysBecause?: string }
   | ({ readonly kind: 'failed' | 'refused'; readonly way: Way; readonly because: string } & Pick<
       Stop,
       'remedy' | 'cause'

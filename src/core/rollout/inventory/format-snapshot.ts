@@ -27,7 +27,7 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
 }
 
 function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloads'][number]): object {
-  const { moving: _moving, unfinishedMoves: _moves, hasUnfinishedCall: _call, ...lasting } = fields;
+  const { moving: _moving, unfinishedMoves: _moves, hasUnfinishedCall: _call, isBridged: _is, ...lasting } = fields;
   const { installedWith: _with, hasAmbientProxy: _ambient, ...rest } = lasting;
   return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };
 }

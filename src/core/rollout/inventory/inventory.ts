@@ -26,13 +26,15 @@ export interface InventoryWorkload {
   readonly renewing?: Readonly<Record<string, number>>;
   /**
    * Those of `running` that are moving. A pod records its new revision before it has that proxy.
-   * The file of a snapshot lacks this field and the next three.
+   * The file of a snapshot lacks this field and the next four.
    */
   readonly moving?: Readonly<Record<string, number>>;
   /** Pods whose move has not ended, so that they may run a proxy of any revision. */
   readonly unfinishedMoves?: number;
   /** `fairway move` has not finished one of its pods. */
   readonly hasUnfinishedCall?: true;
+  /** The mover has left one of its pods on a bridge. */
+  readonly isBridged?: true;
   /** The revision with which `istioctl uninstall` deletes it. Absent for istiod. */
   readonly installedWith?: string;
   /** Why it does not move automatically, if the manifest or snapshot shows a reason. */

@@ -444,5 +444,5 @@ for (const [what, image, periodSeconds, nowMs, isObstacle] of [
     const own = { name: 'istio-proxy', restartCount: 1, state: { running: { startedAt: '1970-01-01T00:00:00Z' } } };
     const spec = { ...old.spec, containers: [{ name: 'app', livenessProbe: { periodSeconds } }] };
     const pod = moved({ ...old, spec, status: { initContainerStatuses: [own] } }, { ...destination, image });
-    assert.equal(/within 15 seconds.*again in 9 minutes/.test(restartObstacle(pod, nowMs) ?? ''), isObstacle);
+    assert.equal(/within 15 seconds.*continue in 9 minutes/.test(restartObstacle(pod, nowMs) ?? ''), isObstacle);
   });

@@ -15,7 +15,7 @@ export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
   if (proxyStatusOf(pod)?.state?.waiting !== undefined) return undefined;
   const again = (restartMs: number, because: string): string | undefined => {
     const minutes = Math.ceil((Math.min(restartMs, nowMs) + backOffMs - nowMs) / 60_000);
-    return minutes > 0 ? `${because}; run the command again in ${minutes} minutes` : undefined;
+    return minutes > 0 ? `${because}; another move can continue in ${minutes} minutes` : undefined;
   };
   const third = again(
     secondLastRestartMs(pod),

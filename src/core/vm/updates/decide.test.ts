@@ -20,6 +20,7 @@ const tagged = (revision: string, minutes?: number) => ({
   [tagKeys.revision]: revision,
   [tagKeys.updating]: minutes === undefined ? '' : new Date(nowMs - minutes * 60_000).toISOString(),
 });
+const failed = { revision: '1-2', because: 'no roots' };
 /** The target is 1-2. */
 const states = {
   old: {},
@@ -33,8 +34,10 @@ const states = {
   silent: { tags: tagged('1-2', 60) },
   arrived: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-2' } },
   broken: { isHealthy: false, tags: tagged('1-2', 60), report: { isIdle: true, serving: '1-2' } },
-  failed: { tags: tagged('1-2', 1), report: { isIdle: true, failed: { revision: '1-2', because: 'no roots' } } },
-  retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed: { revision: '1-2', because: 'no roots' } } },
+  failed: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-1', failed } },
+  firstFailed: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false, failed } },
+  starting: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: false } },
+  retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
@@ -134,16 +137,26 @@ test('in a pause only a new machine gets a revision, and begun updates end', () 
   assert.deepEqual(forecastUpdates(machinesOf(['old', 'booted']), rules, nowMs).left, ['0']);
 });
 
-test('a new machine of a stopped group gets the previous revision', () => {
-  const machines = machinesOf(['failed', 'failed', 'booted']).map((each) => ({
-    ...each,
-    tags: { ...each.tags, [tagKeys.previous]: '1-1' },
-  }));
-  const { changes } = decideUpdates(machines, usual, nowMs);
-  assert.deepEqual(
-    changes.map(({ tags }) => tags[tagKeys.revision]),
-    ['1-1'],
-  );
+const firstRevisions: readonly (readonly [what: string, machines: readonly State[], revision: string | undefined])[] = [
+  ['is the first of its group', ['booted'], '1-2'],
+  ['would be the first to try the revision', ['booted', 'old'], '1-1'],
+  ['follows a machine that has the revision', ['booted', 'old', 'arrived'], '1-2'],
+  ['joins a stopped group', ['booted', 'failed', 'failed', 'arrived'], '1-1'],
+  ['joins a group that goes back', ['booted', 'ahead'], '1-2'],
+  ['has failed', ['firstFailed', 'old', 'arrived'], '1-1'],
+  ['has failed, and knows no other revision', ['firstFailed', 'arrived'], undefined],
+  ['still starts the old revision', ['starting', 'old'], undefined],
+];
+for (const [what, names, expected] of firstRevisions)
+  test(`a machine without a proxy that ${what} gets ${expected ?? 'no other revision'}`, () => {
+    const { changes } = decideUpdates(machinesOf(names), { ...usual, slotOf: () => 0 }, nowMs);
+    assert.equal(changes.find(({ machine }) => machine.id === '0')?.tags[tagKeys.revision], expected);
+  });
+
+test('the previous revision of a machine is the one that it runs, not one that has failed', () => {
+  const rules = { ...usual, slotOf: () => 0, targetOf: () => '1-3' };
+  const [change] = decideUpdates(machinesOf(['failed']), rules, nowMs).changes;
+  assert.deepEqual([change?.tags[tagKeys.revision], change?.tags[tagKeys.previous]], ['1-3', '1-1']);
 });
 
 test('an upgrade of machines is spread over its days, and a rollback is not', () => {

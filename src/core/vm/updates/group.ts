@@ -2,7 +2,9 @@
 import { type FleetMover, unavailableLimit } from '../../rollout/fleet/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
+import { chooseFirstRevisions, isNew, isStarting } from './first-revision.ts';
 import {
+  isOverdue,
   isUpdating,
   type Machine,
   revisionOf,
@@ -34,16 +36,15 @@ export interface Choice {
 }
 
 export function chooseMachines(group: Group): Choice {
-  const { machines, target, isDue } = group;
+  const { machines, target, isDue, nowMs } = group;
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
   const pending = group.isPaused ? [] : machines.filter((each) => revisionOf(each) !== target && !isNew(each));
   const back = pending.filter(rollbackTest(target, group.fleet));
-  const due = isStopped || back.length > 0 ? [] : pending.filter(isDue);
-  const firstRevision = (isStopped && failed[0]?.tags[tagKeys.previous]) || target;
+  const due = isStopped || back.length > 0 ? [] : pending.filter((each) => isDue(each) && !isStarting(each, nowMs));
   return {
     chosen: [
-      ...machines.filter(isNew).map((each) => [each, firstRevision] as const),
+      ...chooseFirstRevisions(group, isStopped),
       ...[...chooseRollbacks(back, group), ...chooseUpgrades(due, group)].map((each) => [each, target] as const),
     ],
     problems: [
@@ -77,8 +78,6 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
   ];
 }
 
-/** Whether it waits for its first proxy. */
-const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
 const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
 const isChanging = (machine: Machine): boolean => ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
@@ -103,13 +102,6 @@ function withinLimit(
     .sort((a, b) => a.rank - b.rank)
     .slice(0, Math.max(0, limitOf(group) - unavailable.length))
     .map(({ machine }) => machine);
-}
-
-/** Enough for a download, two starts and a drain. */
-const longestUpdateMs = 30 * 60_000;
-
-function isOverdue(machine: Machine, nowMs: number): boolean {
-  return nowMs - updateStartOf(machine).atMs > longestUpdateMs;
 }
 
 function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | undefined {

@@ -63,14 +63,33 @@ export function rollbackTest(target: string, fleet: Versions): (machine: CloudMa
 export function updateTags(machine: Machine, revision: string, nowMs: number, fleet: Versions): Tags {
   return {
     [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}`,
-    [tagKeys.previous]: rollbackTest(revision, fleet)(machine) ? '' : revisionOf(machine),
+    [tagKeys.previous]: rollbackTest(revision, fleet)(machine) ? '' : previousOf(machine, revision),
     [tagKeys.revision]: revision,
   };
+}
+
+/** A machine that has kept the revision is not upgraded from it. */
+function previousOf(machine: Machine, revision: string): string {
+  const served = servedRevision(machine);
+  return served === revision ? '' : served;
 }
 
 export function updateStartOf({ tags }: CloudMachine): { readonly atMs: number; readonly wasHealthy: boolean } {
   const [time = '', health] = (tags[tagKeys.updating] ?? '').split(' ');
   return { atMs: parseTimestamp(time) ?? 0, wasHealthy: time !== '' && health === undefined };
+}
+
+/** Enough for a download, two starts and a drain. */
+const longestUpdateMs = 30 * 60_000;
+
+export function isOverdue(machine: Machine, nowMs: number): boolean {
+  return nowMs - updateStartOf(machine).atMs > longestUpdateMs;
+}
+
+/** The revision of the proxy that serves; empty if there is none. A failed update has changed only the tag. */
+export function servedRevision(machine: Machine): string {
+  const { report, tags } = machine;
+  return report === undefined ? revisionOf(machine) : (report.serving ?? tags[tagKeys.previous] ?? '');
 }
 
 /** Undefined if the tag of the group is invalid. */

@@ -1,0 +1,54 @@
+// Chooses the revision of machines that have no proxy. Such a machine cannot keep an old proxy if a revision fails, so it does not try one first.
+import { compareCodePoints } from '../../std/order.ts';
+import {
+  isOverdue,
+  isUpdating,
+  type Machine,
+  revisionOf,
+  rollbackTest,
+  servedRevision,
+  tagKeys,
+  updateOf,
+  type Versions,
+} from './machine.ts';
+
+interface Group {
+  readonly machines: readonly Machine[];
+  readonly target: string;
+  readonly fleet: Versions;
+  readonly nowMs: number;
+}
+
+/** New machines, and those whose first proxy has failed. */
+export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly (readonly [Machine, string])[] {
+  const { machines, target, nowMs } = group;
+  const waiting = machines.filter((each) => isNew(each) || hasFailedFirst(each, nowMs));
+  if (waiting.length === 0) return [];
+  const working = workingRevision(group) ?? target;
+  const hasWorked = machines.some(
+    (each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target,
+  );
+  return waiting
+    .map((each) => [each, isNew(each) && hasWorked && !isStopped ? target : working] as const)
+    .filter(([machine, revision]) => revisionOf(machine) !== revision);
+}
+
+export const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
+
+/** Whether it has a revision, but no proxy yet. Its upgrade waits until it has one. */
+export function isStarting(machine: Machine, nowMs: number): boolean {
+  if (machine.isHealthy || !isUpdating(machine) || (machine.tags[tagKeys.previous] ?? '') !== '') return false;
+  return machine.report === undefined ? !isOverdue(machine, nowMs) : machine.report.serving === undefined;
+}
+
+function hasFailedFirst(machine: Machine, nowMs: number): boolean {
+  return isStarting(machine, nowMs) && (updateOf(machine) === 'failed' || isOverdue(machine, nowMs));
+}
+
+/** The revision that most healthy machines run before their upgrade. It is never one that a rollback leaves. */
+function workingRevision({ machines, target, fleet }: Group): string | undefined {
+  const goesBack = rollbackTest(target, fleet);
+  const revisions = machines.filter((each) => each.isHealthy && !goesBack(each)).map(servedRevision);
+  const counted = [...Map.groupBy(revisions, (each) => each)].filter(([each]) => each !== target && each !== '');
+  return counted.sort(([a, ofA], [b, ofB]) => ofB.length - ofA.length || compareCodePoints(a, b))[0]?.[0];
+}
