@@ -195,9 +195,9 @@ describe('a move', { concurrency: 6 }, () => {
   });
 
   const env = { READY_URL: `http://istiod-${older}.istio-system.svc:8080/ready` };
-  for (const failureThreshold of [1, 30]) {
-    const dependent = scene(`dependent-${failureThreshold}`, { env, readiness: { failureThreshold } });
-    test(`the new revision makes the application unready after ${failureThreshold} s: the pod gets its old proxy again`, async () => {
+  for (const periodSeconds of [1, 15]) {
+    const dependent = scene(`dependent-${periodSeconds}`, { env, readiness: { periodSeconds } });
+    test(`the new revision makes the application unready after ${2 * periodSeconds} s: the pod gets its old proxy again`, async () => {
       const blocking = { egress: [{ hosts: ['~/*'] }], outboundTrafficPolicy: { mode: 'REGISTRY_ONLY' } };
       configureNewer(dependent, 'Sidecar', blocking);
       const { status, text } = await dependent.move('--to', newer).result();

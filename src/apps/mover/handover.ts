@@ -88,6 +88,7 @@ export class Handover {
     const step = nextStep(facts, clock);
     onStep(step);
     if (step.kind === 'recover' && this.#began.has('restart')) this.#failed ??= restartFailure(own);
+    if (step.kind === 'restart' && this.#trialMs !== 0) proven.passTrial(pod, this.#move, nowMs());
     if (step.kind === 'failed' || step.kind === 'stopped') proven.forgetTrial(pod, this.#move);
     if (step.kind === 'failed') {
       proven.delete(this.#move.destination);
@@ -109,7 +110,6 @@ export class Handover {
     if (step.kind === 'wait') return await pause(this.#context);
     if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
     const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod) : undefined;
-    if (permission?.kind === 'never') this.#passTrial(pod);
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
     if (permission?.kind === 'blocked') return { kind: 'stopped', because: permission.because };
     const start = { ...this.#move, nowMs: this.#context.nowMs() };
@@ -176,16 +176,9 @@ export class Handover {
 
   /** Returns whether the pod can go back. */
   async #finish(pod: Pod): Promise<boolean> {
-    this.#passTrial(pod);
     const metadata = finishedMetadata(pod, this.#move.destination);
     if (metadata !== undefined) await this.#release(pod, metadata);
     return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
-  }
-
-  /** A call that only finishes an earlier one has not watched the application. */
-  #passTrial(pod: Pod): void {
-    const { proven, nowMs } = this.#context;
-    if (this.#trialMs !== 0 && this.#began.has(`close ${proxyName}`)) proven.passTrial(pod, this.#move, nowMs());
   }
 
   async #release(pod: Pod, metadata: Metadata): Promise<void> {

@@ -49,6 +49,12 @@ test('an application that fails after the restart has cut its connections stops 
   assert.equal((await movePod({ ...context, policy }, pod.move, () => {})).kind, 'stopped');
 });
 
+test('a call that continues a move repeats its trial', async () => {
+  const pod = new SimulatedPod({ hasProbe: true, isUnready: (nowMs) => nowMs > 41_000 });
+  await assert.rejects(movePod(pod.context(), pod.move, ({ kind }) => assert.notEqual(kind, 'drain')));
+  assert.equal((await movePod(pod.context(), pod.move, () => {})).kind, 'failed');
+});
+
 interface Replica extends Faults {
   readonly isBack?: boolean;
   readonly beginMs?: number;

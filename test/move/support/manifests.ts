@@ -66,7 +66,7 @@ function podOf(workload: Workload, labels: Labels): PodTemplate {
             ...probe,
             periodSeconds: 1,
             timeoutSeconds: 10,
-            failureThreshold: 30,
+            failureThreshold: 2,
             ...workload.readiness,
           },
           livenessProbe: { ...probe, timeoutSeconds: 10 },

@@ -260,6 +260,24 @@ for (const [what, namespace, from, to, isRescue] of [
     );
   });
 
+for (const [count, what, pod] of [
+  [2, 'a hold', 'held/web/0'],
+  [10, 'a hold', 'held/web/0'],
+  [1, 'an upgrade', 'shop/web/0'],
+] as const)
+  test(`forged pods in ${count} namespaces do not keep ${what} from its turn`, () => {
+    const cluster = new Cluster({ proxiesPerMinute: 30 }, []);
+    const begun: string[] = [];
+    for (let pass = 0; pass < 3 * count + 2; pass++) {
+      if (pass === 1) cluster.put(pod, older);
+      for (let i = 0; i < 3 * count; i++)
+        cluster.put(`evil-${i % count}/fake-${pass}-${i}/0`, older, { [moverKey]: 'moving' });
+      begun.push(...cluster.pass());
+      cluster.end(refused);
+    }
+    assert.ok(begun.includes(pod));
+  });
+
 test('a paused mover finishes an interrupted move, and begins no other', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'held/b/0']);
   cluster.put('shop/a/1', newer, { [moverKey]: 'moving' });

@@ -12,6 +12,7 @@ import { failureCounter, isFailure, type MoverState, type Stop, type Wave } from
 import { beginTimes, wavesOf } from './due.ts';
 import { hasRoom, mayFail } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
+import { endTurn, noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
 export type MoveResult =
   /** `staysBecause`: why a bridge still serves the pod. */
@@ -35,8 +36,7 @@ export interface Schedule {
   readonly proven: ReadonlySet<string>;
   /** The moves so far have used up `proxiesPerMinute` until then. */
   readonly spentUntilMs: number;
-  /** The namespace that had the last turn. Its urgent moves wait for those of other namespaces. */
-  readonly lastNamespace?: string | undefined;
+  readonly turns: Turns;
 }
 
 /** The time between two calls of `nextMoves`. */
@@ -45,7 +45,8 @@ const backOff = { firstMs: 5000, longestMs: 3_600_000 };
 
 export function firstSchedule(saved: MoverState | undefined, nowMs: number): Schedule {
   const { waves = [], stops = [] } = saved ?? {};
-  return { waves, stops, running: [], draining: new Set(), tried: new Map(), proven: new Set(), spentUntilMs: nowMs };
+  const idle = { running: [], draining: new Set<string>(), tried: new Map(), proven: new Set<string>() };
+  return { waves, stops, ...idle, turns: noTurns, spentUntilMs: nowMs };
 }
 
 export function nextMoves(
@@ -68,8 +69,7 @@ export function nextMoves(
     spentUntilMs += costMs;
   }
   const begun = running.slice(schedule.running.length);
-  const lastNamespace = begun[0]?.namespace ?? schedule.lastNamespace;
-  return [{ ...schedule, running, spentUntilMs, lastNamespace }, begun];
+  return [{ ...schedule, running, spentUntilMs, turns: takeTurns(schedule.turns, begun) }, begun];
 }
 
 /** A back-off ends when the key changes. The label of the namespace may have caused the refusal. Crashes have their own back-off. */
@@ -114,12 +114,10 @@ function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[
 }
 
 /** Lower ranks begin first. A later number counts only if the earlier ones are equal. */
-function rankOf(pending: Pending, tries: number, { fleet }: MoveRules, { lastNamespace }: Schedule): readonly number[] {
-  const hadLastTurn = isUrgent(pending) && pending.namespace === lastNamespace;
+function rankOf(pending: Pending, tries: number, { fleet }: MoveRules, { turns }: Schedule): readonly number[] {
   const isProduction = pending.bucket === fleet.defaultBucket;
   return [
-    Number(!isUrgent(pending)),
-    Number(hadLastTurn),
+    ...turnRanks(turns, pending),
     tries,
     reasons.indexOf(pending.reason),
     Number(isUrgent(pending) ? !isProduction : isProduction), // production goes back first and forward last
@@ -147,6 +145,7 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
     draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
     tried: new Map(schedule.tried).set(key, { count: count + 1, againMs }),
     proven: result.kind === 'moved' ? new Set(schedule.proven).add(move.to) : schedule.proven,
+    turns: endTurn(schedule.turns, move, result.kind !== 'moved'),
     stops: stopsAfter(schedule.stops, move, result),
   };
 }

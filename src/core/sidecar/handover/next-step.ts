@@ -94,15 +94,15 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
 /** From this step on, the application uses the new proxy. */
 function awaitTrial(step: string, clock: Clock): Step | undefined {
   const { trialMs } = clock.policy;
-  if (!clock.began.has(step) || !isWithin(step, trialMs, clock)) return undefined;
+  if (!isWithin(step, trialMs, clock)) return undefined;
   return { kind: 'wait', until: `the application has stayed ready for ${trialMs / 1000} s`, isLong: true };
 }
 
 /** An application that kept its connections until the restart cut them has not used the new proxy in its first trial. */
 function awaitSecondTrial({ name }: ProxyFacts, clock: Clock): Step | undefined {
   const { began, policy } = clock;
-  const drainedMs = (began.get('restart') ?? 0) - (began.get(`close ${name}`) ?? 0);
-  return drainedMs >= policy.connectionsMs ? awaitTrial('restart', clock) : undefined;
+  const closedMs = began.get(`close ${name}`) ?? began.get('call') ?? 0;
+  return (began.get('restart') ?? -1) - closedMs >= policy.connectionsMs ? awaitTrial('restart', clock) : undefined;
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */

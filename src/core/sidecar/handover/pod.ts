@@ -71,7 +71,7 @@ export interface Container {
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
   readonly readinessProbe?: Readonly<
-    Partial<Record<'periodSeconds' | 'successThreshold' | 'failureThreshold', number>>
+    Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>>
   >;
   readonly livenessProbe?: {
     readonly exec?: object;

@@ -17,15 +17,17 @@ export function recoveryMs({ spec }: Pod): number {
 }
 
 const longestTrialMs = 120_000;
-/** The last probe has to time out, and the kubelet has to report it. */
-const reportMs = 3000;
+/** The kubelet has to report the failure. */
+const reportMs = 2000;
 
 /** How long the readiness probes of the application need to fail; 0 if it has none. With Kubernetes' defaults that is longer than a move. */
 export function trialMs({ spec }: Pod): number {
   const longestMs = [...spec.containers, ...(spec.initContainers ?? [])].reduce((most, { name, readinessProbe }) => {
     if (readinessProbe === undefined || name === proxyName) return most;
-    const { periodSeconds = 10, failureThreshold = 3 } = readinessProbe;
-    return Math.max(most, periodSeconds * failureThreshold * 1000 + reportMs);
+    const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = readinessProbe;
+    // The first probe begins within a period. Each further one waits for its period, and for the end of the one before.
+    const seconds = periodSeconds + (failureThreshold - 1) * Math.max(periodSeconds, timeoutSeconds) + timeoutSeconds;
+    return Math.max(most, seconds * 1000 + reportMs);
   }, 0);
   return Math.min(longestMs, longestTrialMs);
 }
