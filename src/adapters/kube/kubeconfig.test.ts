@@ -75,6 +75,12 @@ for (const [what, user, header, expected] of users)
     assert.match(String(options.headers[header]), expected);
   });
 
+test('a login program that fails silently is named in the error', async () => {
+  write('silent', 'one', 'silent', { exec: { apiVersion: 'v', command: 'false' } });
+  const config = await loadKubeconfig({ kubeconfig: path('silent') });
+  await assert.rejects(config.applyToHTTPSOptions({}), /login program of the kubeconfig failed/);
+});
+
 test('an error does not quote the output of a login program', async () => {
   write('bare', 'one', 'bare', { exec: { apiVersion: 'v', command: 'echo', args: ['secret'] } });
   const config = await loadKubeconfig({ kubeconfig: path('bare') });

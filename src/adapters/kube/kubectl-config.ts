@@ -35,6 +35,8 @@ export class KubectlConfig extends KubeConfig {
 
 /** The error of JSON.parse quotes the text, which may be a token. */
 function failWithoutOutput(error: unknown): never {
+  if (error instanceof Error && error.message.trim() === '')
+    throw new Error('the login program of the kubeconfig failed without a message');
   throw error instanceof SyntaxError ? new Error('the login program did not print an ExecCredential in JSON') : error;
 }
 

@@ -57,7 +57,15 @@ function metadataOf({ metadata }: JsonObject): JsonObject {
     key,
     value.length > longestAnnotation ? '' : value,
   ]);
-  const keys = ['name', 'uid', 'resourceVersion', 'labels', 'ownerReferences', 'deletionTimestamp'];
+  const keys = [
+    'name',
+    'uid',
+    'resourceVersion',
+    'labels',
+    'ownerReferences',
+    'creationTimestamp',
+    'deletionTimestamp',
+  ];
   return { ...pick(metadata, keys), annotations: Object.fromEntries(annotations) };
 }
 

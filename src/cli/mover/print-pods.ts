@@ -6,7 +6,7 @@ import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
 import { forecastMoves, isUrgent, type Pending } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { table, writeLine } from '../shared/print.ts';
@@ -38,7 +38,7 @@ export async function printPods(
 }
 
 async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]): Promise<string> {
-  const { namespace, pods, to, reason } = pending;
+  const { namespace, pods, reason } = pending;
   const [name] = pods.values();
   const pod = await sendTo<Pod>(context.cluster, {
     method: 'GET',
@@ -46,11 +46,17 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
   });
   if (pod === undefined) return 'none: it has ended';
   const choice = await chooseWay(context, pod, {
-    namespace,
-    to,
+    ...pending,
     ways,
     isUrgent: isUrgent(pending),
     hasBegun: reason === 'bridged' || reason === 'crashed',
   });
-  return 'because' in choice ? `none: ${choice.because}` : choice.kind;
+  if ('because' in choice) return `none: ${choice.because}`;
+  return choice.kind === 'replace' && !hasPreStop(pod)
+    ? 'replace: can lose requests without a preStop hook'
+    : choice.kind;
+}
+
+function hasPreStop({ spec }: Pod): boolean {
+  return spec.containers.some(({ name, lifecycle }) => name !== proxyName && lifecycle?.preStop !== undefined);
 }

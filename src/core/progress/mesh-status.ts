@@ -1,7 +1,7 @@
 // The status of the Mesh resource: progress of a limited size, the mover's state, and conditions.
 import { listNames } from '../std/list-names.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { encodeUtf8 } from '../std/utf8.ts';
+import { storedBytes } from '../std/stored-bytes.ts';
 import type { MeshStatus } from './mesh-definition.ts';
 import { failureRemedy, isFailure, type MoverState, stoppedRevisions } from './mover-state.ts';
 import { missesDate, shownRevisions } from './progress.ts';
@@ -95,9 +95,9 @@ function cutToFit(progress: Progress, maxEntries = countEntries(progress)): Prog
   return { ...cut, omitted: countEntries(progress) - countEntries(cut) };
 }
 
-/** The first comparison avoids encoding megabytes. */
+/** The first comparison avoids reading megabytes. */
 function fits(json: string): boolean {
-  return json.length <= limitBytes && encodeUtf8(json).length <= limitBytes;
+  return json.length <= limitBytes && storedBytes(json) <= limitBytes;
 }
 
 function countEntries({ stragglers, remaining, owners, buckets }: Progress): number {

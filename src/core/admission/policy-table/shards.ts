@@ -2,6 +2,7 @@
 // The object of a namespace depends only on its name and the number of objects, so that a change of one namespace
 // writes one object.
 import { slots } from '../../rollout/spec/index.ts';
+import { storedBytes } from '../../std/stored-bytes.ts';
 import type { PolicyTable } from './table.ts';
 
 /** The label by which the policy's binding finds the objects. */
@@ -27,7 +28,7 @@ const namespaceLimitBytes = 64 * 1024;
 export function crowdedNamespaces({ selecting, services }: PolicyTable): readonly string[] {
   const bytes = new Map<string, number>();
   for (const [key, value] of [...Object.entries(selecting), ...Object.entries(services)])
-    bytes.set(namespaceOf(key), (bytes.get(namespaceOf(key)) ?? 0) + `"${key}":"${value}",`.length);
+    bytes.set(namespaceOf(key), (bytes.get(namespaceOf(key)) ?? 0) + storedBytes(JSON.stringify([key, value])));
   return [...bytes].flatMap(([namespace, sum]) => (sum > namespaceLimitBytes ? namespace : []));
 }
 
@@ -56,7 +57,6 @@ function split({ tags, kinds, ...maps }: PolicyTable, count: number, shardOf: (n
   return parts;
 }
 
-/** In bytes, because names in Kubernetes are ASCII. */
 function sizeOf(table: PolicyTable): number {
-  return JSON.stringify(table).length;
+  return storedBytes(JSON.stringify(table));
 }

@@ -45,8 +45,10 @@ test('all entries of a namespace are in the same part', () => {
 });
 
 const owners = Array.from({ length: 300 }, (_, i) => [`a/Deployment/${String(i).padEnd(253, 'a')}`, ''] as const);
+const escaped = owners.slice(0, 100).map(([key]) => [key.replaceAll('aa', '<&'), ''] as const);
 for (const [what, selectors] of [
   ['owners', { selecting: Object.fromEntries(owners) }],
+  ['owners whose names Go escapes', { selecting: Object.fromEntries(escaped) }],
   ['Services', { services: { 'a/a-1': 'app=web;'.repeat(9000) } }],
 ] as const)
   test(`a namespace with too many selecting ${what} is left out`, () => {

@@ -278,6 +278,21 @@ for (const [count, what, pod] of [
     assert.ok(begun.includes(pod));
   });
 
+test('the saved stops fit into the Mesh, also if Go escapes all their characters', () => {
+  const text = '<'.repeat(400);
+  const stop = {
+    namespace: 'a',
+    kind: 'Pod',
+    name: text,
+    to: newer,
+    because: 'move-refused',
+    message: text,
+    remedy: text,
+  } as const;
+  const { stops } = moverState({ ...firstSchedule(undefined, 0), stops: Array.from({ length: 150 }, () => stop) }, 0);
+  assert.ok(stops.length > 0 && JSON.stringify(stops).replaceAll('<', String.raw`\u003c`).length < 2 ** 18 + 200);
+});
+
 test('a paused mover finishes an interrupted move, and begins no other', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'held/b/0']);
   cluster.put('shop/a/1', newer, { [moverKey]: 'moving' });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { replacedKey } from '../../workload/index.ts';
+import { injectionStatusKey, replacedKey } from '../../workload/index.ts';
 import { nextStep, type Step } from './next-step.ts';
 import { releasePatch } from './record.ts';
 import { type Changes, example, labels, ownedBy, podOf } from './testing/example.ts';
@@ -19,6 +19,14 @@ function old(changes: object = {}, metadata: object = {}, isReady = true) {
 
 const seen = (changes: Changes) => example({ pod: old(), others, ...changes });
 
+const status = { [injectionStatusKey]: '{"revision":"a"}' };
+const meshed = old({}, { annotations: { ...old({ since: '1970-01-01T00:05:00Z' }).metadata.annotations, ...status } });
+const beside = (time: string, annotations: object) =>
+  seen({
+    pod: meshed,
+    others: [podOf('other'), podOf('new', true, { creationTimestamp: `1970-01-01T${time}Z`, annotations })],
+  });
+
 function summaryOf(step: Step): string {
   if (step.kind === 'evict') return `evict, or ${summaryOf(step.ifDenied)}`;
   if (step.kind !== 'patch') return step.kind;
@@ -28,6 +36,9 @@ function summaryOf(step: Step): string {
 for (const [title, observed, expected] of [
   ['the new pod is available', seen({}), 'evict, or wait'],
   ['it is available after the deadline', seen({ pod: old(late) }), 'evict, or undo not-evicted'],
+  ['the new pod has a proxy', beside('00:05:01', status), 'evict, or wait'],
+  ['it has none', beside('00:05:01', {}), 'undo no-proxy'],
+  ['an older pod has none', beside('00:01:00', {}), 'evict, or wait'],
   ['a hold wants another revision', { ...seen({}), isRecalled: true }, 'undo changed'],
   ['the pod is not released yet', seen({ pod: old({}, owned) }), 'wait'],
   ['it is never released', seen({ pod: old(late, owned) }), 'undo changed'],

@@ -1,13 +1,13 @@
 // The next step of a replacement that has begun.
 //
 //   released ── enough other pods are available ─────────────────▶ evicted
-//      │ deadline, scaled to 0, Deployment deleted, hold, rollback
+//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod without a proxy
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
 import { hasEnded, isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import { ownerOf, selects } from '../../workload/index.ts';
+import { ownerOf, proxyRevision, selects } from '../../workload/index.ts';
 import { countOthers, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
 import {
   hashKey,
@@ -65,6 +65,7 @@ function awaitRelease({ pod, replicas }: Remaining, record: Replacement, nowMs: 
 function awaitReplacement(observed: Remaining, record: Replacement, nowMs: number): Step {
   const { pod, set, replicas } = observed;
   if (replicas === undefined || !allowsExtraPod(replicas.deployment)) return undo(observed, record, 'changed');
+  if (hasNewPodWithoutProxy(observed, record)) return undo(observed, record, 'no-proxy');
   const waitOrUndo = (reason: UndoReason): Step =>
     isOverdue(record, replicas.deployment, nowMs) ? undo(observed, record, reason) : wait;
   const desired = replicas.deployment.spec.replicas;
@@ -72,6 +73,17 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   const needed = isPodReady(pod) ? desired : Math.min(desired, record.others + 1);
   if (countOthers(pod, replicas) >= needed) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
   return waitOrUndo(set === undefined || podsOf(set, replicas).every(isPodReady) ? 'changed' : 'not-ready');
+}
+
+/** The clocks of the mover and the API server may differ by this much. */
+const skewMs = 30_000;
+
+/** Krispr lets a pod pass if it does not answer in time, so the real pod can differ from that of the dry run. */
+function hasNewPodWithoutProxy({ pod, set, replicas }: Remaining, { since }: Replacement): boolean {
+  if (set === undefined || replicas === undefined || proxyRevision(pod.metadata) === undefined) return false;
+  const isNew = ({ metadata }: Pod): boolean =>
+    (parseRfc3339(metadata.creationTimestamp ?? '') ?? 0) >= (parseRfc3339(since) ?? 0) - skewMs;
+  return podsOf(set, replicas).some((each) => isNew(each) && proxyRevision(each.metadata) === undefined);
 }
 
 function allowsExtraPod(deployment: Deployment): boolean {
@@ -100,6 +112,12 @@ function outcomeOf({ undone, deployment, to }: Replacement): Outcome {
     return {
       kind: 'failed',
       because: `a new pod of Deployment ${deployment} with ${to} was not ready within progressDeadlineSeconds`,
+    };
+  if (undone === 'no-proxy')
+    return {
+      kind: 'refused',
+      because: `a new pod of Deployment ${deployment} got no proxy, so the replacement was undone`,
+      hint: 'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
     };
   if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
   return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);

@@ -69,6 +69,7 @@ export interface Container {
   };
   readonly restartPolicy?: string;
   readonly securityContext?: object;
+  readonly lifecycle?: { readonly preStop?: object };
   readonly startupProbe?: { readonly periodSeconds?: number };
   readonly readinessProbe?: Readonly<
     Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>>
