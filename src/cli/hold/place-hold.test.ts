@@ -28,11 +28,11 @@ function created(label: string, { namespaceLabel, isQuotaFull }: Scene): Cluster
 async function place(scene: Scene): Promise<string> {
   const writes: string[] = [];
   const send = async ({ method, path, body }: ClusterRequest): Promise<ClusterResponse> => {
-    if (path.includes('/pods'))
-      return created(
-        scene.krispr?.[Math.sign(writes.length)] ?? (body as Named).metadata.labels?.['istio.io/rev'] ?? '',
-        scene,
-      );
+    if (path.includes('/pods')) {
+      const { labels, annotations } = (body as Named).metadata;
+      const set = annotations === undefined ? scene.krispr?.[Math.sign(writes.length)] : undefined;
+      return created(set ?? labels?.['istio.io/rev'] ?? '', scene);
+    }
     if (method !== 'GET') writes.push(method);
     const metadata = { labels: { 'istio.io/rev': scene.namespaceLabel } };
     return { status: 200, body: { metadata, items: [scene.stored ?? []].flat() } };
@@ -56,7 +56,8 @@ const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[]
     { revision: 'c-3', stored: stored('1969-12-31') },
     /^\w+: .*held on a-1/,
   ],
-  ['that Krispr ignores is deleted', { krispr: ['b-2', 'b-2'] }, /^POST DELETE .*a-1 is retired, or no injector/],
+  ['that Krispr does not follow yet is kept', { krispr: ['b-2', 'b-2'] }, /^POST new pods do not follow the hold yet/],
+  ['on a misspelt revision is deleted', { revision: 'c-3', krispr: ['b-2', 'b-2'] }, /^POST DELETE .*no injector/],
   ['without Krispr has a warning', {}, /^POST new pods do not follow/],
   ['without an injector is not written', { revision: 'c-3' }, /^\w+: no injector serves revision c-3/],
   ['on a tag is not written', { revision: 'stable' }, /^\w+: stable is a revision tag/],

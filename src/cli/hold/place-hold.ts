@@ -9,6 +9,7 @@ import {
   latestEndMs,
   releaseCommand,
 } from '../../core/rollout/hold/index.ts';
+import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { asObject, type JsonObject, objectAt, textAt, textsAt } from '../../core/std/json.ts';
 import {
@@ -46,8 +47,10 @@ export async function placeHold(cluster: ApiServer, hold: Hold, clock: Clock): P
   if (pod.injected === revision) return undefined;
   if (pod.label === unserved)
     return `new pods do not follow the hold: Krispr is not installed, does not answer, or skips this namespace. Deploy the workloads with the label ${revisionKey}=${revision}`;
+  if (await isServed(cluster, hold))
+    return `new pods do not follow the hold yet: Krispr is in policy mode and its controller does not work, or ${revision} is retired. Ask the operators of the mesh to run \`fairway doctor\`. The mover follows the hold, unless ${revision} is retired`;
   if (active === undefined) await deleteHold(cluster, namespace);
-  throw new UsageError(`Krispr does not accept the hold: ${revision} is retired, or no injector serves it`, {
+  throw new UsageError(`Krispr does not accept the hold: ${revision} is a revision tag, or no injector serves it`, {
     hint: 'check the name; if it is right, ask the operators of the mesh to run `fairway doctor`',
   });
 }
@@ -73,6 +76,12 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
   throw new UsageError(`no injector serves revision ${revision} in namespace ${namespace}`, {
     hint: 'check the name, or ask the operators of the mesh which revisions are installed',
   });
+}
+
+/** Krispr skips a pod with this annotation, so its label reaches the injectors. */
+async function isServed(cluster: ApiServer, { namespace, revision }: Hold): Promise<boolean> {
+  const pod = await dryRunPod(cluster, namespace, { [revisionKey]: revision }, { [localConfigKey]: 'true' });
+  return pod.kind === 'created' && pod.injected !== undefined && revisionName(pod.injected) === revision;
 }
 
 /** A ConfigMap that is too old for the new end is recreated. */

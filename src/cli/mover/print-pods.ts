@@ -29,7 +29,8 @@ export async function printPods(
   const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY']];
   for (const { pending, atMs } of moves.slice(0, mostRows)) {
     const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
-    const what = [workloadKey(pending), String(pending.pods.size), `${pending.from} → ${pending.to}`];
+    const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
+    const what = [workloadKey(pending), String(pending.pods.size), route];
     rows.push([time, ...what, await wayOf(context, pending, ways)]);
   }
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);

@@ -7,7 +7,7 @@ import { type Inputs, machineSources } from './sources.ts';
 test('machines get the revision that a revision tag stands for', async () => {
   const inputs = {
     cluster: { send: () => Promise.resolve({ status: 404, body: {} }) },
-    caches: { tags: () => new Map([['prod', '1-25-2']]) },
+    caches: { tags: () => new Map([['prod', '1-25-2']]), served: () => new Set(['1-25-2']) },
     readRules: () => ({ fleet: defaultFleet, targetOf: (revision: string) => ({ revision }) }),
   };
   const { targetOf } = await machineSources(inputs as unknown as Inputs, {} as Cloud).readRules();

@@ -75,10 +75,12 @@ export function machineSources({ cluster, caches, readRules }: Inputs, cloud: Cl
     },
     readRules: async (): Promise<UpdateRules> => {
       const mesh = await readMesh(cluster);
-      const [{ fleet, targetOf }, tags] = [readRules(), caches.tags()];
+      const [{ fleet, targetOf }, tags, served] = [readRules(), caches.tags(), caches.served()];
       return {
         targetOf: (namespace) => withoutTag(targetOf(namespace), tags)?.revision,
         isPaused: isMeshPaused(mesh),
+        // A control plane for machines alone needs no injector.
+        isInstalled: (revision) => served.size === 0 || served.has(revision),
         slotOf: slots(fleet.salt),
         mover: fleet.mover,
         fleet,

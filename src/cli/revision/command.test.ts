@@ -57,6 +57,14 @@ test('revision check: nothing uses the revision', async () => {
   assert.deepEqual([unknown.code, /no cluster has a revision 1-24-0/.test(unknown.stderr)], [2, true]);
 });
 
+test('revision check does not take a revision tag for an unused revision', async () => {
+  const tag = JSON.parse(JSON.stringify(injectors[0]).replaceAll('["1-25-2"]', '["prod"]'));
+  tag.metadata = { name: 'istio-revision-tag-prod', labels: { 'istio.io/rev': '1-25-2', 'istio.io/tag': 'prod' } };
+  const others = [namespace('shop', { 'istio.io/rev': 'prod' }), pod('shop/web-0', 'StatefulSet/web', '1-25-2')];
+  const { code, stderr } = await check('prod', ...injectors, tag, ...others);
+  assert.deepEqual([code, /prod is a revision tag for 1-25-2/.test(stderr)], [2, true]);
+});
+
 test('revision check: the revision default is known while its injector is switched off', async () => {
   const never = { matchLabels: { 'istio.io/deactivated': 'never-match' } };
   const clientConfig = { service: { name: 'istiod', namespace: 'istio-system' } };

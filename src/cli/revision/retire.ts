@@ -9,9 +9,9 @@ import { parseConfigPlace } from '../shared/config-place.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { replaceFile } from '../shared/replace-file.ts';
-import { type ClusterStates, type StatesFlags } from '../status/read-clusters.ts';
+import { type ClusterStates, type StatesFlags, unreadClusters, unreadHint } from '../status/read-clusters.ts';
 import { markRetired } from './mark-retired.ts';
-import { readUsers, reportUses, unreadClusters, unreadHint } from './run.ts';
+import { readUsers, reportUses } from './run.ts';
 
 export async function runRetire(revision: string, flags: StatesFlags, io: Io): Promise<void> {
   const place = parseConfigPlace(flags.config);

@@ -1,15 +1,22 @@
 // Shows what still uses a revision.
 import { type ClusterState, type Use, usesOf } from '../../core/progress/index.ts';
+import { resolveTag } from '../../core/rollout/inventory/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { defaultRevision, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { withAccess } from '../shared/with-access.ts';
-import { type ClusterStates, readClusterStates, type StatesFlags } from '../status/read-clusters.ts';
+import {
+  type ClusterStates,
+  readClusterStates,
+  type StatesFlags,
+  unreadClusters,
+  unreadHint,
+} from '../status/read-clusters.ts';
 import { readReleaseTags } from './release-tags.ts';
 
 export interface CheckFlags extends StatesFlags {
@@ -29,24 +36,17 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
   );
 }
 
-/** A message if fairway.yml has clusters that were not asked. */
-export function unreadClusters({ unasked }: ClusterStates): string | undefined {
-  return unasked.length === 0 ? undefined : `fairway.yml lists ${listNames(unasked)}, which the command did not read`;
-}
-
-export const unreadHint =
-  'use --all-contexts and name each context after its cluster (for a single cluster, use --cluster)';
-
 /**
  * Prints what uses the revision, and returns whether anything does.
  * @throws TransientError if nothing is found, but a cluster or its holds could not be read
  */
 export async function reportUses(
   revision: string,
-  { clusters, unreachable }: ClusterStates,
+  { clusters, unreachable }: { readonly clusters: readonly ClusterState[]; readonly unreachable: readonly string[] },
   { output, kubeconfig }: Pick<CheckFlags, 'output' | 'kubeconfig'>,
   io: Io,
 ): Promise<boolean> {
+  rejectTag(revision, clusters);
   const isKnown = clusters.some((cluster) => hasRevision(cluster, revision));
   const uses = usesOf(revision, clusters).map((use) => useWithAccess(use, kubeconfig));
   if (!isKnown && uses.length === 0 && unreachable.length === 0)
@@ -63,6 +63,15 @@ export async function reportUses(
       hint: 'use an account that can list the ConfigMaps fairway-hold of all namespaces',
     });
   return uses.length > 0;
+}
+
+/** `default` can be both a tag and a revision. */
+function rejectTag(name: string, clusters: readonly ClusterState[]): void {
+  const revision = clusters.map(({ inventory }) => resolveTag(name, inventory.revisions)).find((each) => each !== name);
+  if (revision === undefined || name === defaultRevision) return;
+  throw new UsageError(`${name} is a revision tag for ${revision}, not a revision`, {
+    hint: `name the revision, or list the users of the tag: kubectl get namespaces,pods -A -l ${revisionKey}=${name}`,
+  });
 }
 
 function useWithAccess(use: Use, kubeconfig: string | undefined): Use {

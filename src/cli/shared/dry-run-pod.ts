@@ -22,8 +22,8 @@ const container = {
   },
 };
 
-export async function dryRunPod(cluster: ApiServer, namespace: string, labels: Labels) {
-  const metadata = { generateName: 'fairway-doctor-', labels };
+export async function dryRunPod(cluster: ApiServer, namespace: string, labels: Labels, annotations?: Labels) {
+  const metadata = { generateName: 'fairway-doctor-', labels, annotations };
   const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [container] } };
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   const answer = await sendRequest(cluster, { method: 'POST', path, body });

@@ -1,5 +1,6 @@
 // Commands with the API servers of several contexts: which rules a cluster has, and what follows if one does not answer.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -85,6 +86,38 @@ test('status --watch ends when the reader of its output is gone', { timeout: 20_
   const output = { write: () => {}, readerGone: Promise.resolve() };
   await run('status --config fleet --context other --watch', { output });
   assert.ok(requests < 50, String(requests));
+});
+
+test('a cluster with its own rollouts file has the promised date of that file', async () => {
+  const cwd = join(folder, 'git');
+  mkdirSync(cwd);
+  const commit = (file: string, date: string): void => {
+    writeFileSync(join(cwd, file), 'production: {1-26-0: 100}\n');
+    const env = { ...process.env, GIT_COMMITTER_DATE: date };
+    for (const args of [['init'], ['add', '.'], ['-c', 'user.name=a', '-c', 'user.email=a@b', 'commit', '-m', file]])
+      execFileSync('git', args, { cwd, env, stdio: 'ignore' });
+  };
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu-1: {rollouts: eu.yml}, other: {}}\n');
+  commit('rollouts.yml', '2020-01-01T00:00:00Z');
+  commit('eu.yml', '2090-01-01T00:00:00Z');
+  const yearOf = async (contexts: string): Promise<string> =>
+    JSON.parse((await run(`status -o json --config git --context ${contexts}`)).stdout).doneBy.slice(0, 4);
+  assert.deepEqual([await yearOf('eu-1'), await yearOf('other')], ['2090', '2020']);
+});
+
+test('status --all-contexts warns of clusters that no context names', async () => {
+  mkdirSync(join(folder, 'more'));
+  writeFileSync(join(folder, 'more/rollouts.yml'), 'production: {1-25-2: 100}\n');
+  writeFileSync(join(folder, 'more/fairway.yml'), 'clusters: {eu-1: {}, other: {}, us-1: {}}\n');
+  const { stderr } = await run('status --config more --all-contexts --kubeconfig reachable');
+  assert.match(stderr, /fairway\.yml lists us-1, which the command did not read/);
+});
+
+test('status warns if the Mesh has no room for all stops', async () => {
+  mesh = [200, { status: { mover: { seenAt: '2026-01-01T00:00:00Z', omittedStops: 30 } } }];
+  const { stderr } = await run('status');
+  mesh = [404, {}];
+  assert.match(stderr, /the mover does not move 30 more workloads/);
 });
 
 test('--cluster chooses the rules for one context with another name', async () => {

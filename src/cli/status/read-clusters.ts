@@ -3,6 +3,7 @@
 import type { ClusterState } from '../../core/progress/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { chooseCluster } from '../shared/choose-cluster.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
@@ -20,12 +21,14 @@ export interface StatesFlags extends ClustersFlags {
 
 export interface ClusterStates {
   readonly shared: RolloutFiles;
-  readonly clusters: readonly ClusterState[];
+  readonly clusters: readonly StateWithPaths[];
   /** The contexts of clusters that did not answer. */
   readonly unreachable: readonly string[];
   /** The clusters of fairway.yml that no context and no `--cluster` has named. */
   readonly unasked: readonly string[];
 }
+
+type StateWithPaths = ClusterState & Pick<RolloutFiles, 'paths'>;
 
 interface Extras {
   readonly readMore?: (cluster: ApiServer) => Promise<Partial<ClusterState>>;
@@ -39,7 +42,7 @@ export async function readClusterStates(flags: StatesFlags, io: Io, extras: Extr
   const shared = await loadRolloutFiles(flags, io);
   const unreachable: string[] = [];
   const unasked = new Set(shared.fleet.clusters?.keys());
-  const readState = async (cluster: ApiServer, name: string): Promise<ClusterState> => {
+  const readState = async (cluster: ApiServer, name: string): Promise<StateWithPaths> => {
     if (flags.manifests !== undefined) await (await import('../shared/object-cluster.ts')).requirePods(cluster);
     const rules = await rulesOf(name, { shared, flags, unasked }, io);
     const findLost = extras.findsLost === true ? await readFinder(cluster, rules, name, io) : undefined;
@@ -55,6 +58,14 @@ export async function readClusterStates(flags: StatesFlags, io: Io, extras: Extr
   writeProblems(shared.warnings, io);
   return { shared, clusters: [...states.values()], unreachable, unasked: [...unasked] };
 }
+
+/** A message if fairway.yml has clusters that were not asked. */
+export function unreadClusters({ unasked }: ClusterStates): string | undefined {
+  return unasked.length === 0 ? undefined : `fairway.yml lists ${listNames(unasked)}, which the command did not read`;
+}
+
+export const unreadHint =
+  'use --all-contexts and name each context after its cluster (for a single cluster, use --cluster)';
 
 function readFinder(cluster: ApiServer, { rollouts, fleet }: RolloutFiles, name: string, io: Io): Promise<FindLost> {
   const planned = [...rollouts.buckets, rollouts.defaultBucket].flatMap(({ shares }) => [...shares.keys()]);

@@ -2,6 +2,7 @@
 import { type ClusterState, type MoverState, meshPath } from '../../core/progress/index.ts';
 import { activeHolds, holdsPath } from '../../core/rollout/hold/index.ts';
 import { asList, asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
+import { pluralize } from '../../core/std/pluralize.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { failedRead } from '../shared/list-objects.ts';
 import { sendRequest } from '../shared/send-request.ts';
@@ -20,15 +21,21 @@ export async function readHoldsAndMover(
     return undefined;
   };
   const holds = await read(holdsPath, 'the holds are');
+  const { mover } = moverOf((await read(meshPath, 'the state of the mover is')) ?? {});
+  if (mover?.omittedStops !== undefined)
+    warn(
+      `the mover does not move ${pluralize(mover.omittedStops, 'more workload')}, which this list shows as moving, because the Mesh has no room for them; run \`kubectl get events -A --field-selector reason=ProxyMoveRefused\``,
+    );
   return {
     ...(holds === undefined ? {} : { holds: activeHolds(asList(holds['items']), nowMs) }),
-    ...moverOf((await read(meshPath, 'the state of the mover is')) ?? {}),
+    ...(mover === undefined ? {} : { mover }),
   };
 }
 
 /** The API server has validated the Mesh. */
 function moverOf(mesh: JsonObject): Pick<ClusterState, 'mover'> {
-  const { seenAt, waves = [], stops = [] } = objectAt(objectAt(mesh, 'status'), 'mover') as Partial<MoverState>;
+  const state: Partial<MoverState> = objectAt(objectAt(mesh, 'status'), 'mover');
+  const { seenAt, waves = [], stops = [], omittedStops } = state;
   const isPaused = objectAt(mesh, 'spec')['paused'] === true;
-  return seenAt === undefined ? {} : { mover: { seenAt, waves, stops, isPaused } };
+  return seenAt === undefined ? {} : { mover: { seenAt, waves, stops, omittedStops, isPaused } };
 }

@@ -12,10 +12,9 @@ import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
-import type { RolloutFiles } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
-import { readClusterStates, type StatesFlags } from './read-clusters.ts';
+import { readClusterStates, type StatesFlags, unreadClusters } from './read-clusters.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -64,24 +63,29 @@ async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
 }
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
-  const { shared, clusters, unreachable } = await readClusterStates(flags, io, {
+  const states = await readClusterStates(flags, io, {
     readMore: readSelections,
     findsLost: true,
   });
+  const { clusters, unreachable } = states;
+  const unread = flags.allContexts === true ? unreadClusters(states) : undefined;
+  if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; name a context after each cluster`);
   writeProblems(clusters.flatMap(lostPodProblems), io);
-  const editedMs = flags.edited === undefined ? lastEditMs(shared, flags.config, io) : parseTime(flags.edited);
-  const progress = progressOf({ clusters, unreachable, editedMs, nowMs: io.nowMs() });
+  const editedMs = flags.edited === undefined ? undefined : parseTime(flags.edited);
+  const files = new Set(clusters.map(({ paths }) => paths.rollouts));
+  const edits = new Map([...files].map((file) => [file, editedMs ?? lastEditMs(resolve(io.cwd, flags.config, file))]));
+  const dated = clusters.map((each) => ({ ...each, editedMs: edits.get(each.paths.rollouts) }));
+  const progress = progressOf({ clusters: dated, unreachable, editedMs, nowMs: io.nowMs() });
   if (progress.doneBy === undefined && progress.remaining.length > 0)
     writeLine(
       io.stderr,
-      `note: Git does not know when ${shared.paths.rollouts} was edited, so there is no promised date: ${editedHint}`,
+      `note: Git does not know when ${[...files].join(' or ')} was edited, so there is no promised date: ${editedHint}`,
     );
   return progress;
 }
 
-function lastEditMs({ paths }: RolloutFiles, config: string, io: Io): number | undefined {
+function lastEditMs(path: string): number | undefined {
   try {
-    const path = resolve(io.cwd, config, paths.rollouts);
     const ms = parseRfc3339(lastCommit(path, dirname(path), editedHint));
     if (ms !== undefined) return ms;
   } catch (error) {

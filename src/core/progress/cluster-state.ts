@@ -19,6 +19,8 @@ export interface ClusterState {
   readonly rollouts: Rollouts;
   readonly lock?: Lock | undefined;
   readonly fleet: Fleet;
+  /** When its own rollouts file was edited last, in milliseconds of Unix time. Default: `editedMs` of all clusters. */
+  readonly editedMs?: number | undefined;
   /** The Service that each mutating or validating webhook calls. */
   readonly webhooks?: readonly Readonly<Record<'configuration' | 'service' | 'namespace', string>>[];
   /** The metadata of each MutatingWebhookConfiguration. */

@@ -82,6 +82,7 @@ const mover = z.object({
   seenAt: time.describe('When the leader last wrote the status.'),
   waves: z.array(wave).readonly().describe('Since when namespaces have had to move to a revision.'),
   stops: z.array(stop).readonly().describe('Workloads that the mover does not move.'),
+  omittedStops: count.optional().describe('How many more there are than fit into the status.'),
 } satisfies Shape<MoverState>);
 
 const condition = z.object({

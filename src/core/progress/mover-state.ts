@@ -6,6 +6,8 @@ export interface MoverState {
   readonly seenAt: string;
   readonly waves: readonly Wave[];
   readonly stops: readonly Stop[];
+  /** How many more stops there are. */
+  readonly omittedStops?: number | undefined;
 }
 
 /** Namespaces whose pods have had to move to a revision since the same time. */

@@ -21,15 +21,11 @@ const db = { namespace: 'shop', kind: 'StatefulSet', name: 'db' };
 const to = '1-26-0';
 
 /** One day after the edit. */
-function progress({
-  workload,
-  activity = {},
-  inventory: more,
-  settings,
-  state,
-  assigned = to,
-  cluster,
-}: Case): Progress {
+function progress(...cases: readonly Case[]): Progress {
+  return progressOf({ clusters: cases.map(clusterOf), unreachable: [], editedMs: 0, nowMs: dayMs });
+}
+
+function clusterOf({ workload, activity = {}, inventory: more, settings, state, assigned = to, cluster }: Case) {
   const fleet = { ...defaultFleet, ownerLabel: 'team', mover: { ...defaultMover, ...settings } };
   const rollouts = parseRollouts(`production: {${assigned}: 100}`, { fleet });
   assert.ok(rollouts.kind === 'valid');
@@ -41,8 +37,7 @@ function progress({
     ...more,
   };
   const mover = { seenAt: formatRfc3339(dayMs), waves: [], stops: [], isPaused: false, ...state };
-  const clusters = [{ name: '', inventory, rollouts: rollouts.value, fleet, mover, ...cluster }];
-  return progressOf({ clusters, unreachable: [], editedMs: 0, nowMs: dayMs });
+  return { name: '', inventory, rollouts: rollouts.value, fleet, mover, ...cluster };
 }
 
 const settings = { pace: 10 * dayMs };
@@ -197,4 +192,10 @@ test('held virtual machines are stragglers, and their remedy quotes the context'
   const cluster = { ...heldOn(to), name: 'eu 1' };
   const { stragglers } = progress({ assigned: '1-27-0', inventory: { workloads: [], machines }, cluster });
   assert.equal(stragglers[0]?.remedy, "wait, or run: fairway hold release -n shop --context 'eu 1'");
+});
+
+test('a later edit of one cluster does not hide that another one is late', () => {
+  const editedAt = (name: string, editedMs: number): Case => ({ settings, cluster: { name, editedMs } });
+  const [fresh, old] = [editedAt('test', dayMs), editedAt('prod', -200 * dayMs)];
+  assert.deepEqual([progress(fresh).state, progress(fresh, old).state], ['on-time', 'late']);
 });

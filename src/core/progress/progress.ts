@@ -24,7 +24,7 @@ export function progressOf(input: ProgressInput): Progress {
   const found = input.clusters.map((cluster) => examine(cluster, input));
   const all = found.flatMap(({ workloads }) => workloads);
   const [stragglers, remaining] = [found.flatMap((each) => each.stragglers), found.flatMap((each) => each.remaining)];
-  const doneBy = dateOf(latest(found.map(({ deadlineMs }) => deadlineMs)));
+  const doneBy = promisedDate(found);
   const expectedBy = dateOf(latest(found.map(({ expectedMs }) => expectedMs)));
   const isLate = stragglers.length > 0 || remaining.some((each) => missesDate(each, doneBy));
   const known = remaining.length === 0 ? 'finished' : 'on-time';
@@ -43,6 +43,16 @@ export function progressOf(input: ProgressInput): Progress {
   };
 }
 
+/** Each edit has its own promise. One that is missed counts, so that a later edit of another cluster's file does not hide it. */
+function promisedDate(found: readonly ReturnType<typeof examine>[]): string | undefined {
+  const edits = Array.from(Map.groupBy(found, ({ editedMs }) => editedMs).values(), (clusters) => {
+    const ms = latest(clusters.map(({ deadlineMs }) => deadlineMs));
+    return { ms, isMissed: clusters.some(({ remaining }) => remaining.some((each) => missesDate(each, dateOf(ms)))) };
+  });
+  const missed = edits.filter(({ isMissed }) => isMissed);
+  return dateOf(latest((missed.length > 0 ? missed : edits).map(({ ms }) => ms)));
+}
+
 /** Whether a workload is expected after the promised date, or not at any known time. */
 export function missesDate({ expectedBy }: Remaining, doneBy: string | undefined): boolean {
   return doneBy !== undefined && (expectedBy === undefined || Date.parse(expectedBy) > Date.parse(doneBy));
@@ -59,12 +69,13 @@ function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
   const reasons = workloads.map(reasonFinder(cluster, nowMs));
   const moving = workloads.filter((each, index) => isBehind(each) && reasons[index] === undefined);
   const behind = workloads.filter(isBehind);
-  const sinceMs = editedMs ?? latest(behind.map(waveFinder(cluster)));
+  const sinceMs = cluster.editedMs ?? editedMs ?? latest(behind.map(waveFinder(cluster)));
   const hasDate = sinceMs !== undefined && behind.length > 0;
   const deadlineMs = hasDate ? promisedByMs(cluster, workloads, sinceMs) : undefined;
   const expected = expectedMoves(cluster, moving, { sinceMs: sinceMs ?? nowMs, nowMs, deadlineMs });
   return {
     name: cluster.name,
+    editedMs: cluster.editedMs,
     mover: moverCondition(cluster, nowMs),
     workloads,
     deadlineMs,

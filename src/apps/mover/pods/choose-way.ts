@@ -24,7 +24,7 @@ interface Request {
   readonly to: string;
   readonly ways: readonly Way[];
   readonly isUrgent?: boolean;
-  /** The revision has a higher version than the pod's, so the move is no way back, even if the pod was created with it. */
+  /** The revision has a higher version than the pod's, so the move does not go back, even if the pod was created with it. */
   readonly isForward?: boolean;
   /** An earlier move of the pod continues. */
   readonly hasBegun?: boolean;

@@ -42,7 +42,13 @@ export function forecastMoves(
   nowMs: number,
 ): readonly { readonly pending: Pending; readonly atMs: number }[] {
   const memory = { waves: wavesOf(saved?.waves ?? [], all, nowMs), stops: saved?.stops ?? [] };
-  const beginMs = beginTimes(rules, memory, all, nowMs);
+  // The other pods of a workload wait for a running move, but they are not stopped.
+  const beginMs = beginTimes(
+    rules,
+    memory,
+    all.filter(({ reason }) => reason !== 'interrupted'),
+    nowMs,
+  );
   const moves = all.map((pending) => {
     const ms = beginMs(pending);
     return { pending, atMs: ms > nowMs && Number.isFinite(ms) ? afterOpenMs(rules.fleet.mover, ms, 0) : ms };

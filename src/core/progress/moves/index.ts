@@ -10,13 +10,13 @@ export {
   withoutTag,
 } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
+export { moverState } from './saved-state.ts';
 export {
   endMove,
   firstSchedule,
   forgetFailures,
   type MoveResult,
   markDraining,
-  moverState,
   nextMoves,
   passMs,
   type Schedule,

@@ -289,7 +289,9 @@ test('the saved stops fit into the Mesh, also if Go escapes all their characters
     message: text,
     remedy: text,
   } as const;
-  const { stops } = moverState({ ...firstSchedule(undefined, 0), stops: Array.from({ length: 150 }, () => stop) }, 0);
+  const all = [...Array.from({ length: 150 }, () => stop), { ...stop, namespace: 'b' }];
+  const { stops, omittedStops } = moverState({ ...firstSchedule(undefined, 0), stops: all }, 0);
+  assert.deepEqual([stops[1]?.namespace, omittedStops], ['b', all.length - stops.length]);
   assert.ok(stops.length > 0 && JSON.stringify(stops).replaceAll('<', String.raw`\u003c`).length < 2 ** 18 + 200);
 });
 

@@ -8,7 +8,6 @@
 import { moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { storedBytes } from '../../std/stored-bytes.ts';
 import { failureCounter, isFailure, type MoverState, type Stop, type Wave } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { hasRoom, mayFail } from './limits.ts';
@@ -167,15 +166,4 @@ const shortened = (text: string): string => escapeControls(text).slice(0, 400);
 /** All workloads are tried again at once. */
 export function forgetFailures(schedule: Schedule): Schedule {
   return { ...schedule, stops: schedule.stops.filter((stop) => !isFailure(stop)), tried: new Map() };
-}
-
-/** The status has a limited size. The next leader finds further refusals by itself. */
-const mostSavedStops = 150;
-const mostSavedBytes = 256 * 1024;
-
-export function moverState({ waves, stops }: Schedule, nowMs: number): MoverState {
-  const sorted = stops.toSorted((a, b) => Number(isFailure(b)) - Number(isFailure(a)));
-  let bytes = 0;
-  const fits = (stop: Stop): boolean => (bytes += storedBytes(JSON.stringify(stop))) <= mostSavedBytes;
-  return { seenAt: new Date(nowMs).toISOString(), waves, stops: sorted.slice(0, mostSavedStops).filter(fits) };
 }

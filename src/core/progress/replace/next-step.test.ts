@@ -57,6 +57,8 @@ for (const [title, observed, expected] of [
   ['the new pod is never created', seen({ pod: old(late), others: [] }), 'undo changed'],
   ['only the new pod is ready', seen({ pod: old({ others: 0 }, {}, false), others: unready }), 'evict, or wait'],
   ['neither pod is ready', seen({ pod: old({}, {}, false), others: unready }), 'wait'],
+  ['neither pod ever gets ready', seen({ pod: old(late, {}, false), others: unready }), 'undo never-ready'],
+  ['such a pod is adopted', seen({ pod: old({ undone: 'never-ready' }, { labels, ...owned }) }), 'refused'],
   ['the old pod has ended', seen({ pod: { ...old(), status: { phase: 'Failed' } } }), 'delete'],
   ['the label is restored', seen({ pod: old({}, { labels }) }), 'wait'],
   ['the ReplicaSet was deleted after that', { pod: old({}, { labels }) }, 'delete'],

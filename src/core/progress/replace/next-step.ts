@@ -72,7 +72,8 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   // If a revision makes all pods unready, they must still be able to leave it one after the other.
   const needed = isPodReady(pod) ? desired : Math.min(desired, record.others + 1);
   if (countOthers(pod, replicas) >= needed) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
-  return waitOrUndo(set === undefined || podsOf(set, replicas).every(isPodReady) ? 'changed' : 'not-ready');
+  if (set === undefined || podsOf(set, replicas).every(isPodReady)) return waitOrUndo('changed');
+  return waitOrUndo(isPodReady(pod) ? 'not-ready' : 'never-ready');
 }
 
 /** The clocks of the mover and the API server may differ by this much. */
@@ -113,6 +114,8 @@ function outcomeOf({ undone, deployment, to }: Replacement): Outcome {
       kind: 'failed',
       because: `a new pod of Deployment ${deployment} with ${to} was not ready within progressDeadlineSeconds`,
     };
+  // This says nothing about the new revision, so it must not stop the moves of other workloads.
+  if (undone === 'never-ready') return refused(`neither the pod nor a new one with ${to} is ready`);
   if (undone === 'no-proxy')
     return {
       kind: 'refused',

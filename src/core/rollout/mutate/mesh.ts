@@ -12,7 +12,8 @@ import { membersOf, type Subject, textOf } from './subject.ts';
 /** The labels of a namespace; undefined: unknown. */
 export type NamespaceLabels = (namespace: string) => Labels | undefined;
 
-const localConfig = ['metadata', 'annotations', 'config.kubernetes.io/local-config'];
+export const localConfigKey = 'config.kubernetes.io/local-config';
+const localConfig = ['metadata', 'annotations', localConfigKey];
 
 /** The reason to skip a workload; undefined for a workload that is in the mesh, as far as is known. */
 export function outsideMesh(subject: Subject, labelsOf: NamespaceLabels): Verdict | undefined {

@@ -137,6 +137,17 @@ test('in a pause only a new machine gets a revision, and begun updates end', () 
   assert.deepEqual(forecastUpdates(machinesOf(['old', 'booted']), rules, nowMs).left, ['0']);
 });
 
+test('no machine gets a revision that its cluster lacks', () => {
+  const rules = { ...usual, slotOf: () => 0, isInstalled: () => false };
+  const { changes, problems } = decideUpdates(machinesOf(['old', 'booted']), rules, nowMs);
+  assert.deepEqual(
+    changes.map(({ machine, tags }) => `${machine.id} ${tags[tagKeys.revision]}`),
+    ['1 1-1'],
+  );
+  assert.match(problems[0]?.message ?? '', /no injector of the cluster serves 1-2/);
+  assert.deepEqual(forecastUpdates(machinesOf(['old']), rules, nowMs), { updates: [], left: ['0'] });
+});
+
 const firstRevisions: readonly (readonly [what: string, machines: readonly State[], revision: string | undefined])[] = [
   ['is the first of its group', ['booted'], '1-2'],
   ['would be the first to try the revision', ['booted', 'old'], '1-1'],

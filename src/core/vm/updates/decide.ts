@@ -28,6 +28,8 @@ export interface UpdateRules {
   readonly fleet?: Versions;
   /** Whether the Mesh is paused. Then only new machines get a revision. */
   readonly isPaused?: boolean;
+  /** Whether the cluster has the control plane of a revision. If not, its namespaces wait as in a pause. */
+  readonly isInstalled?: (revision: string) => boolean;
 }
 
 export interface TagChange {
@@ -70,7 +72,9 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
-  const { nowMs, mover, fleet, isPaused = false } = pass;
+  const { nowMs, mover, fleet } = pass;
+  const isMissing = pass.isInstalled?.(target) === false;
+  const isPaused = pass.isPaused === true || isMissing;
   const limits = mover.machines;
   const recordedMs = rolloutStartMs(machines, target);
   const startMs = recordedMs ?? nowMs;
@@ -89,7 +93,8 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
       return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
     return machine === first ? { kind: 'schedule', machine, tags: rollout } : (cleanUp(machine, target) ?? []);
   });
-  return { changes, problems: choices.flatMap(({ problems }) => problems) };
+  const problems = choices.flatMap((choice) => choice.problems);
+  return { changes, problems: isMissing ? [notInstalled(machines, target), ...problems] : problems };
 }
 
 /** The time from the start of a roll-out until the machine's upgrade is due. */
@@ -136,6 +141,12 @@ function invalidGroup(machine: Machine): Problem {
     message,
     hint: 'write NAMESPACE/WORKLOAD_GROUP',
   };
+}
+
+function notInstalled([first]: readonly Machine[], target: string): Problem {
+  const message = `its machines are not updated, because no injector of the cluster serves ${target}`;
+  const path = (first && namespaceOf(first)) ?? '';
+  return { code: 'machine-group', severity: 'warning', path, message, hint: 'install the revision in this cluster' };
 }
 
 function withoutTarget(path: string): Problem {

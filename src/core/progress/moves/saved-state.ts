@@ -1,0 +1,27 @@
+// Chooses what the mover writes into the Mesh, whose size is limited. The next leader finds further stops by itself.
+import { storedBytes } from '../../std/stored-bytes.ts';
+import { isFailure, type MoverState, type Stop } from '../index.ts';
+import type { Schedule } from './schedule.ts';
+
+const limitBytes = 256 * 1024;
+
+export function moverState({ waves, stops }: Schedule, nowMs: number): MoverState {
+  const saved: Stop[] = [];
+  let bytes = 0;
+  for (const stop of byImportance(stops)) {
+    bytes += storedBytes(JSON.stringify(stop));
+    if (bytes > limitBytes) break;
+    saved.push(stop);
+  }
+  const omitted = saved.length < stops.length ? { omittedStops: stops.length - saved.length } : {};
+  return { seenAt: new Date(nowMs).toISOString(), waves, stops: saved, ...omitted };
+}
+
+/** Failures come first. Namespaces take turns, so that the stops of one team do not hide those of others. */
+function byImportance(stops: readonly Stop[]): readonly Stop[] {
+  const groups = Map.groupBy(stops, (stop) => `${stop.namespace} ${stop.because}`).values();
+  return [...groups]
+    .flatMap((group) => group.map((stop, turn) => ({ stop, turn })))
+    .sort((a, b) => Number(isFailure(b.stop)) - Number(isFailure(a.stop)) || a.turn - b.turn)
+    .map(({ stop }) => stop);
+}
