@@ -3,7 +3,6 @@ import {
   bridgeFor,
   bridgeStatusOf,
   drainedMetadata,
-  endOfBridge,
   finishedMetadata,
   type HandoverPolicy,
   isOriginal,
@@ -12,7 +11,6 @@ import {
   movedMetadata,
   nextStep,
   type Pod,
-  passingFailure,
   presentMetadata,
   proxyName,
   proxyOf,
@@ -22,13 +20,14 @@ import {
   restartFailure,
   type Step,
   stepKey,
+  trialMarks,
 } from '../../core/sidecar/handover/index.ts';
 import { Claim } from './claim.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
-import { adminPortOf, Observer } from './observe.ts';
+import { adminPortOf } from './observe.ts';
 import { PodClient } from './pod-client.ts';
+import { PodWatch } from './pod-watch.ts';
 import { endProxy, restartProxy } from './proxy-requests.ts';
-import { Readiness } from './readiness.ts';
 
 const pollMs = 500;
 
@@ -37,13 +36,10 @@ export class Handover {
   readonly #move: PodMove;
   readonly #pod: PodClient;
   readonly #claim: Claim;
-  readonly #observer: Observer;
-  readonly #readiness: Readiness;
+  readonly #watch: PodWatch;
   readonly #began = new Map<string, number>();
   /** The last bridge that this call has started. */
   #started: string | undefined;
-  /** The first reason why the new proxy has failed. Later observations no longer show it. */
-  #failed: string | undefined;
   /** The pod's metadata and the image of its own proxy before this call changed them. */
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
   #trialMs: number | undefined;
@@ -53,8 +49,7 @@ export class Handover {
     this.#move = move;
     this.#pod = new PodClient(context, move);
     this.#claim = new Claim(this.#pod);
-    this.#observer = new Observer((...request) => this.#pod.request(...request), move.destination, context.nowMs);
-    this.#readiness = new Readiness(context, move);
+    this.#watch = new PodWatch((...request) => this.#pod.request(...request), context, move);
     this.#began.set('call', context.nowMs());
   }
 
@@ -78,18 +73,14 @@ export class Handover {
 
   async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate, proven, nowMs } = this.#context;
-    const { own, bridges } = await this.#observer.observe(pod);
-    // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
-    const effective = bridges.filter(({ name, problem }) => problem === undefined || name === this.#started);
-    const seen = { own, bridges: effective, readiness: this.#readiness.observe(pod, own) };
-    this.#failed ??= passingFailure(seen);
-    const facts = { ...seen, failure: this.#failed ?? this.#failure(pod) };
+    const facts = await this.#watch.observe(pod, { started: this.#started, began: this.#began });
+    const { own } = facts;
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);
-    if (step.kind === 'recover' && this.#began.has('restart')) this.#failed ??= restartFailure(own);
-    if (step.kind === 'restart' && this.#trialMs !== 0) proven.passTrial(pod, this.#move, nowMs());
-    if (step.kind === 'failed' || step.kind === 'stopped') proven.forgetTrial(pod, this.#move);
+    if (step.kind === 'recover' && this.#began.has('restart')) this.#watch.fail(restartFailure(own));
+    for (const mark of trialMarks(facts, step, clock)) this.#began.set(mark, clock.nowMs);
+    this.#recordTrial(step, pod);
     if (step.kind === 'failed') {
       proven.delete(this.#move.destination);
       await this.#undo(pod);
@@ -104,6 +95,14 @@ export class Handover {
     const { policy, proven, nowMs } = this.#context;
     this.#trialMs ??= proven.beginMove(pod, this.#move, nowMs());
     return { ...proven.policyFor(pod, this.#move, policy), trialMs: this.#trialMs };
+  }
+
+  /** The end of the move can be long after the restart. A call that only finishes an earlier one has not watched the application. */
+  #recordTrial({ kind }: Step, pod: Pod): void {
+    const { proven, nowMs } = this.#context;
+    const hasPassed = kind === 'restart' || (kind === 'done' && this.#began.has('restart'));
+    if (hasPassed && this.#trialMs !== 0) proven.passTrial(pod, this.#move, nowMs());
+    if (kind === 'failed' || kind === 'stopped') proven.forgetTrial(pod, this.#move);
   }
 
   async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
@@ -149,7 +148,7 @@ export class Handover {
 
   /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
   async #startBridge(pod: Pod): Promise<void> {
-    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id));
+    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id, this.#move.isRescue));
     const bridge = bridgeFor(pod, this.#move.injected);
     await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
     this.#started = bridge.name;
@@ -159,12 +158,6 @@ export class Handover {
   async #recover(pod: Pod): Promise<void> {
     const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
     await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recoveringMetadata(metadata)) });
-  }
-
-  /** Why the bridge of this call has ended although nothing ended it. */
-  #failure(pod: Pod): string | undefined {
-    if (this.#started === undefined || this.#began.has(`end ${this.#started}`)) return undefined;
-    return endOfBridge(pod, this.#started);
   }
 
   /** The pod's own proxy serves, so only the bridge and the metadata have to go. */

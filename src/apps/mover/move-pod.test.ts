@@ -43,10 +43,33 @@ for (const [what, faults, expected] of applications)
   });
 
 test('an application that fails after the restart has cut its connections stops the move', async () => {
-  const pod = new SimulatedPod({ hasProbe: true, active: 1, isUnready: (nowMs) => nowMs > 70_000 });
+  const pod = new SimulatedPod({ hasProbe: true, active: 1, isUnready: (nowMs) => nowMs > 75_000 });
   const context = pod.context();
   const policy = { ...context.policy, connectionsMs: 5000 };
   assert.equal((await movePod({ ...context, policy }, pod.move, () => {})).kind, 'stopped');
+});
+
+for (const [what, faults, connectionsMs, [least, most]] of [
+  ['is not ready for a while', { isUnready: (nowMs) => nowMs > 20_000 && nowMs < 70_000 }, 600_000, [102, 120]],
+  ['keeps changing its readiness', { isUnready: (nowMs) => nowMs > 20_000 && nowMs % 20_000 < 5000 }, 0, [600, 700]],
+  ['has no connections to cut', {}, 10_000, [44, 60]],
+] as const satisfies readonly (readonly [string, Faults, number, readonly number[]])[])
+  test(`the move of a pod that ${what} takes ${least} to ${most} s with its trial`, async () => {
+    const pod = new SimulatedPod({ ...faults, hasProbe: true });
+    const context = pod.context();
+    const { kind } = await movePod({ ...context, policy: { ...context.policy, connectionsMs } }, pod.move, () => {});
+    assert.ok(
+      kind === 'done' && context.nowMs() > least * 1000 && context.nowMs() < most * 1000,
+      `${kind} ${context.nowMs()}`,
+    );
+  });
+
+test('a trial still counts after the bridge has waited for long connections', async () => {
+  const pod = new SimulatedPod({ hasProbe: true, active: 1 });
+  const context = pod.context();
+  await movePod(context, pod.move, () => {});
+  const next = { metadata: pod.metadata, spec: { containers: [{ name: 'app', readinessProbe: {} }] } };
+  assert.equal(context.proven.needsTrial(next, pod.move, context.nowMs()), false);
 });
 
 test('a call that continues a move repeats its trial', async () => {
@@ -109,6 +132,24 @@ test('a bridge that rejects its configuration closes its ports at once', async (
   assert.match(JSON.stringify(outcome), /failed.*rejected its configuration.*fairway-proxy-1/);
   assert.deepEqual([pod.open, recordOf(pod)], [[ownAdminPort], undefined]);
 });
+
+for (const [what, ports, expected] of [
+  ['only the bridge', [bridgeAdminPort], 'failed'],
+  ['both proxies', [ownAdminPort, bridgeAdminPort], 'done'],
+  ['neither proxy', [], 'done'],
+] as const satisfies readonly (readonly [string, readonly number[], string])[])
+  test(`a move in which ${what} cannot download a Wasm module: ${expected}`, async () => {
+    const pod = new SimulatedPod();
+    const context = pod.context();
+    const podHttp: PodHttp = async (request) => {
+      if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
+      const isLacking = request.path.includes('ecds') && ports.some((port) => port === request.port);
+      return isLacking ? { status: 200, body: '"wasm-default-deny"' } : await context.podHttp(request);
+    };
+    const outcome = await movePod({ ...context, podHttp }, pod.move, () => {});
+    assert.deepEqual([outcome.kind, pod.open], [expected, [ownAdminPort]]);
+    if (outcome.kind === 'failed') assert.match(outcome.because, /Wasm module/);
+  });
 
 test('the wait for a replica that is not ready is long, so that a hold can move that one meanwhile', async () => {
   const pod = new SimulatedPod({

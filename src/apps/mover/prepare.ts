@@ -12,7 +12,6 @@ import {
   incompatibility,
   isDrained,
   isFromSameRepository,
-  isPodReady,
   moverRefusal,
   type Pod,
   type PodMetrics,
@@ -82,7 +81,7 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   if (uninjected !== undefined)
     return (await hasRevision(cluster, pod, revision)) ? { kind: 'current' } : refused(uninjected);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
-  const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(pod, wanted));
+  const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(wanted));
   if (refusal !== undefined) return refused(refusal);
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
   try {
@@ -106,9 +105,9 @@ async function hasRevision(cluster: Cluster, pod: Pod, revision: string | undefi
   return own !== undefined && (await readTaggedRevision(cluster, revision)) === own;
 }
 
-/** The mover also returns pods to their first revision when a hold ends. That revision may be the broken one, so a ready pod is not rescued. */
-function isRescue(pod: Pod, { isBack, isMover, isUrgent, hold }: Wanted): boolean {
-  return (isBack && !(isMover === true && isPodReady(pod))) || isUrgent === true || hold !== undefined;
+/** The mover also returns pods to their first revision when a hold ends, and that revision may be the broken one. */
+function isRescue({ isBack, isMover, isUrgent, hold }: Wanted): boolean {
+  return (isBack && isMover !== true) || isUrgent === true || hold !== undefined;
 }
 
 async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
@@ -123,7 +122,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
     return refused(withOwnRevision(await overridden(cluster, injected, namespace, revision), pod, revision));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
-  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(pod, wanted) };
+  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(wanted) };
   return await tryBridge(cluster, pod, move, wanted);
 }
 
@@ -131,15 +130,14 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const { revision, selecting } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
-  const stopping = isRescue(pod, wanted)
-    ? lostObjects(pod, destination, { namespace, selecting: withoutForeign(selecting, namespace) })
-    : lost;
+  const own = wanted.isBack || isRescue(wanted) ? withoutForeign(selecting, namespace) : undefined;
+  const stopping = own === undefined ? lost : lostObjects(pod, destination, { namespace, selecting: own });
   const refusal =
     bridgeRefusal(pod, wanted.metrics.get(name), revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
-  const because =
-    incompatibility(pod, injected) ?? (hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod));
+  const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
+  const because = incompatibility(pod, injected) ?? caObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   const bridge = { spec: { ephemeralContainers: [bridgeFor(pod, injected)] } };
   await patchAt(cluster, `/api/v1/namespaces/${namespace}/pods/${name}/ephemeralcontainers?dryRun=All`, bridge);

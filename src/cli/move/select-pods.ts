@@ -5,7 +5,7 @@ import { controllerKey, proxyRevision, type Selecting } from '../../core/workloa
 import type { Cluster } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { runningPods } from '../shared/pods.ts';
-import { readMeshWide, readSelectingFor } from '../shared/selecting-objects.ts';
+import { type readConfigurationFor, readMeshWide, readSelectingFor } from '../shared/selecting-objects.ts';
 
 /** kubectl's short names. */
 const shortNames: Readonly<Record<string, string>> = {
@@ -113,7 +113,7 @@ const meshWideLifeMs = 10_000;
 export type ReadSelectors = (namespace: string) => Promise<readonly Selecting[]>;
 
 /** Returns a function that reads the selectors and configuration that may lose pods of a namespace when their revision changes. */
-export function revisionSelectors(cluster: Cluster, nowMs: () => number): ReadSelectors {
+export function revisionSelectors(cluster: Cluster, nowMs: () => number, read = readAll): ReadSelectors {
   let last: { readonly untilMs: number; readonly objects: ReturnType<typeof readMeshWide> } | undefined;
   const readShared = (): ReturnType<typeof readMeshWide> => {
     if (last === undefined || nowMs() >= last.untilMs)
@@ -123,5 +123,8 @@ export function revisionSelectors(cluster: Cluster, nowMs: () => number): ReadSe
       throw error;
     });
   };
-  return async (namespace) => await readSelectingFor(cluster, namespace, controllers, readShared);
+  return async (namespace) => await read(cluster, namespace, readShared);
 }
+
+const readAll: typeof readConfigurationFor = (cluster, namespace, readShared) =>
+  readSelectingFor(cluster, namespace, controllers, readShared);

@@ -86,7 +86,8 @@ async function printMoves(mover: Mover, io: Io): Promise<void> {
   await printPods({ ...mover, ...podSources(mover) }, io);
   if (mover.cloud === undefined) return;
   const sources = machineSources(mover, mover.cloud);
-  printForecast(await observeMachines(sources), await sources.readRules(), io);
+  const rules = await sources.readRules();
+  printForecast(await observeMachines(sources, rules), rules, io);
 }
 
 interface Server extends Mover {

@@ -17,6 +17,7 @@ import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
 import { entriesOf } from '../shared/cluster-objects.ts';
+import { readConfigurationFor } from '../shared/selecting-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import { cleanUp } from './clean-up.ts';
 import { ownerFinder } from './owners.ts';
@@ -64,9 +65,10 @@ function withoutRelabelling(straggler: Straggler): Straggler {
   return straggler.because === 'namespace-label' ? { ...straggler, remedy } : straggler;
 }
 
-export function machineSources({ cluster, caches, readRules }: Inputs, cloud: Cloud) {
+export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cloud: Cloud) {
   return {
     cloud,
+    readConfiguration: revisionSelectors(cluster, nowMs, readConfigurationFor),
     readReport,
     readEntries: async () => {
       const entries = await entriesOf(cluster);

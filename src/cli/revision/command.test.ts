@@ -131,14 +131,15 @@ test('revision check: ztunnel and gateways use a revision, although nothing inje
   assert.match(stdout, /^shop\/Gateway\/web +1 running pod +change the label of the Gateway/m);
 });
 
-test('revision check lists a Gateway, but not the Deployment that istiod has created for it', async () => {
+test('revision check lists a Gateway, but not the Deployment that istiod has created for it; status names its routes', async () => {
   const labels = { 'gateway.istio.io/managed': 'istio', 'gateway.networking.k8s.io/gateway-name': 'web' };
   const metadata = {
     labels: { ...labels, 'sidecar.istio.io/inject': 'false' },
     annotations: { 'istio.io/rev': '1-25-2' },
   };
-  const { stdout } = await check(
-    '1-25-2',
+  const route = { namespace: 'shop', name: 'r', labels: { 'istio.io/rev': '1-25-2' } };
+  const objects = [
+    { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata: route },
     ...injectors,
     namespace('shop'),
     {
@@ -147,7 +148,10 @@ test('revision check lists a Gateway, but not the Deployment that istiod has cre
       spec: { template: { metadata } },
     },
     { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'shop', name: 'web-istio-0', ...metadata } },
-  );
+  ];
+  const status = await capture(['status', '--manifests', '-'], { cwd: folder, stdin: listText(...objects) });
+  assert.match(status.stderr, /shop\/HTTPRoute\/r depends on the revision.*shop\/Gateway\/web/);
+  const { stdout } = await check('1-25-2', ...objects);
   assert.match(stdout, /^shop\/Gateway\/web +.*change the label of the Gateway/m);
   assert.doesNotMatch(stdout, /web-istio|Helm/);
 });

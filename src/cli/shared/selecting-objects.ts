@@ -81,6 +81,16 @@ export async function readSelectingFor(
   return unique([...own.flat(), ...shared.filter((each) => each.namespace !== namespace)]);
 }
 
+/** Only Istio's configuration, for machines: their labels do not change with the revision. */
+export async function readConfigurationFor(
+  cluster: ApiServer,
+  namespace: string,
+  readShared: () => Promise<readonly Selecting[]>,
+): Promise<readonly Selecting[]> {
+  const [shared, own] = await Promise.all([readShared(), readConfiguration(cluster, { namespace })]);
+  return unique([...own, ...shared.filter((each) => each.namespace !== namespace)]);
+}
+
 /** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
 export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecting[]> {
   const roots = await readRoots(cluster);

@@ -86,8 +86,10 @@ async function readKnown(
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
     const own = summaryOf(workload, { facts: of, injected, ownerLabel });
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
-    if (summary.outsideMesh) return summary;
-    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, injected }, revisions);
+    const isGateway = summary.kind === 'Gateway';
+    if (summary.outsideMesh && !isGateway) return summary;
+    const proxy = isGateway ? of.templateProxy : injected;
+    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, injected: proxy }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });
   return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };

@@ -1,8 +1,18 @@
 // Starts, watches and ends the proxies of this machine, as the state machine of core/vm/host requests.
 import type { HostInput } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
+import { lacksModule, lostModule } from '../../shared/wasm-stand-ins.ts';
 import { type Folders, portsOf, slotPath, slots } from './layout.ts';
-import { findLastSlot, findRunning, isReady, isRunning, markDraining, type Running, startProxy } from './running.ts';
+import {
+  findLastSlot,
+  findRunning,
+  isReady,
+  isRunning,
+  markDraining,
+  type Running,
+  readAdmin,
+  startProxy,
+} from './running.ts';
 
 interface Watched extends Running {
   readonly sinceMs: number;
@@ -106,12 +116,21 @@ export class Proxies {
       if (isDraining) this.#registerServing();
       this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });
     } else if (!proxy.isReported && !isDraining && (await isReady(this.#host, proxy.slot))) {
-      // It may have been drained during the request.
-      if (this.#watched.get(proxy.pid) !== proxy) return;
-      this.#watch({ ...proxy, isReported: true });
-      this.#endOrphans();
-      this.#feed({ kind: 'ready', revision });
+      await this.#report(proxy);
     }
+  }
+
+  async #report(proxy: Watched): Promise<void> {
+    const { revision } = proxy;
+    const old = [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
+    const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
+    const isWorse = old !== undefined && (await lacksModule({ old: admin(old), fresh: admin(proxy) }));
+    // It may have been drained during the requests.
+    if (this.#watched.get(proxy.pid) !== proxy) return;
+    if (isWorse && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because: lostModule });
+    this.#watch({ ...proxy, isReported: true });
+    this.#endOrphans();
+    this.#feed({ kind: 'ready', revision });
   }
 
   #watch(proxy: Watched): void {

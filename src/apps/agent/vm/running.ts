@@ -3,6 +3,7 @@ import { asObject, parseObject } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { reportPort } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
+import type { ReadAdmin } from '../../shared/wasm-stand-ins.ts';
 import { type Folders, portsOf, slotPath, slots, versionPath } from './layout.ts';
 
 export interface Running {
@@ -85,4 +86,12 @@ export async function isReady({ net }: Host, slot: number): Promise<boolean> {
   const at = { host: '127.0.0.1', port: portsOf(slot).status, path: '/healthz/ready' };
   const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 2000 });
   return response.kind === 'answer' && response.status === 200;
+}
+
+export function readAdmin({ net }: Host, slot: number): ReadAdmin {
+  return async (path) => {
+    const at = { host: '127.0.0.1', port: portsOf(slot).admin, path };
+    const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 5000 });
+    return response.kind === 'answer' && response.status === 200 ? new TextDecoder().decode(response.body) : '';
+  };
 }

@@ -12,10 +12,12 @@ import {
 } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
+import { type ReadConfiguration, withLost } from './lost-configuration.ts';
 
 export interface Sources {
   readonly cloud: Cloud;
   readonly readEntries: () => Promise<readonly WorkloadEntry[]>;
+  readonly readConfiguration: ReadConfiguration;
   /** Undefined if mxagent does not answer. */
   readonly readReport: (address: string) => Promise<HostReport | undefined>;
 }
@@ -45,7 +47,10 @@ export async function runPass(
 ): Promise<readonly Problem[]> {
   const rules = await context.readRules();
   const rejected = new Set(last.filter(({ code }) => code === 'machine-tags').map(({ path }) => path));
-  const machines = (await observeMachines(context)).map((each) => ({ ...each, wasRejected: rejected.has(each.id) }));
+  const machines = (await observeMachines(context, rules)).map((each) => ({
+    ...each,
+    wasRejected: rejected.has(each.id),
+  }));
   const observedMs = context.nowMs();
   const { changes, problems } = decideUpdates(machines, rules, observedMs);
   const writes: Promise<Problem | undefined>[] = [];
@@ -65,7 +70,8 @@ function rankOf({ kind, machine }: TagChange): number {
 }
 
 /** Reads the health last, so that it is newer than a report that the new proxy serves. */
-export async function observeMachines({ cloud, readEntries, readReport }: Sources): Promise<readonly Machine[]> {
+export async function observeMachines(sources: Sources, rules: UpdateRules): Promise<readonly Machine[]> {
+  const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
   const updating = machines.filter(isUpdating);
   const reports = new Map<string, HostReport | undefined>();
@@ -73,8 +79,10 @@ export async function observeMachines({ cloud, readEntries, readReport }: Source
     await Promise.all(
       updating.slice(i, i + reportsAtOnce).map(async ({ id, address }) => reports.set(id, await readReport(address))),
     );
-  const isHealthy = healthTest(await readEntries());
-  return machines.map((each) => ({ ...each, isHealthy: isHealthy(each), report: reports.get(each.id) }));
+  const entries = await readEntries();
+  const isHealthy = healthTest(entries);
+  const observed = machines.map((each) => ({ ...each, isHealthy: isHealthy(each), report: reports.get(each.id) }));
+  return await withLost(observed, entries, rules, readConfiguration);
 }
 
 const messages = { begin: 'update begins', finish: 'update has ended', schedule: 'time of the roll-out recorded' };

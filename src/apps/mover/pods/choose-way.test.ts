@@ -6,7 +6,7 @@ import { movedMetadata } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { textMap } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
-import { chooseWay } from './choose-way.ts';
+import { chooseWay, type WayContext } from './choose-way.ts';
 
 const rev = (label: string) => ({ 'istio.io/rev': label });
 const named = (apiVersion: string, kind: string, own = {}) => ({
@@ -90,13 +90,18 @@ for (const [what, request, isReady, expected] of [
   ['an upgrade after a hold', { isForward: true }, true, false],
   ['an edit of an unknown direction', {}, true, false],
   ['such an edit, for a pod that is not ready,', {}, false, true],
+  ['an upgrade that has begun, and has made the pod unready,', { hasBegun: true }, false, false],
 ] as const)
   test(`the return to the first revision for ${what} is ${expected ? 'a' : 'no'} rescue`, async () => {
-    const first = injectedPod('b');
+    const [first, name] = [injectedPod('b'), 'fairway-proxy-1'];
     const { annotations } = movedMetadata(first, { revision: 'a', image: 'proxyv2:a', address: 'istiod-a:15012' });
     const pod = injectedPod('a', {
       metadata: { name: 'web-1', annotations: { ...first.metadata.annotations, ...textMap(annotations) } },
-      status: isReady ? {} : { conditions: [] },
+      spec: { ...injectedPod('a').spec, ephemeralContainers: [{ name }] },
+      status: {
+        ...(isReady ? {} : { conditions: [] }),
+        ephemeralContainerStatuses: [{ name, state: { running: {} } }],
+      },
     });
     const context = {
       cluster: { send: async () => ({ status: 200, body: first }), follow: () => assert.fail() },
@@ -107,3 +112,8 @@ for (const [what, request, isReady, expected] of [
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
     assert.equal(choice.kind === 'in-place' ? choice.move.isRescue : JSON.stringify(choice), expected);
   });
+
+test('the way replace does not upgrade a pod that is not ready', async () => {
+  const request = { namespace: 'shop', to: 'b', ways: ['replace'], isForward: true } as const;
+  assert.match(JSON.stringify(await chooseWay({} as WayContext, podOf('old', false), request)), /refused.*not ready/);
+});

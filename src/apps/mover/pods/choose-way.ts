@@ -1,7 +1,7 @@
 // Finds the first way in which a pod can move. It changes nothing.
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
-import { type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
+import { isPodReady, type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
@@ -54,7 +54,8 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     namespace,
     revision: to,
     isMover: true,
-    isUrgent,
+    // The revision may be the reason why the pod is not ready.
+    isUrgent: isUrgent || (isBack && !hasBegun && !isPodReady(pod)),
     isBack,
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
@@ -81,6 +82,9 @@ function warningRefusal(
 }
 
 async function tryReplace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
+  // Its successor would probably not get ready either, and occupy a place until the deadline.
+  if (request.isForward === true && !isPodReady(pod))
+    return refused('replace', { because: 'it is not ready', hint: 'repair the workload, or restart it' });
   const checkNewPod = (created: Pod) => lossRefusal(context, { pod, created }, request);
   const refusal = await replaceRefusal(context.cluster, pod, { ...request, checkNewPod });
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);

@@ -5,12 +5,12 @@ import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { revisionKey } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
-import { SimulatedPod } from '../testing/simulated-pod.ts';
+import { type Faults, SimulatedPod } from '../testing/simulated-pod.ts';
 import { PodMover } from './pod-mover.ts';
 
 /** Stops an upgrade from `old` to `new` while it waits for a connection of the closed old proxy. */
-async function stoppedUpgrade() {
-  const pod = new SimulatedPod({ active: 1 });
+async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults = {}) {
+  const pod = new SimulatedPod({ active: 1, ...faults });
   const context = pod.context();
   const rights = { mayPatch: true };
   const send = async (request: ClusterRequest) => {
@@ -34,7 +34,7 @@ async function stoppedUpgrade() {
       { ways: ['in-place'], connectionsMs: 600_000, onDraining, signal },
     );
   const stop = new AbortController();
-  const upgrade = move({ to: 'new', reason: 'upgrade' }, () => stop.abort(new Error('stopped')), stop.signal);
+  const upgrade = move({ to: 'new', reason }, () => stop.abort(new Error('stopped')), stop.signal);
   await assert.rejects(upgrade, /stopped/);
   assert.ok(context.nowMs() < 60_000);
   return { pod, move, rights };
@@ -59,3 +59,12 @@ test('a move that cannot continue because the mover has lost its rights is repor
   rights.mayPatch = false;
   assert.match(JSON.stringify(await move({ reason: 'interrupted', to: 'new' })), /"failed".*denied/);
 });
+
+for (const [reason, expected] of [
+  ['upgrade', 'failed'],
+  ['rollback', 'moved'],
+] as const)
+  test(`a new leader continues the ${reason} of a pod that gets unready: ${expected}`, async () => {
+    const { move } = await stoppedUpgrade(reason, { isUnready: (nowMs) => nowMs > 60_000 });
+    assert.equal((await move({ reason: 'interrupted', to: 'new' })).kind, expected);
+  });

@@ -73,10 +73,11 @@ export class PodMover {
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
   async #resume(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
-    const { namespace, to: wanted, isRecalled = false, isRescue = isRecalled } = move;
+    const { namespace, to: wanted, isRecalled = false } = move;
     const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
     const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
     const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
+    const isRescue = isRecalled || to !== recorded || recordOf(pod)?.isRescue === true;
     let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue });
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')

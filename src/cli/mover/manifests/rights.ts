@@ -63,6 +63,8 @@ const observeRules: Role['rules'] = [
     verbs: ['list', 'watch'],
   },
   ...holdsRole.rules,
+  // What a pod or a machine would lose with another revision.
+  ...configurationRules(),
 ];
 
 const reportRules: Role['rules'] = [
@@ -86,7 +88,6 @@ const wayRules: Readonly<Record<Way, Role['rules']>> = {
     { apiGroups: ['apps'], resources: ['deployments', 'replicasets'], verbs: ['get'] },
     { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['get'] },
     ...rulesByGroup(selecting, ['list']),
-    ...configurationRules(),
   ],
 };
 

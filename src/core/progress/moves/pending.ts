@@ -3,14 +3,7 @@ import type { Fleet } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { hasUnfinishedCall, startKey } from '../../sidecar/handover/index.ts';
-import {
-  injectedRevision,
-  injectionStatusKey,
-  moverKey,
-  replacedKey,
-  revisionName,
-  topControllers,
-} from '../../workload/index.ts';
+import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
 import { plannedRevision } from '../replace/index.ts';
 import type { Replicas } from './pod-index.ts';
 
@@ -46,8 +39,6 @@ export interface Pending {
   readonly isRecalled?: true;
   /** An upgrade to a higher version. Others lead to a lower version, or to one that is not known. */
   readonly isForward?: true;
-  /** The move that has to continue belongs to a hold or a rollback. */
-  readonly isRescue?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
   readonly labelled?: string | undefined;
 }
@@ -132,13 +123,10 @@ function directionOf(
   group: Group,
   target: Target | undefined,
   rules: MoveRules,
-): Pick<Pending, 'isRecalled' | 'isRescue' | 'isForward'> {
+): Pick<Pending, 'isRecalled' | 'isForward'> {
   if (reason === 'upgrade')
     return isLowerVersion(group.revision, target?.revision ?? '', rules.fleet) ? { isForward: true } : {};
-  if (reason === 'interrupted' && mustLeave(group, target, rules)) return { isRecalled: true };
-  if (!['interrupted', 'crashed', 'bridged'].includes(reason) || target?.revision !== group.revision) return {};
-  const first = revisionName(injectedRevision(group.metadata) ?? group.revision);
-  return reasonToLeave(first, target, rules.fleet) === 'upgrade' ? {} : { isRescue: true };
+  return reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true } : {};
 }
 
 function mustLeave(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {

@@ -245,21 +245,6 @@ test('a refusal is forgotten when the move of the workload has begun', () => {
   assert.deepEqual(cluster.schedule.stops, []);
 });
 
-for (const [what, namespace, from, to, isRescue] of [
-  ['an upgrade', 'shop', older, newer, undefined],
-  ['a hold', 'held', older, newer, true],
-  ['a rollback', 'shop', newer, older, true],
-] as const)
-  test(`a new leader continues ${what} as ${isRescue ? 'a rescue' : 'an upgrade'}`, () => {
-    const cluster = new Cluster({}, []);
-    cluster.wanted = to;
-    cluster.put(`${namespace}/a/0`, from, { [moverKey]: 'moving', [movedProxyKey]: JSON.stringify({ revision: to }) });
-    assert.deepEqual(
-      cluster.pending.map((each) => [each.reason, each.isRescue]),
-      [['interrupted', isRescue]],
-    );
-  });
-
 for (const [count, what, pod] of [
   [2, 'a hold', 'held/web/0'],
   [10, 'a hold', 'held/web/0'],
@@ -293,6 +278,19 @@ test('the saved stops fit into the Mesh, also if Go escapes all their characters
   const { stops, omittedStops } = moverState({ ...firstSchedule(undefined, 0), stops: all }, 0);
   assert.deepEqual([stops[1]?.namespace, omittedStops], ['b', all.length - stops.length]);
   assert.ok(stops.length > 0 && JSON.stringify(stops).replaceAll('<', String.raw`\u003c`).length < 2 ** 18 + 200);
+});
+
+test('a hold goes on between forged pods and upgrades, also if its pods have to wait', () => {
+  const numbered = (prefix: string) => Array.from({ length: 50 }, (_, i) => `${prefix}${i}/0`);
+  const cluster = new Cluster({ proxiesPerMinute: 30 }, [...numbered('held/w'), ...numbered('shop/w')]);
+  const begun: string[] = [];
+  for (let pass = 0; pass < 60; pass++) {
+    cluster.put(`evil/fake-${pass}/0`, older, { [moverKey]: 'moving' });
+    begun.push(...cluster.pass());
+    cluster.end({ kind: 'later', because: 'it is starting' });
+  }
+  for (const namespace of ['held', 'shop'])
+    assert.ok(begun.filter((pod) => pod.startsWith(namespace)).length >= 5, namespace);
 });
 
 test('a paused mover finishes an interrupted move, and begins no other', () => {

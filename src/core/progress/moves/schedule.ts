@@ -12,7 +12,7 @@ import { failureCounter, isFailure, type MoverState, type Stop, type Wave } from
 import { beginTimes, wavesOf } from './due.ts';
 import { hasRoom, mayFail } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
-import { endTurn, noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
+import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
 export type MoveResult =
   /** `staysBecause`: why a bridge still serves the pod. */
@@ -145,7 +145,6 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
     draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
     tried: new Map(schedule.tried).set(key, { count: count + 1, againMs }),
     proven: result.kind === 'moved' ? new Set(schedule.proven).add(move.to) : schedule.proven,
-    turns: endTurn(schedule.turns, move, result.kind !== 'moved'),
     stops: stopsAfter(schedule.stops, move, result),
   };
 }

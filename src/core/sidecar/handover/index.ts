@@ -33,7 +33,7 @@ export {
 } from './envoy-facts.ts';
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
-export { type Began, nextStep, type Step, stepKey } from './next-step.ts';
+export { nextStep } from './next-step.ts';
 export {
   bridgeStatusOf,
   bridgesOf,
@@ -97,3 +97,5 @@ export {
 } from './restart.ts';
 export { caServiceOf, restartObstacle } from './restart-obstacle.ts';
 export { stayingSettings } from './settings.ts';
+export { type Began, type Step, stepKey } from './step.ts';
+export { trialMarks } from './trial.ts';

@@ -7,34 +7,8 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
-import type { HandoverPolicy } from './policy.ts';
-
-export type Step =
-  | { readonly kind: 'start-bridge' }
-  /** The pod's own proxy restarts with the destination's image. */
-  | { readonly kind: 'restart' }
-  /** It restarts with the image and the control plane that it had before. */
-  | { readonly kind: 'recover' }
-  | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
-  /** `isLong`: that can take many minutes, in which new connections already reach the new proxy. */
-  | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }
-  /** The pod has one proxy, and it is new. */
-  | { readonly kind: 'done' }
-  /** The bridge serves the pod until the pod is replaced or another call continues. */
-  | { readonly kind: 'stays'; readonly because: string }
-  /** The pod's own proxy serves as before. */
-  | { readonly kind: 'failed'; readonly because: string }
-  /** The pod or its own proxy does not get ready, so other pods must not follow. */
-  | { readonly kind: 'stopped'; readonly because: string };
-
-/** When each step of this call began (see `stepKey`), and `call`: when the call itself began. */
-export type Began = ReadonlyMap<string, number>;
-
-interface Clock {
-  readonly began: Began;
-  readonly policy: HandoverPolicy;
-  readonly nowMs: number;
-}
+import { type Clock, isWithin, type Step } from './step.ts';
+import { awaitTrial } from './trial.ts';
 
 export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges, failure } = facts;
@@ -44,7 +18,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const isProven = isRetiring || bridges.length === 0 || own.readyMs >= clock.policy.settleMs;
     if (!isProven) return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
-    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitSecondTrial(own, clock) ?? { kind: 'done' };
+    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitTrial('cut', clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
@@ -88,21 +62,7 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   const others = bridges.filter((each) => each !== bridge);
   const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
   const retiring = waiting ?? retire(own, clock) ?? retireAll(others, clock);
-  return retiring ?? awaitTrial(`close ${own.name}`, clock) ?? { kind: 'restart' };
-}
-
-/** From this step on, the application uses the new proxy. */
-function awaitTrial(step: string, clock: Clock): Step | undefined {
-  const { trialMs } = clock.policy;
-  if (!isWithin(step, trialMs, clock)) return undefined;
-  return { kind: 'wait', until: `the application has stayed ready for ${trialMs / 1000} s`, isLong: true };
-}
-
-/** An application that kept its connections until the restart cut them has not used the new proxy in its first trial. */
-function awaitSecondTrial({ name }: ProxyFacts, clock: Clock): Step | undefined {
-  const { began, policy } = clock;
-  const closedMs = began.get(`close ${name}`) ?? began.get('call') ?? 0;
-  return (began.get('restart') ?? -1) - closedMs >= policy.connectionsMs ? awaitTrial('restart', clock) : undefined;
+  return retiring ?? awaitTrial('trial', clock) ?? { kind: 'restart' };
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */
@@ -148,10 +108,6 @@ function endServing(bridges: readonly ProxyFacts[], clock: Clock): Step | undefi
   );
 }
 
-export function stepKey(step: Step): string {
-  return 'proxy' in step ? `${step.kind} ${step.proxy}` : step.kind;
-}
-
 /** Undefined if the pod's own proxy has had enough time. */
 function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
   const { startMs, graceMs } = clock.policy;
@@ -191,9 +147,4 @@ function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   // A proxy with idle connections needs up to `drainMs` to show that it sends nothing.
   const isLong = !isWithin(`close ${name}`, 2 * policy.drainMs, clock);
   return { kind: 'wait', until: 'clients have their last responses', ...(isLong ? { isLong } : {}) };
-}
-
-/** Whether less than `ms` have passed since a step. The steps of an earlier call count from the start of this one. */
-function isWithin(step: string, ms: number, { began, nowMs }: Clock): boolean {
-  return nowMs - (began.get(step) ?? began.get('call') ?? nowMs) < ms;
 }

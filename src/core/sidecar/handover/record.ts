@@ -21,6 +21,8 @@ export interface MoveRecord {
   };
   /** The ID of the only call that may continue the handover. It stays until the pod has one proxy again, also if the call is killed. */
   readonly call?: string;
+  /** The unfinished move is a way back, a rollback or a hold. A mover that continues it cannot see that otherwise. */
+  readonly isRescue?: true;
   /** The ID of a container of the pod's own proxy that has been drained. It has to restart before it is used again. */
   readonly drained?: string;
   /** When handovers restarted the pod's own proxy; old times may be missing. */
@@ -49,6 +51,7 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
       ...withoutUndefined({ address: textAt(from, 'address'), label: textAt(from, 'label') }),
     },
     ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained') }),
+    ...(data['isRescue'] === true ? { isRescue: true } : {}),
     ...(restarts.length === 0 ? {} : { restartsMs: restarts }),
   };
 }
@@ -95,7 +98,12 @@ export interface Destination {
 export type Metadata = Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string | null>>>>;
 
 /** The labels and annotations of a pod whose bridge starts; null removes one. */
-export function movedMetadata(pod: Pod, { revision, image, address }: Destination, call?: string): Metadata {
+export function movedMetadata(
+  pod: Pod,
+  { revision, image, address }: Destination,
+  call?: string,
+  isRescue = false,
+): Metadata {
   const { labels = {}, annotations = {} } = pod.metadata;
   const before = recordOf(pod);
   const from = before?.from ?? {
@@ -104,7 +112,7 @@ export function movedMetadata(pod: Pod, { revision, image, address }: Destinatio
     ...textIn(annotations, addressKey, 'address'),
     ...textIn(labels, revisionKey, 'label'),
   };
-  const record = { ...before, revision, image, from, call };
+  const record = { ...before, revision, image, from, call, isRescue: isRescue || undefined };
   const isBack = revision === from.revision;
   return {
     labels: { [revisionKey]: isBack ? (from.label ?? null) : revision },

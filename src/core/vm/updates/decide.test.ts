@@ -36,6 +36,11 @@ const states = {
   broken: { isHealthy: false, tags: tagged('1-2', 60), report: { isIdle: true, serving: '1-2' } },
   failed: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-1', failed } },
   firstFailed: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false, failed } },
+  oldFailed: {
+    isHealthy: false,
+    tags: tagged('1-1', 1),
+    report: { isIdle: false, failed: { ...failed, revision: '1-1' } },
+  },
   starting: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: false } },
   retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
@@ -137,7 +142,7 @@ test('in a pause only a new machine gets a revision, and begun updates end', () 
   assert.deepEqual(forecastUpdates(machinesOf(['old', 'booted']), rules, nowMs).left, ['0']);
 });
 
-test('no machine gets a revision that its cluster lacks', () => {
+test('a group keeps its revision while its cluster lacks the new one', () => {
   const rules = { ...usual, slotOf: () => 0, isInstalled: () => false };
   const { changes, problems } = decideUpdates(machinesOf(['old', 'booted']), rules, nowMs);
   assert.deepEqual(
@@ -148,6 +153,24 @@ test('no machine gets a revision that its cluster lacks', () => {
   assert.deepEqual(forecastUpdates(machinesOf(['old']), rules, nowMs), { updates: [], left: ['0'] });
 });
 
+for (const [what, names, missing, expected] of [
+  ['a new machine, if a rollback leads to it', ['booted', 'ahead'], '1-2', '1-3'],
+  ['a machine that boots with its tag', ['down', 'arrived'], '1-1', '1-2'],
+] as const)
+  test(`a revision without a control plane does not stop ${what}`, () => {
+    const rules = { ...usual, mover: { ...defaultMover, ...frozen }, isInstalled: (each: string) => each !== missing };
+    const { changes } = decideUpdates(machinesOf(names), rules, nowMs);
+    assert.equal(changes.find(({ machine }) => machine.id === '0')?.tags[tagKeys.revision], expected);
+  });
+
+test('the time of a roll-out is not written to a machine whose tags were rejected', () => {
+  const { changes } = decideUpdates(machinesOf(['rejected', 'old']), { ...usual, slotOf: () => 5000 }, nowMs);
+  assert.deepEqual(
+    changes.map(({ kind, machine }) => `${kind} ${machine.id}`),
+    ['schedule 1'],
+  );
+});
+
 const firstRevisions: readonly (readonly [what: string, machines: readonly State[], revision: string | undefined])[] = [
   ['is the first of its group', ['booted'], '1-2'],
   ['would be the first to try the revision', ['booted', 'old'], '1-1'],
@@ -156,6 +179,7 @@ const firstRevisions: readonly (readonly [what: string, machines: readonly State
   ['joins a group that goes back', ['booted', 'ahead'], '1-2'],
   ['has failed', ['firstFailed', 'old', 'arrived'], '1-1'],
   ['has failed, and knows no other revision', ['firstFailed', 'arrived'], undefined],
+  ['has failed with the old revision', ['oldFailed', 'old'], '1-2'],
   ['still starts the old revision', ['starting', 'old'], undefined],
 ];
 for (const [what, names, expected] of firstRevisions)

@@ -72,19 +72,18 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
-  const { nowMs, mover, fleet } = pass;
-  const isMissing = pass.isInstalled?.(target) === false;
+  const { nowMs, mover, fleet, isInstalled = () => true } = pass;
+  const isMissing = !isInstalled(target);
   const isPaused = pass.isPaused === true || isMissing;
-  const limits = mover.machines;
-  const recordedMs = rolloutStartMs(machines, target);
+  const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target)];
   const startMs = recordedMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
-    chooseMachines({ name, machines: some, target, fleet, limits, isDue, isPaused, nowMs }),
+    chooseMachines({ name, machines: some, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
-  const first =
-    recordedMs === undefined && !isPaused ? machines.find((each) => revisionOf(each) !== target) : undefined;
+  const mayRecord = (each: Machine): boolean => revisionOf(each) !== target && each.wasRejected !== true;
+  const first = recordedMs === undefined && !isPaused ? machines.find(mayRecord) : undefined;
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
   const rollout = rolloutTag(target, startMs);
   const changes = machines.flatMap((machine): TagChange | [] => {

@@ -16,24 +16,33 @@ interface Group {
   readonly machines: readonly Machine[];
   readonly target: string;
   readonly fleet: Versions;
+  readonly isInstalled: (revision: string) => boolean;
+  readonly isPaused: boolean;
   readonly nowMs: number;
 }
 
 /** New machines, and those whose first proxy has failed. */
 export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly (readonly [Machine, string])[] {
   const { machines, target, nowMs } = group;
-  const waiting = machines.filter((each) => isNew(each) || hasFailedFirst(each, nowMs));
+  const waiting = machines.filter((each) => isNew(each, group) || hasFailedFirst(each, nowMs));
   if (waiting.length === 0) return [];
   const working = workingRevision(group) ?? target;
   const hasWorked = machines.some(
     (each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target,
   );
+  // The old revision may fail on new machines. So a machine whose first proxy fails tries both in turn.
+  const mayTry = (each: Machine): boolean =>
+    isNew(each, group) ? hasWorked : revisionOf(each) !== target && !group.isPaused;
   return waiting
-    .map((each) => [each, isNew(each) && hasWorked && !isStopped ? target : working] as const)
+    .map((each) => [each, mayTry(each) && !isStopped ? target : working] as const)
     .filter(([machine, revision]) => revisionOf(machine) !== revision);
 }
 
-export const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
+/** A launch template can have the tag of a revision that was removed since. */
+export function isNew(machine: Machine, { target, isInstalled }: Group): boolean {
+  const revision = revisionOf(machine);
+  return !machine.isHealthy && (revision === '' || (!isInstalled(revision) && isInstalled(target)));
+}
 
 /** Whether it has a revision, but no proxy yet. Its upgrade waits until it has one. */
 export function isStarting(machine: Machine, nowMs: number): boolean {
@@ -45,10 +54,12 @@ function hasFailedFirst(machine: Machine, nowMs: number): boolean {
   return isStarting(machine, nowMs) && (updateOf(machine) === 'failed' || isOverdue(machine, nowMs));
 }
 
-/** The revision that most healthy machines run before their upgrade. It is never one that a rollback leaves. */
-function workingRevision({ machines, target, fleet }: Group): string | undefined {
-  const goesBack = rollbackTest(target, fleet);
+/** The revision that most healthy machines run before their upgrade. It is not one that a rollback leaves, unless that cannot begin. */
+function workingRevision({ machines, target, fleet, isInstalled }: Group): string | undefined {
+  const goesBack = isInstalled(target) ? rollbackTest(target, fleet) : () => false;
   const revisions = machines.filter((each) => each.isHealthy && !goesBack(each)).map(servedRevision);
-  const counted = [...Map.groupBy(revisions, (each) => each)].filter(([each]) => each !== target && each !== '');
+  const counted = [...Map.groupBy(revisions, (each) => each)].filter(
+    ([each]) => ![target, ''].includes(each) && (isInstalled(each) || !isInstalled(target)),
+  );
   return counted.sort(([a, ofA], [b, ofB]) => ofB.length - ofA.length || compareCodePoints(a, b))[0]?.[0];
 }

@@ -26,6 +26,7 @@ export interface Group {
   readonly limits: FleetMover['machines'];
   /** Whether the time for the machine's upgrade has come. */
   readonly isDue: (machine: Machine) => boolean;
+  readonly isInstalled: (revision: string) => boolean;
   readonly isPaused: boolean;
   readonly nowMs: number;
 }
@@ -39,17 +40,21 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isDue, nowMs } = group;
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
-  const pending = group.isPaused ? [] : machines.filter((each) => revisionOf(each) !== target && !isNew(each));
+  const pending = group.isPaused ? [] : machines.filter((each) => revisionOf(each) !== target && !isNew(each, group));
   const back = pending.filter(rollbackTest(target, group.fleet));
-  const due = isStopped || back.length > 0 ? [] : pending.filter((each) => isDue(each) && !isStarting(each, nowMs));
+  // The labels of a machine without an entry are not known, so the whole group waits.
+  const lost = back.length > 0 ? [] : lostProblems(group, pending);
+  const isWaiting = isStopped || back.length > 0 || lost.length > 0;
+  const due = isWaiting ? [] : pending.filter((each) => isDue(each) && !isStarting(each, nowMs));
   return {
     chosen: [
-      ...chooseFirstRevisions(group, isStopped),
+      ...chooseFirstRevisions(group, isStopped || lost.length > 0),
       ...[...chooseRollbacks(back, group), ...chooseUpgrades(due, group)].map((each) => [each, target] as const),
     ],
     problems: [
       ...(isStopped ? [stopped(group, failed)] : []),
       ...machines.flatMap((each) => machineProblem(each, group) ?? []),
+      ...lost,
       ...limitProblems(group, due),
       ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
     ],
@@ -124,6 +129,15 @@ function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | und
     message,
     hint: 'run `mxagent status` on the machine',
   };
+}
+
+/** One for each object. */
+function lostProblems({ name }: Group, pending: readonly Machine[]): readonly Problem[] {
+  const byObject = new Map(pending.flatMap(({ lost = [] }) => lost).map((each) => [each.path, each]));
+  return Array.from(byObject.values(), (each) => ({
+    ...each,
+    message: `${each.message}; the updates of ${name} wait`,
+  }));
 }
 
 function stopped({ name, target }: Group, failed: readonly Machine[]): Problem {

@@ -3,10 +3,13 @@ export { type Decision, decideUpdates, type TagChange, type UpdateRules } from '
 export { type Forecast, forecastUpdates } from './forecast.ts';
 export {
   type CloudMachine,
+  entryFinder,
   healthTest,
   isUpdating,
   type Machine,
+  namespaceOf,
   parseReport,
+  revisionOf,
   type Tags,
   tagKeys,
   type WorkloadEntry,

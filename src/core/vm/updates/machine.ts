@@ -2,6 +2,7 @@
 
 import type { Fleet } from '../../rollout/fleet/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
+import type { Problem } from '../../std/errors.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
@@ -37,6 +38,8 @@ export interface Machine extends CloudMachine {
   readonly isHealthy: boolean;
   /** Whether the cloud rejected its tags in the last pass. */
   readonly wasRejected?: boolean;
+  /** Istio's configuration that would not apply to the machine with the revision of its namespace. */
+  readonly lost?: readonly Problem[];
   /** Undefined if the machine is not being updated, or does not answer. */
   readonly report?: HostReport | undefined;
 }
@@ -68,7 +71,7 @@ export function updateTags(machine: Machine, revision: string, nowMs: number, fl
   };
 }
 
-/** A machine that has kept the revision is not upgraded from it. */
+/** The revision that the machine leaves. Empty if it still runs the one that it gets, because an update has failed. */
 function previousOf(machine: Machine, revision: string): string {
   const served = servedRevision(machine);
   return served === revision ? '' : served;
@@ -127,15 +130,21 @@ export function parseReport(text: string): HostReport | undefined {
 }
 
 export interface WorkloadEntry {
-  readonly metadata: { readonly namespace?: string; readonly annotations?: Tags };
-  readonly spec?: { readonly address?: string };
+  readonly metadata: { readonly namespace?: string; readonly labels?: Tags; readonly annotations?: Tags };
+  readonly spec?: { readonly address?: string; readonly labels?: Tags };
   readonly status?: { readonly conditions?: readonly { readonly type?: string; readonly status?: string }[] };
 }
 
 /** A machine is healthy if its namespace has entries with its address, and all of them are healthy. */
 export function healthTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
+  const entriesOf = entryFinder(entries);
+  return (machine) => entriesOf(machine)?.every(isHealthy) ?? false;
+}
+
+export function entryFinder(entries: readonly WorkloadEntry[]) {
   const known = Map.groupBy(entries, ({ metadata, spec }) => `${metadata.namespace}/${spec?.address}`);
-  return (machine) => known.get(`${namespaceOf(machine)}/${machine.address}`)?.every(isHealthy) ?? false;
+  return (machine: CloudMachine): readonly WorkloadEntry[] | undefined =>
+    known.get(`${namespaceOf(machine)}/${machine.address}`);
 }
 
 /** istiod writes the condition only if the proxy's configuration has a readiness probe, and keeps it after the agent has disconnected. */

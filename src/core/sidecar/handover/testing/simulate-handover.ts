@@ -1,7 +1,8 @@
 // Runs handovers in virtual time on a simulated pod, which starts, drains and ends proxies as the kubelet and Envoy do.
 import type { ProxyFacts } from '../facts.ts';
-import { nextStep, type Step, stepKey } from '../next-step.ts';
+import { nextStep } from '../next-step.ts';
 import type { HandoverPolicy } from '../policy.ts';
+import { type Step, stepKey } from '../step.ts';
 
 export interface Pod {
   own: ProxyFacts;

@@ -1,0 +1,38 @@
+// The steps of a handover, and when they began.
+import type { HandoverPolicy } from './policy.ts';
+
+export type Step =
+  | { readonly kind: 'start-bridge' }
+  /** The pod's own proxy restarts with the destination's image. */
+  | { readonly kind: 'restart' }
+  /** It restarts with the image and the control plane that it had before. */
+  | { readonly kind: 'recover' }
+  | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
+  /** `isLong`: that can take many minutes, in which new connections already reach the new proxy. */
+  | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }
+  /** The pod has one proxy, and it is new. */
+  | { readonly kind: 'done' }
+  /** The bridge serves the pod until the pod is replaced or another call continues. */
+  | { readonly kind: 'stays'; readonly because: string }
+  /** The pod's own proxy serves as before. */
+  | { readonly kind: 'failed'; readonly because: string }
+  /** The pod or its own proxy does not get ready, so other pods must not follow. */
+  | { readonly kind: 'stopped'; readonly because: string };
+
+/** When each step of this call began (see `stepKey`), `call`: when the call itself began, and the keys of `trialMarks`. */
+export type Began = ReadonlyMap<string, number>;
+
+export interface Clock {
+  readonly began: Began;
+  readonly policy: HandoverPolicy;
+  readonly nowMs: number;
+}
+
+export function stepKey(step: Step): string {
+  return 'proxy' in step ? `${step.kind} ${step.proxy}` : step.kind;
+}
+
+/** Whether less than `ms` have passed since a step. The steps of an earlier call count from the start of this one. */
+export function isWithin(step: string, ms: number, { began, nowMs }: Clock): boolean {
+  return nowMs - (began.get(step) ?? began.get('call') ?? nowMs) < ms;
+}
