@@ -31,12 +31,8 @@ export async function withLost(
     const configuration = (await read(namespace)).filter(isConfiguration);
     for (const machine of pending) {
       const [entry] = entriesOf(machine) ?? [];
-      const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
-      const [before, after] = [
-        { ...labels, [revisionKey]: revisionOf(machine) },
-        { ...labels, [revisionKey]: target },
-      ];
-      const found = lostSelections(configuration, [{ namespace, before, after }], versions);
+      const change = changeOf(entry, { namespace, from: revisionOf(machine), target });
+      const found = lostSelections(configuration, [change], versions);
       lost.set(
         machine,
         found.map((each) => lostProblem(each, versions, `machines with ${target}`)),
@@ -44,4 +40,12 @@ export async function withLost(
     }
   }
   return machines.map((each) => ({ ...each, lost: lost.get(each) ?? [] }));
+}
+
+function changeOf(
+  entry: WorkloadEntry | undefined,
+  { namespace, from, target }: Readonly<Record<'namespace' | 'from' | 'target', string>>,
+) {
+  const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
+  return { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: target } };
 }

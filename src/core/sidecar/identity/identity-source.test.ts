@@ -83,7 +83,7 @@ const rows: readonly (readonly [
   ],
   [
     'PILOT_CERT_PROVIDER=custom',
-    { pilotCertProvider: 'custom', outputCerts: '/etc/certs/' },
+    { pilotCertProvider: 'custom' },
     ['./etc/certs/root-cert.pem'],
     'ca | ./etc/certs/root-cert.pem | istiod.istio-system.svc:15012 as istiod.istio-system.svc by ./etc/certs/root-cert.pem',
   ],
@@ -99,6 +99,15 @@ const rows: readonly (readonly [
     certs,
     'ca | ca | istiod.istio-system.svc:15012 as istiod.istio-system.svc by ./etc/certs/root-cert.pem with ./etc/certs/cert-chain.pem',
   ],
+  ...['/etc/certs', '/etc//certs/', 'etc/certs'].map(
+    (outputCerts) =>
+      [
+        `the agent's own output in ${outputCerts} does not replace the CA`,
+        { outputCerts, caAddress: 'istiod:15010' },
+        certs,
+        'ca | ca | istiod:15010',
+      ] as const,
+  ),
   ['files in ./etc/certs', {}, certs, './etc/certs/cert-chain.pem | ./etc/certs/root-cert.pem | no CA'],
   [
     'only a root in ./etc/certs',

@@ -178,8 +178,13 @@ function caRoot(settings: SourceSettings, { exists }: SourceFacts, problems: Pro
   return path;
 }
 
+/** The working folder is `/`, or on a machine one with a link to `/etc`. An agent that read its own output would never renew its certificate. */
 function sameFolder(a: string, b: string): boolean {
-  const normalize = (path: string): string => path.replace(/^\.\//, '').replace(/\/+$/, '');
+  const normalize = (path: string): string =>
+    path
+      .split('/')
+      .filter((part) => part !== '' && part !== '.')
+      .join('/');
   return normalize(a) === normalize(b);
 }
 
