@@ -11,6 +11,7 @@ ln -sfn /etc etc
 ln -sfn /var/lib var/lib
 ln -sfn /var/run/secrets/tokens var/run/secrets/tokens
 ln -sfn /var/run/secrets/istio var/run/secrets/istio
+ln -sfn /var/run/secrets/workload-spiffe-credentials var/run/secrets/workload-spiffe-credentials
 export GRPC_XDS_BOOTSTRAP="$PWD/grpc-bootstrap.json"
 
 # The machine keeps the address and the names that istio-start.sh of Istio's package gives it.

@@ -12,7 +12,12 @@ const folder = mkdtempSync(join(tmpdir(), 'fairway-scripts-'));
 after(() => rmSync(folder, { recursive: true }));
 cpSync('deploy/vm', folder, { recursive: true });
 writeFileSync(join(folder, 'discovery-address'), 'mesh.test:15012\n');
-const stubs = { chown: '', sysctl: 'exit 1', setpriv: 'env; echo "$@"', agent: 'echo "$@"' };
+const stubs = {
+  chown: '',
+  sysctl: 'exit 1',
+  setpriv: 'env; readlink var/run/secrets/*; echo "$@"',
+  agent: 'echo "$@"',
+};
 for (const [name, text] of Object.entries(stubs))
   writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
 
@@ -20,6 +25,7 @@ const ports = { PROXY_STATUS_PORT: '1', PROXY_ADMIN_PORT: '2', PROXY_REPORT_PORT
 const rows: readonly (readonly [script: string, env: Readonly<Record<string, string>>, output: RegExp])[] = [
   ['start.sh', { ISTIO_SVC_IP: '203.0.113.7' }, /^INSTANCE_IP=203\.0\.113\.7$/m],
   ['start.sh', {}, new RegExp(`^POD_NAME=${hostname().split('.')[0]}$`, 'm')],
+  ['start.sh', {}, /^\/var\/run\/secrets\/workload-spiffe-credentials$/m],
   ['start.sh', { ISTIO_NAMESPACE: 'shop' }, /^POD_NAMESPACE=shop$/m],
   ['start.sh', { ISTIO_SERVICE: 'vm.shop' }, /serviceCluster: 'vm\.shop'/],
   ['start.sh', { ISTIO_AGENT_FLAGS: '--proxyLogLevel debug' }, /proxy sidecar --proxyLogLevel debug$/m],

@@ -85,6 +85,8 @@ function inFolder(folders: Folders): readonly string[] {
 export async function tryVersion(settings: TrialSettings, revision: string, { host }: Context): Promise<number> {
   const { folders } = settings;
   await mustRun(host, 'ip', 'link', 'set', 'lo', 'up');
+  // Listeners can have an address of the machine, which this namespace lacks. Without IPv6, the second setting fails.
+  await host.processes.run('sysctl', ['-qw', 'net.ipv4.ip_nonlocal_bind=1', 'net.ipv6.ip_nonlocal_bind=1']);
   await reachControlPlane(host, settings, revision);
   const { ended } = host.processes.spawn({
     path: '/bin/sh',
