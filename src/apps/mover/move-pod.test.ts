@@ -151,6 +151,17 @@ for (const [what, ports, expected] of [
     if (outcome.kind === 'failed') assert.match(outcome.because, /Wasm module/);
   });
 
+test('a bridge that gets ready after it has rejected a cluster does not replace the old proxy', async () => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  const podHttp: PodHttp = async (request) => {
+    const { status, body } = await context.podHttp(request);
+    const isAffected = request.port === bridgeAdminPort && request.path.includes('rejected') && body !== '';
+    return { status, body: isAffected ? `${body}cluster_manager.cds.update_rejected: 1\n` : body };
+  };
+  assert.match(JSON.stringify(await movePod({ ...context, podHttp }, pod.move, () => {})), /failed.*rejected/);
+});
+
 test('the wait for a replica that is not ready is long, so that a hold can move that one meanwhile', async () => {
   const pod = new SimulatedPod({
     others: [{ metadata: { name: 'web-2', labels: { app: 'web' } }, spec: { containers: [] } }],

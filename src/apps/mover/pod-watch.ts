@@ -6,10 +6,10 @@ import {
   type Pod,
   passingFailure,
 } from '../../core/sidecar/handover/index.ts';
+import { BridgeDefects } from './bridge-defects.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 import { Observer, type PodPorts } from './observe.ts';
 import { Readiness } from './readiness.ts';
-import { WasmModules } from './wasm-modules.ts';
 
 interface Call {
   /** The last bridge that this call has started. */
@@ -20,21 +20,21 @@ interface Call {
 export class PodWatch {
   readonly #observer: Observer;
   readonly #readiness: Readiness;
-  readonly #modules: WasmModules;
+  readonly #defects: BridgeDefects;
   /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
 
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
-    this.#modules = new WasmModules(ports);
+    this.#defects = new BridgeDefects(ports);
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {
     const { own, bridges: all } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
-    const bridges = await Promise.all(effective.map((each) => this.#modules.check(each)));
+    const bridges = await Promise.all(effective.map((each) => this.#defects.check(each, own)));
     const seen = { own, bridges, readiness: this.#readiness.observe(pod, own) };
     this.#failed ??= passingFailure(seen);
     return { ...seen, failure: this.#failed ?? unexpectedEnd(pod, call) };

@@ -1,7 +1,7 @@
 // Starts, watches and ends the proxies of this machine, as the state machine of core/vm/host requests.
 import type { HostInput } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import { lacksModule, lostModule } from '../../shared/wasm-stand-ins.ts';
+import { findDefect } from '../../shared/proxy-defects.ts';
 import { type Folders, portsOf, slotPath, slots } from './layout.ts';
 import {
   findLastSlot,
@@ -124,10 +124,10 @@ export class Proxies {
     const { revision } = proxy;
     const old = [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
-    const isWorse = old !== undefined && (await lacksModule({ old: admin(old), fresh: admin(proxy) }));
+    const because = old && (await findDefect({ old: admin(old), fresh: admin(proxy) }));
     // It may have been drained during the requests.
     if (this.#watched.get(proxy.pid) !== proxy) return;
-    if (isWorse && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because: lostModule });
+    if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
     this.#watch({ ...proxy, isReported: true });
     this.#endOrphans();
     this.#feed({ kind: 'ready', revision });

@@ -3,7 +3,7 @@ import { asObject, parseObject } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { reportPort } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import type { ReadAdmin } from '../../shared/wasm-stand-ins.ts';
+import type { ReadAdmin } from '../../shared/proxy-defects.ts';
 import { type Folders, portsOf, slotPath, slots, versionPath } from './layout.ts';
 
 export interface Running {

@@ -3,12 +3,13 @@
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
+import { findRejection } from '../../shared/proxy-defects.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
 import { describeExit } from './describe-exit.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
-import { isReady, proxyEnvironment, startProgram } from './running.ts';
+import { isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
 
 /** A slot that no other proxy uses. */
 const trialSlot = slots.length;
@@ -103,7 +104,8 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
 /** Returns why the proxy is not ready. The limit is for a daemon that was killed and does not start again. */
 async function waitUntilReady(host: Host): Promise<string | undefined> {
   for (let waitedMs = 0; waitedMs < usualHostPolicy.startMs; waitedMs += pollMs) {
-    if (await isReady(host, trialSlot)) return undefined;
+    const [hasStarted, rejection] = [await isReady(host, trialSlot), await findRejection(readAdmin(host, trialSlot))];
+    if (hasStarted || rejection !== undefined) return rejection;
     await pause(host, pollMs);
   }
   return 'the time is over';

@@ -11,8 +11,8 @@ export interface ProxyFacts {
   readonly isServing?: boolean;
   /** Whether Envoy has started without the configuration that it has rejected. */
   readonly hasRejected?: boolean;
-  /** What else it lacks, compared with the pod's own proxy. It then counts as having rejected its configuration. */
-  readonly lack?: string;
+  /** Why it must not replace the pod's own proxy although it got ready. It then counts as having rejected its configuration. */
+  readonly defect?: string;
   /** How long it has been ready. */
   readonly readyMs: number;
   /** Whether Envoy accepts connections, or will when it has started. */
@@ -43,8 +43,8 @@ export interface HandoverFacts {
 /** A failure that is visible only until the handover has closed the bridge. The caller has to remember it. */
 export function passingFailure({ bridges, readiness }: HandoverFacts): string | undefined {
   if (readiness === 'lost') return 'the pod was not ready with the new proxy';
-  const { name, lack } = bridges.find(({ isNew, isOpen, hasRejected }) => isNew && isOpen && hasRejected) ?? {};
-  if (lack !== undefined) return lack;
+  const { name, defect } = bridges.find(({ isNew, isOpen, hasRejected }) => isNew && isOpen && hasRejected) ?? {};
+  if (defect !== undefined) return defect;
   return (
     name &&
     `the new Envoy rejected its configuration, and may have lost some connections; the log of the container ${name} says why`
