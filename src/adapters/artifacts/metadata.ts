@@ -1,6 +1,6 @@
 // Reads signed metadata as The Update Framework prescribes. tuf-js verifies signatures, versions and expiry. The last verified
 // metadata is kept in a folder, so that a server cannot go back to older metadata.
-import { copyFile, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Metadata, MetadataKind, type TargetFile } from '@tufjs/models';
 import { type Fetcher, Updater } from 'tuf-js';
@@ -21,6 +21,7 @@ export interface Trust {
  * store does not answer.
  */
 export async function currentTargets(place: Place, trust: Trust): Promise<Readonly<Record<string, TargetFile>>> {
+  await forgetOtherRoot(trust);
   // tuf-js writes files in place. A copy protects the originals from a process that is killed.
   const copy = join(trust.folder, '.new');
   await rm(copy, { recursive: true, force: true });
@@ -36,7 +37,9 @@ export async function currentTargets(place: Place, trust: Trust): Promise<Readon
     return Metadata.fromJSON(MetadataKind.Targets, verified).signed.targets;
   } catch (error) {
     if (error instanceof TransientError || 'syscall' in (error as Error)) throw error;
-    const hint = / is expired/.test(String(error)) ? renewal : '';
+    const hint = / is expired/.test(String(error))
+      ? renewal(/root\.json/.test(String(error)) ? 'rotate' : 'publish')
+      : '';
     const message = `the metadata in ${place.name} is not valid: ${(error as Error).message}${hint}`;
     throw new Error(message, { cause: error });
   } finally {
@@ -44,7 +47,19 @@ export async function currentTargets(place: Place, trust: Trust): Promise<Readon
   }
 }
 
-const renewal = '; renew it with `fairway artifact publish`, or correct the clock of this machine';
+const renewal = (command: string): string =>
+  `; renew it with \`fairway artifact ${command}\`, or correct the clock of this machine`;
+
+/** The kept metadata follows from the machine's root. If an administrator has replaced that, the keys of the old one must not count. */
+async function forgetOtherRoot({ rootFile, folder }: Trust): Promise<void> {
+  const kept = join(folder, 'first-root');
+  const [root, before] = [await readFile(rootFile, 'utf8'), await readFile(kept, 'utf8').catch(() => undefined)];
+  if (root === before) return;
+  await mkdir(folder, { recursive: true });
+  for (const name of await readdir(folder)) if (name.endsWith('.json')) await rm(join(folder, name));
+  await writeFile(`${kept}.new`, root);
+  await rename(`${kept}.new`, kept);
+}
 
 async function updaterIn(copy: string, { rootFile, folder }: Trust, fetcher: Fetcher): Promise<Updater> {
   const open = (): Updater => new Updater({ metadataDir: copy, metadataBaseUrl: 'store:/', fetcher });

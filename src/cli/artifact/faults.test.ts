@@ -161,6 +161,16 @@ describe('an installation', () => {
     await assertFails(/signed by 0\/1 keys/);
   });
 
+  test('a machine that gets another root.json no longer trusts the old keys', async () => {
+    await assertInstalled();
+    rmSync(join(machine, '1-25-2'), { recursive: true });
+    const other = join(folder, 'other');
+    await publishOne(other);
+    cpSync(join(other, 'keys/root.json'), join(folder, 'keys/root.json'));
+    await assertFails(/signed by 0\/1 keys/);
+    assert.equal((await install('1-25-2', join(other, 'store'))).kind, 'installed');
+  });
+
   test('an older state of the store is refused, while older artifacts stay installable', async () => {
     const store = join(folder, 'store/metadata/timestamp.json');
     const old = readFileSync(store);

@@ -35,7 +35,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   for (const { target } of found) writeLine(io.stdout, `${target.path} ${sha256Of(target)}`);
   const { expires } = commonFields('timestamp', 1, io.nowMs());
   if (files.length === 0) writeLine(io.stderr, `renewed the signatures of the online key until ${expires}`);
-  warnAboutRoot(repository, io);
+  checkRoot(repository, io);
   requireRenewedList(repository, io.nowMs());
 }
 
@@ -118,8 +118,12 @@ function expiresSoon(expires: string, nowMs: number): boolean {
   return Date.parse(expires) < nowMs + soonMs;
 }
 
-function warnAboutRoot({ root }: Repository, io: Io): void {
+function checkRoot({ root }: Repository, io: Io): void {
   const { expires } = root.signed;
+  if (Date.parse(expires) < io.nowMs())
+    throw new UsageError(`root.json expired at ${expires}, so machines install nothing`, {
+      hint: 'run `fairway artifact rotate`',
+    });
   if (expiresSoon(expires, io.nowMs()))
     writeLine(io.stderr, `warning: root.json expires at ${expires}; renew it with \`fairway artifact rotate\``);
 }
