@@ -4,7 +4,9 @@ import type { Configuration } from '../../core/admission/injectors/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import {
   controlPlaneNamespace,
+  gatewayNameKey,
   isIstioGateway,
+  managedGatewayKey,
   namespaceSelections,
   overridingLabel,
   revisionKey,
@@ -21,10 +23,11 @@ export async function readLabelUsers(
   const isNeeded = namespaces.some(({ labels }) => overridingLabel(labels) !== undefined);
   const read = async (path: string) =>
     isNeeded ? ((await listIfServed<JsonObject & Named>(cluster, path)) ?? []) : [];
-  const [configMaps, policies, gateways] = await Promise.all([
+  const [configMaps, policies, gateways, deployments] = await Promise.all([
     read(`/api/v1/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`),
     read('/apis/networking.k8s.io/v1/networkpolicies'),
     read('/apis/gateway.networking.k8s.io/v1/gateways'),
+    read(`/apis/apps/v1/deployments?labelSelector=${encodeURIComponent(managedGatewayKey)}`),
   ]);
   return {
     selections: [
@@ -32,10 +35,21 @@ export async function readLabelUsers(
       ...namespaceSelections('NetworkPolicy', policies),
       ...namespaceSelections('Gateway', gateways),
     ],
-    unlabelledGateways: gateways
-      .filter((each) => isIstioGateway(each) && each.metadata.labels?.[revisionKey] === undefined)
-      .map(({ metadata }) => `${metadata.namespace}/Gateway/${metadata.name}`),
+    unlabelledGateways: unlabelledAmong(gateways, deployments),
   };
+}
+
+/** A GatewayClass of istiod can have any name. The Deployment that istiod has created for a Gateway shows that. */
+function unlabelledAmong(gateways: readonly (JsonObject & Named)[], deployments: readonly Named[]): readonly string[] {
+  const managed = new Set(
+    deployments.flatMap(({ metadata: { namespace, labels = {} } }) =>
+      managedGatewayKey in labels ? `${namespace}/Gateway/${labels[gatewayNameKey]}` : [],
+    ),
+  );
+  return gateways.flatMap((each) => {
+    const key = `${each.metadata.namespace}/Gateway/${each.metadata.name}`;
+    return (isIstioGateway(each) || managed.has(key)) && each.metadata.labels?.[revisionKey] === undefined ? key : [];
+  });
 }
 
 /** istiod reads only ConfigMaps of its own namespace. Webhooks show that namespace, and tenants cannot create webhooks. */
