@@ -37,18 +37,18 @@ export async function currentTargets(place: Place, trust: Trust): Promise<Readon
     return Metadata.fromJSON(MetadataKind.Targets, verified).signed.targets;
   } catch (error) {
     if (error instanceof TransientError || 'syscall' in (error as Error)) throw error;
-    const hint = / is expired/.test(String(error))
-      ? renewal(/root\.json/.test(String(error)) ? 'rotate' : 'publish')
-      : '';
-    const message = `the metadata in ${place.name} is not valid: ${(error as Error).message}${hint}`;
+    const message = `the metadata in ${place.name} is not valid: ${(error as Error).message}${hintFor(String(error))}`;
     throw new Error(message, { cause: error });
   } finally {
     await rm(copy, { recursive: true, force: true });
   }
 }
 
-const renewal = (command: string): string =>
-  `; renew it with \`fairway artifact ${command}\`, or correct the clock of this machine`;
+function hintFor(error: string): string {
+  if (!error.includes(' is expired')) return '';
+  const command = error.includes('root.json') ? 'rotate' : 'publish';
+  return `; renew it with \`fairway artifact ${command}\`, or correct the clock of this machine`;
+}
 
 /** The kept metadata follows from the machine's root. If an administrator has replaced that, the keys of the old one must not count. */
 async function forgetOtherRoot({ rootFile, folder }: Trust): Promise<void> {
