@@ -1,8 +1,10 @@
 // Extensions with a remote Wasm module: the agent downloads it, and the real Envoy loads it from a file. If the
 // download fails, requests are allowed or rejected, as the extension is configured.
+import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
+import { findDefect, type ReadAdmin } from '../../src/apps/shared/proxy-defects.ts';
 import { encode } from '../../src/core/formats/wire/index.ts';
 import { cluster, endpoints, extension, listener, type Resource, routes } from '../xds/resources.ts';
 import { emptyFilter } from '../xds/wasm-module.ts';
@@ -69,14 +71,18 @@ for (const variant of ['DELTA_GRPC', 'GRPC'] as const) {
         listener('in', { port, routes: 'in', direction: 'inbound', extensions }),
       );
       await statusIs(scene, 403);
+      const admin: ReadAdmin = async (path) =>
+        await (await fetch(`http://127.0.0.1:${scene.ports.admin}${path}`)).text();
+      const dumpPath = '/config_dump?resource=ecds_filters';
+      const standIn = await admin(dumpPath);
       plane.set(wasmFilter(`${modules}/none.wasm`, 3));
       await statusIs(scene, 200);
       plane.set(wasmFilter(`${modules}/m.wasm`, 2));
-      const dump = `http://127.0.0.1:${scene.ports.admin}/config_dump?resource=ecds_filters`;
-      await until('Envoy has the file', async () =>
-        (await (await fetch(dump)).text()).includes('"filename": "modules/'),
-      );
+      await until('Envoy has the file', async () => (await admin(dumpPath)).includes('"filename": "modules/'));
       await statusIs(scene, 200);
+      const fresh: ReadAdmin = async (path) => (path === dumpPath ? standIn : await admin(path));
+      assert.match((await findDefect({ old: admin, fresh })) ?? '', /cannot download a Wasm module/);
+      assert.equal(await findDefect({ old: admin, fresh: admin }), undefined);
       plane.set(extension(filter, wasmType, encode()));
       await until('the rejection', () =>
         plane.acknowledgements.some(({ error }) => error?.includes('has neither a remote nor a local module') === true),

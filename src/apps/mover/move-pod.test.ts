@@ -144,7 +144,9 @@ for (const [what, ports, expected] of [
     const podHttp: PodHttp = async (request) => {
       if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
       const isLacking = request.path.includes('ecds') && ports.some((port) => port === request.port);
-      return isLacking ? { status: 200, body: '"wasm-default-deny"' } : await context.podHttp(request);
+      return isLacking
+        ? { status: 200, body: '"envoy.extensions.filters.http.rbac.v3.RBAC"' }
+        : await context.podHttp(request);
     };
     const outcome = await movePod({ ...context, podHttp }, pod.move, () => {});
     assert.deepEqual([outcome.kind, pod.open], [expected, [ownAdminPort]]);

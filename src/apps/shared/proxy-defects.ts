@@ -32,7 +32,7 @@ async function isCounted(read: ReadAdmin, names: RegExp): Promise<boolean> {
   return values.entries().some(([name, value]) => names.test(name) && value > 0);
 }
 
-/** Istio's agent and Fairway's use the same names. Envoy builds its whole configuration for the answer, so only proxies with modules are asked. */
+/** Such a filter is an RBAC extension. Envoy builds its whole configuration for the answer, so only proxies with modules are asked. */
 async function countStandIns(read: ReadAdmin): Promise<number> {
-  return (await read('/config_dump?resource=ecds_filters')).match(/"wasm-default-(?:allow|deny)"/g)?.length ?? 0;
+  return (await read('/config_dump?resource=ecds_filters')).match(/\.rbac\.v3\.RBAC"/g)?.length ?? 0;
 }
