@@ -119,6 +119,8 @@ test('machines are updated one at a time, also if the leader is killed; a failur
   await startMachines(t);
   setTarget('1-26-0');
   writeFileSync(join(folder, 'fairway.yml'), 'mover: {machines: {spread: 0, stopAfterFailures: 1}}\n');
+  assert.match((await fairway(...serve, '--dry-run')).stderr, /no injector of the cluster serves 1-26-0/);
+  runRig('istio', '1-26-0');
   const { stdout, stderr } = await fairway(...serve, '--dry-run');
   assert.match(stdout, /\n3 machines: 3 waiting[^]*default\/web +1-25-2 → 1-26-0/, stderr);
   const first = startMover(t.signal, ...flags, '--interval', '200ms');

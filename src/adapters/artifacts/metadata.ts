@@ -1,11 +1,14 @@
 // Reads signed metadata as The Update Framework prescribes. tuf-js verifies signatures, versions and expiry. The last verified
 // metadata is kept in a folder, so that a server cannot go back to older metadata.
+import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Metadata, MetadataKind, type TargetFile } from '@tufjs/models';
 import { type Fetcher, Updater } from 'tuf-js';
 import { DownloadHTTPError, DownloadLengthMismatchError } from 'tuf-js/dist/error.js';
 import { TransientError } from '../../core/std/errors.ts';
+import { isObject, parseObject } from '../../core/std/json.ts';
+import { compareCodePoints } from '../../core/std/order.ts';
 import { metadataFolder } from './layout.ts';
 import type { Place } from './place.ts';
 
@@ -53,13 +56,19 @@ function hintFor(error: string): string {
 /** The kept metadata follows from the machine's root. If an administrator has replaced that, the keys of the old one must not count. */
 async function forgetOtherRoot({ rootFile, folder }: Trust): Promise<void> {
   const kept = join(folder, 'first-root');
-  const [root, before] = [await readFile(rootFile, 'utf8'), await readFile(kept, 'utf8').catch(() => undefined)];
-  if (root === before) return;
+  const { signed } = parseObject(await readFile(rootFile, 'utf8')) ?? {};
+  const root = JSON.stringify(signed ?? null, (_, value) => (isObject(value) ? sortedKeys(value) : value));
+  const before = existsSync(kept) ? await readFile(kept, 'utf8') : undefined;
+  if (signed === undefined || root === before) return;
   await mkdir(folder, { recursive: true });
-  for (const name of await readdir(folder)) if (name.endsWith('.json')) await rm(join(folder, name));
+  if (before !== undefined)
+    for (const name of await readdir(folder)) if (name.endsWith('.json')) await rm(join(folder, name));
   await writeFile(`${kept}.new`, root);
   await rename(`${kept}.new`, kept);
 }
+
+const sortedKeys = (object: object): object =>
+  Object.fromEntries(Object.entries(object).sort(([a], [b]) => compareCodePoints(a, b)));
 
 async function updaterIn(copy: string, { rootFile, folder }: Trust, fetcher: Fetcher): Promise<Updater> {
   const open = (): Updater => new Updater({ metadataDir: copy, metadataBaseUrl: 'store:/', fetcher });

@@ -1,7 +1,7 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { parseStats } from '../../core/sidecar/proxy/index.ts';
 
-/** Returns the body of a path on Envoy's admin port; empty if there is none. */
+/** Returns the body of a path on Envoy's admin port; empty for 404. Rejects if Envoy does not answer. */
 export type ReadAdmin = (path: string) => Promise<string>;
 
 interface Proxies {
@@ -9,8 +9,12 @@ interface Proxies {
   readonly fresh: ReadAdmin;
 }
 
-export async function findDefect(proxies: Proxies): Promise<string | undefined> {
-  return (await findRejection(proxies.fresh)) ?? (await findLostModule(proxies));
+/** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
+export async function findDefect({ old: read, fresh }: Proxies): Promise<string | undefined> {
+  const old: ReadAdmin = (path) => read(path).catch(() => '');
+  const rejection = await findRejection(fresh);
+  if (rejection !== undefined && (await findRejection(old)) === undefined) return rejection;
+  return await findLostModule({ old, fresh });
 }
 
 /** istiod does not send a rejected cluster again, so the next change of any Service makes the proxy ready without it. */

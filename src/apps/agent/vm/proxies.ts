@@ -124,9 +124,9 @@ export class Proxies {
     const { revision } = proxy;
     const old = [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
-    const because = old && (await findDefect({ old: admin(old), fresh: admin(proxy) }));
-    // It may have been drained during the requests.
-    if (this.#watched.get(proxy.pid) !== proxy) return;
+    const because = old && (await findDefect({ old: admin(old), fresh: admin(proxy) }).catch(() => null));
+    // It may not have answered, or have been drained during the requests.
+    if (because === null || this.#watched.get(proxy.pid) !== proxy) return;
     if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
     this.#watch({ ...proxy, isReported: true });
     this.#endOrphans();

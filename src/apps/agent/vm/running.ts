@@ -92,6 +92,7 @@ export function readAdmin({ net }: Host, slot: number): ReadAdmin {
   return async (path) => {
     const at = { host: '127.0.0.1', port: portsOf(slot).admin, path };
     const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 5000 });
-    return response.kind === 'answer' && response.status === 200 ? new TextDecoder().decode(response.body) : '';
+    if (response.kind !== 'answer') throw new Error(response.problem);
+    return response.status === 200 ? new TextDecoder().decode(response.body) : '';
   };
 }

@@ -54,6 +54,8 @@ export class Trial {
   async #run(revision: string): Promise<string | undefined> {
     const { folders, self } = this.#options;
     const { host, log } = this.#context;
+    const rejections = await Promise.all(slots.map((slot) => readRejection(host, slot)));
+    host.files.write(rejectedFile(folders), String(rejections.some(Boolean)));
     const endRelay = await serveControlPlane(host, this.#options, revision);
     const flags = ['--state-folder', folders.state, '--run-folder', folders.run];
     const { status, stdout, stderr } = await host.processes.run('/bin/sh', [
@@ -70,6 +72,13 @@ export class Trial {
     log('warn', 'the trial failed', { revision, output: `${stdout}${stderr}`.slice(-4000) });
     return stderr.trim().split('\n').at(-1) ?? '';
   }
+}
+
+/** Has `true` if a running proxy has rejected configuration. A rejection then does not fail the trial, as in `findDefect`. */
+const rejectedFile = ({ run }: Folders): string => `${run}/has-rejected`;
+
+async function readRejection(host: Host, slot: number): Promise<string | undefined> {
+  return await findRejection(readAdmin(host, slot)).catch(() => undefined);
 }
 
 /** The folder is new, because root would follow links that the last trial has left in it. */
@@ -95,16 +104,21 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
     env: { ...proxyEnvironment(folders, revision, trialSlot), PROXY_TRIAL: 'true' },
     user: undefined,
   });
-  const end = await Promise.race([ended.then((exit) => describeExit(artifactFiles.start, exit)), waitUntilReady(host)]);
+  const end = await Promise.race([
+    ended.then((exit) => describeExit(artifactFiles.start, exit)),
+    waitUntilReady(host, folders),
+  ]);
   if (end === undefined) return 0;
   host.printError(`its proxy did not get ready: ${end}`);
   return 1;
 }
 
 /** Returns why the proxy is not ready. The limit is for a daemon that was killed and does not start again. */
-async function waitUntilReady(host: Host): Promise<string | undefined> {
+async function waitUntilReady(host: Host, folders: Folders): Promise<string | undefined> {
+  const mayReject = host.files.read(rejectedFile(folders)) === 'true';
   for (let waitedMs = 0; waitedMs < usualHostPolicy.startMs; waitedMs += pollMs) {
-    const [hasStarted, rejection] = [await isReady(host, trialSlot), await findRejection(readAdmin(host, trialSlot))];
+    const hasStarted = await isReady(host, trialSlot);
+    const rejection = mayReject ? undefined : await readRejection(host, trialSlot);
     if (hasStarted || rejection !== undefined) return rejection;
     await pause(host, pollMs);
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
 import { defaultMover } from '../../../core/rollout/fleet/index.ts';
 import { decideUpdates, tagKeys } from '../../../core/vm/updates/index.ts';
-import { withLost } from './lost-configuration.ts';
+import { readConfigurations, withLost } from './lost-configuration.ts';
 
 const tags = { [tagKeys.group]: 'shop/vm', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-2' };
 const machine = { id: 'm', zone: 'a', address: 'ip', isHealthy: true, tags };
@@ -13,6 +13,9 @@ for (const [what, app, target, expected] of [
   ['an upgrade waits for a policy of the old revision', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
   ['an upgrade does not wait for the policy of another workload', 'web', '1-3', 'begin'],
   ['a rollback waits for no policy', 'vm', '1-1', 'begin'],
+  ['an upgrade waits if the configuration cannot be read', 'unread', '1-3', 'shop'],
+  ['a rollback does not', 'unread', '1-1', 'begin'],
+  ['a pause does not hide the policy', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
 ] as const)
   test(`machines: ${what}`, async () => {
     const policy = {
@@ -22,8 +25,10 @@ for (const [what, app, target, expected] of [
       spec: { selector: { matchLabels: { app } } },
     };
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
-    const machines = await withLost([machine], [entry], rules, async () => selectingOf(policy));
-    const { changes, problems } = decideUpdates(machines, rules, 0);
+    const read = () =>
+      app === 'unread' ? Promise.reject(new Error('forbidden')) : Promise.resolve(selectingOf(policy));
+    const machines = withLost([machine], [entry], rules, await readConfigurations([machine], rules, read));
+    const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.deepEqual([...begun, ...problems.map(({ path }) => path)], [expected]);
   });

@@ -3,6 +3,7 @@ import { lostProblem } from '../../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import {
+  type CloudMachine,
   entryFinder,
   type Machine,
   namespaceOf,
@@ -15,37 +16,56 @@ import { isConfiguration, lostSelections, revisionKey, type Selecting } from '..
 /** The objects of the namespace and of the whole mesh that depend on a revision. */
 export type ReadConfiguration = (namespace: string) => Promise<readonly Selecting[]>;
 
+/** By namespace. A problem if it cannot be read, which must not stop other namespaces or a rollback. */
+type Configurations = ReadonlyMap<string | undefined, readonly Selecting[] | Problem>;
+
 /** Reads only namespaces whose machines have to change. */
-export async function withLost(
-  machines: readonly Machine[],
-  entries: readonly WorkloadEntry[],
-  { targetOf, fleet }: UpdateRules,
+export async function readConfigurations(
+  machines: readonly CloudMachine[],
+  rules: UpdateRules,
   read: ReadConfiguration,
-): Promise<readonly Machine[]> {
-  const [entriesOf, versions] = [entryFinder(entries), proxyVersions(fleet)];
-  const lost = new Map<Machine, readonly Problem[]>();
-  for (const [namespace, some] of Map.groupBy(machines, namespaceOf)) {
-    const target = namespace === undefined ? undefined : targetOf(namespace);
-    const pending = some.filter((each) => ![target, ''].includes(revisionOf(each)));
-    if (namespace === undefined || target === undefined || pending.length === 0) continue;
-    const configuration = (await read(namespace)).filter(isConfiguration);
-    for (const machine of pending) {
-      const [entry] = entriesOf(machine) ?? [];
-      const change = changeOf(entry, { namespace, from: revisionOf(machine), target });
-      const found = lostSelections(configuration, [change], versions);
-      lost.set(
-        machine,
-        found.map((each) => lostProblem(each, versions, `machines with ${target}`)),
-      );
-    }
+): Promise<Configurations> {
+  const found = new Map<string, readonly Selecting[] | Problem>();
+  for (const path of new Set(machines.flatMap((each) => routeOf(each, rules)?.namespace ?? []))) {
+    const unread = (error: unknown): Problem => ({
+      code: 'machine-group',
+      severity: 'error',
+      path,
+      message: `cannot read Istio's configuration: ${error instanceof Error ? error.message : String(error)}`,
+    });
+    found.set(path, await read(path).then((all) => all.filter(isConfiguration), unread));
   }
-  return machines.map((each) => ({ ...each, lost: lost.get(each) ?? [] }));
+  return found;
 }
 
-function changeOf(
-  entry: WorkloadEntry | undefined,
-  { namespace, from, target }: Readonly<Record<'namespace' | 'from' | 'target', string>>,
-) {
+export function withLost(
+  machines: readonly Machine[],
+  entries: readonly WorkloadEntry[],
+  rules: UpdateRules,
+  configurations: Configurations,
+): readonly Machine[] {
+  const [entriesOf, versions] = [entryFinder(entries), proxyVersions(rules.fleet)];
+  return machines.map((machine) => {
+    const route = routeOf(machine, rules);
+    const configuration = configurations.get(route?.namespace);
+    if (route === undefined || configuration === undefined) return machine;
+    if ('message' in configuration) return { ...machine, lost: [configuration] };
+    const found = lostSelections(configuration, [changeOf(entriesOf(machine)?.[0], route)], versions);
+    return { ...machine, lost: found.map((each) => lostProblem(each, versions, `machines with ${route.target}`)) };
+  });
+}
+
+type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
+
+/** Undefined if the machine keeps its revision, or has none. */
+function routeOf(machine: CloudMachine, { targetOf }: UpdateRules): Route | undefined {
+  const [namespace, from] = [namespaceOf(machine), revisionOf(machine)];
+  if (namespace === undefined || from === '') return undefined;
+  const target = targetOf(namespace) ?? from;
+  return target === from ? undefined : { namespace, from, target };
+}
+
+function changeOf(entry: WorkloadEntry | undefined, { namespace, from, target }: Route) {
   const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
   return { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: target } };
 }

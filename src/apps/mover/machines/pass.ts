@@ -12,7 +12,7 @@ import {
 } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
-import { type ReadConfiguration, withLost } from './lost-configuration.ts';
+import { type ReadConfiguration, readConfigurations, withLost } from './lost-configuration.ts';
 
 export interface Sources {
   readonly cloud: Cloud;
@@ -73,6 +73,7 @@ function rankOf({ kind, machine }: TagChange): number {
 export async function observeMachines(sources: Sources, rules: UpdateRules): Promise<readonly Machine[]> {
   const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
+  const configurations = await readConfigurations(machines, rules, readConfiguration);
   const updating = machines.filter(isUpdating);
   const reports = new Map<string, HostReport | undefined>();
   for (let i = 0; i < updating.length; i += reportsAtOnce)
@@ -82,7 +83,7 @@ export async function observeMachines(sources: Sources, rules: UpdateRules): Pro
   const entries = await readEntries();
   const isHealthy = healthTest(entries);
   const observed = machines.map((each) => ({ ...each, isHealthy: isHealthy(each), report: reports.get(each.id) }));
-  return await withLost(observed, entries, rules, readConfiguration);
+  return withLost(observed, entries, rules, configurations);
 }
 
 const messages = { begin: 'update begins', finish: 'update has ended', schedule: 'time of the roll-out recorded' };

@@ -68,3 +68,8 @@ for (const [reason, expected] of [
     const { move } = await stoppedUpgrade(reason, { isUnready: (nowMs) => nowMs > 60_000 });
     assert.equal((await move({ reason: 'interrupted', to: 'new' })).kind, expected);
   });
+
+test('a pod whose hold ends during its move returns like an upgrade', async () => {
+  const { move } = await stoppedUpgrade('held', { isUnready: (nowMs) => nowMs > 20_000 });
+  assert.equal((await move({ reason: 'interrupted', to: 'old' })).kind, 'failed');
+});

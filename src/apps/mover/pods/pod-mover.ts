@@ -77,7 +77,8 @@ export class PodMover {
     const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
     const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
     const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
-    const isRescue = isRecalled || to !== recorded || recordOf(pod)?.isRescue === true;
+    // The opposite of a rescue is an upgrade, and the opposite of an upgrade is a rescue.
+    const isRescue = isRecalled || (to === recorded) === (recordOf(pod)?.isRescue === true);
     let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue });
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')

@@ -253,7 +253,7 @@ for (const [count, what, pod] of [
   test(`forged pods in ${count} namespaces do not keep ${what} from its turn`, () => {
     const cluster = new Cluster({ proxiesPerMinute: 30 }, []);
     const begun: string[] = [];
-    for (let pass = 0; pass < 3 * count + 2; pass++) {
+    for (let pass = 0; pass < 3 * count + 16; pass++) {
       if (pass === 1) cluster.put(pod, older);
       for (let i = 0; i < 3 * count; i++)
         cluster.put(`evil-${i % count}/fake-${pass}-${i}/0`, older, { [moverKey]: 'moving' });
@@ -284,7 +284,7 @@ test('a hold goes on between forged pods and upgrades, also if its pods have to 
   const numbered = (prefix: string) => Array.from({ length: 50 }, (_, i) => `${prefix}${i}/0`);
   const cluster = new Cluster({ proxiesPerMinute: 30 }, [...numbered('held/w'), ...numbered('shop/w')]);
   const begun: string[] = [];
-  for (let pass = 0; pass < 60; pass++) {
+  for (let pass = 0; pass < 120; pass++) {
     cluster.put(`evil/fake-${pass}/0`, older, { [moverKey]: 'moving' });
     begun.push(...cluster.pass());
     cluster.end({ kind: 'later', because: 'it is starting' });

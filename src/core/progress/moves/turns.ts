@@ -1,6 +1,6 @@
 // Lets namespaces take turns with their urgent moves, so that the pods of one tenant cannot stop the moves of others.
-// Passes alternate: one follows the order of risk, and the next one prefers the namespace that has waited longest. There, all upgrades
-// together count as one namespace.
+// Passes alternate: one follows the order of risk, and the next one prefers the namespace that has waited longest. In some of these,
+// all upgrades together count as one namespace.
 import { isUrgent, type Pending } from './pending.ts';
 
 export interface Turns {
@@ -15,10 +15,14 @@ export const noTurns: Turns = { count: 0, last: new Map() };
 /** A namespace that has waited for this many turns is like one that never had a turn. */
 const mostTurns = 10_000;
 
+/** Upgrades take at most one of this many passes from holds and rollbacks. */
+const upgradesEvery = 8;
+
 /** Lower ranks begin first. The namespace of the last turn always waits for other urgent moves. */
 export function turnRanks({ count, last }: Turns, pending: Pending): readonly number[] {
   const [turn, isUpgrade] = [last.get(ownerOf(pending)) ?? 0, Number(!isUrgent(pending))];
-  return count % 2 === 0 ? [isUpgrade, Number(turn === count)] : [turn, isUpgrade];
+  if (count % 2 === 0) return [isUpgrade, Number(turn === count), 0];
+  return [count % upgradesEvery === upgradesEvery - 1 ? 0 : isUpgrade, turn, isUpgrade];
 }
 
 export function takeTurns(turns: Turns, begun: readonly Pending[]): Turns {

@@ -24,25 +24,20 @@ interface Group {
 /** New machines, and those whose first proxy has failed. */
 export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly (readonly [Machine, string])[] {
   const { machines, target, nowMs } = group;
-  const waiting = machines.filter((each) => isNew(each, group) || hasFailedFirst(each, nowMs));
+  const waiting = machines.filter((each) => isNew(each) || hasFailedFirst(each, nowMs));
   if (waiting.length === 0) return [];
   const working = workingRevision(group) ?? target;
   const hasWorked = machines.some(
     (each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target,
   );
   // The old revision may fail on new machines. So a machine whose first proxy fails tries both in turn.
-  const mayTry = (each: Machine): boolean =>
-    isNew(each, group) ? hasWorked : revisionOf(each) !== target && !group.isPaused;
+  const mayTry = (each: Machine): boolean => (isNew(each) ? hasWorked : revisionOf(each) !== target && !group.isPaused);
   return waiting
     .map((each) => [each, mayTry(each) && !isStopped ? target : working] as const)
     .filter(([machine, revision]) => revisionOf(machine) !== revision);
 }
 
-/** A launch template can have the tag of a revision that was removed since. */
-export function isNew(machine: Machine, { target, isInstalled }: Group): boolean {
-  const revision = revisionOf(machine);
-  return !machine.isHealthy && (revision === '' || (!isInstalled(revision) && isInstalled(target)));
-}
+export const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
 
 /** Whether it has a revision, but no proxy yet. Its upgrade waits until it has one. */
 export function isStarting(machine: Machine, nowMs: number): boolean {

@@ -37,15 +37,16 @@ export interface Choice {
 }
 
 export function chooseMachines(group: Group): Choice {
-  const { machines, target, isDue, nowMs } = group;
+  const { machines, target, isPaused } = group;
   const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
   const isStopped = failed.length >= group.limits.stopAfterFailures;
-  const pending = group.isPaused ? [] : machines.filter((each) => revisionOf(each) !== target && !isNew(each, group));
-  const back = pending.filter(rollbackTest(target, group.fleet));
+  const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
+  const returning = pending.filter(rollbackTest(target, group.fleet));
   // The labels of a machine without an entry are not known, so the whole group waits.
-  const lost = back.length > 0 ? [] : lostProblems(group, pending);
-  const isWaiting = isStopped || back.length > 0 || lost.length > 0;
-  const due = isWaiting ? [] : pending.filter((each) => isDue(each) && !isStarting(each, nowMs));
+  const lost = returning.length > 0 ? [] : lostProblems(group, pending);
+  const back = isPaused ? [] : returning;
+  const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
+  const due = isWaiting ? [] : pending.filter((each) => mayUpgrade(each, group));
   return {
     chosen: [
       ...chooseFirstRevisions(group, isStopped || lost.length > 0),
@@ -59,6 +60,12 @@ export function chooseMachines(group: Group): Choice {
       ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
     ],
   };
+}
+
+/** A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn. */
+function mayUpgrade(machine: Machine, { isDue, isInstalled, nowMs }: Group): boolean {
+  if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;
+  return isDue(machine) && !isStarting(machine, nowMs);
 }
 
 /** The limit of a rollback counts running updates, and machines that the rollback has made unhealthy. Updates that hang do not count. */
