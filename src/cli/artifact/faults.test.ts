@@ -180,7 +180,7 @@ describe('an installation', () => {
     rmSync(join(machine, '1-25-2'), { recursive: true });
     rmSync(join(machine, '1-26-0'), { recursive: true });
     writeFileSync(store, old);
-    // The same root in another format is no reason to forget the newer state.
+    // The machine keeps the newer state if only the format of its root changes.
     const root = join(folder, 'keys/root.json');
     writeFileSync(root, JSON.stringify(JSON.parse(readFileSync(root, 'utf8')), undefined, 8));
     await assertFails(/version \d is less than current version \d/);
