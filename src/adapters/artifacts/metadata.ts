@@ -53,7 +53,7 @@ function hintFor(error: string): string {
   return `; renew it with \`fairway artifact ${command}\`, or correct the clock of this machine`;
 }
 
-/** The kept metadata follows from the machine's root. If an administrator has replaced that, the keys of the old one must not count. */
+/** Deletes the kept metadata if an administrator has replaced the machine's root, so that the old keys are no longer trusted. */
 async function forgetOtherRoot({ rootFile, folder }: Trust): Promise<void> {
   const kept = join(folder, 'first-root');
   const { signed } = parseObject(await readFile(rootFile, 'utf8')) ?? {};

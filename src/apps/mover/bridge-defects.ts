@@ -12,7 +12,7 @@ export class BridgeDefects {
     this.#ports = ports;
   }
 
-  /** If the pod's own proxy is closed already, the bridge is better than a restart. */
+  /** Checks only while the pod's own proxy serves. After that, the pod could leave the bridge only by a restart. */
   async check(bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
     const { name, isNew, isOpen, isReady } = bridge;
     if (isNew && isOpen && isReady && own.isOpen && own.isReady && !this.#found.has(name))

@@ -12,5 +12,5 @@ for (const [what, old, fresh, expected] of [
   ['the old proxy does not answer', silent, working, /^none$/],
   ['the new proxy does not answer', working, silent, /no answer/],
 ] as const)
-  test(`the defect if ${what}`, async () =>
+  test(`findDefect if ${what}: ${expected.source}`, async () =>
     assert.match((await findDefect({ old, fresh }).catch(String)) ?? 'none', expected));

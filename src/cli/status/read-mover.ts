@@ -24,7 +24,7 @@ export async function readHoldsAndMover(
   const { mover } = moverOf((await read(meshPath, 'the state of the mover is')) ?? {});
   if (mover?.omittedStops !== undefined)
     warn(
-      `the mover does not move ${pluralize(mover.omittedStops, 'more workload')}, which this list shows as moving, because the Mesh has no room for them; run \`kubectl get events -A --field-selector reason=ProxyMoveRefused\``,
+      `the mover does not move ${pluralize(mover.omittedStops, 'more workload')}. The Mesh has no room for their names, so they are shown as moving. To find them, run \`kubectl get events -A --field-selector reason=ProxyMoveRefused\``,
     );
   return {
     ...(holds === undefined ? {} : { holds: activeHolds(asList(holds['items']), nowMs) }),

@@ -43,7 +43,7 @@ export function progressOf(input: ProgressInput): Progress {
   };
 }
 
-/** Each edit has its own promise. One that is missed counts, so that a later edit of another cluster's file does not hide it. */
+/** Each rollouts file has its own promised date. Returns the latest missed date, or else the latest date, so that no file hides a delay. */
 function promisedDate(found: readonly ReturnType<typeof examine>[]): string | undefined {
   const edits = Array.from(Map.groupBy(found, ({ editedMs }) => editedMs).values(), (clusters) => {
     const ms = latest(clusters.map(({ deadlineMs }) => deadlineMs));

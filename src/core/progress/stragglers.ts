@@ -87,7 +87,7 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
 const bridged: Reason = {
   because: 'move-unfinished',
   message: 'a second proxy serves a pod, and only the mover starts it again after a crash',
-  remedy: 'restart the workload, unless the mover has finished the pod after 20 minutes; its log has the reason',
+  remedy: "see the mover's log for the reason; if this lasts for 20 minutes, restart the workload",
 };
 
 const revisionStopped: Reason = {

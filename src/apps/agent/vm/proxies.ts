@@ -125,7 +125,7 @@ export class Proxies {
     const old = [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
     const because = old && (await findDefect({ old: admin(old), fresh: admin(proxy) }).catch(() => null));
-    // It may not have answered, or have been drained during the requests.
+    // null: the proxy did not answer, so the next poll asks again. It may also have been drained during the requests.
     if (because === null || this.#watched.get(proxy.pid) !== proxy) return;
     if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
     this.#watch({ ...proxy, isReported: true });

@@ -74,7 +74,7 @@ export class Trial {
   }
 }
 
-/** Has `true` if a running proxy has rejected configuration. A rejection then does not fail the trial, as in `findDefect`. */
+/** This file contains `true` if a running proxy has rejected configuration. A rejection then does not fail the trial, as in `findDefect`. */
 const rejectedFile = ({ run }: Folders): string => `${run}/has-rejected`;
 
 async function readRejection(host: Host, slot: number): Promise<string | undefined> {

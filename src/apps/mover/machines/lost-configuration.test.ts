@@ -14,7 +14,7 @@ for (const [what, app, target, expected] of [
   ['an upgrade does not wait for the policy of another workload', 'web', '1-3', 'begin'],
   ['a rollback waits for no policy', 'vm', '1-1', 'begin'],
   ['an upgrade waits if the configuration cannot be read', 'unread', '1-3', 'shop'],
-  ['a rollback does not', 'unread', '1-1', 'begin'],
+  ['a rollback does not wait if the configuration cannot be read', 'unread', '1-1', 'begin'],
   ['a pause does not hide the policy', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
 ] as const)
   test(`machines: ${what}`, async () => {

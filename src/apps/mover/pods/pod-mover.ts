@@ -77,8 +77,9 @@ export class PodMover {
     const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
     const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
     const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
-    // The opposite of a rescue is an upgrade, and the opposite of an upgrade is a rescue.
-    const isRescue = isRecalled || (to === recorded) === (recordOf(pod)?.isRescue === true);
+    const wasRescue = recordOf(pod)?.isRescue === true;
+    // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
+    const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
     let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue });
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')

@@ -2,6 +2,7 @@
 // namespace's revision in tables that the admission server writes. API servers run policies before all webhooks, so
 // that injectors read the new label. Ages and warnings are not supported, because expressions cannot read other
 // objects. This file creates the policy, its binding, and the definition of the tables.
+import { localConfigKey } from '../../rollout/mutate/index.ts';
 import { dataplaneModeKey, injectKey, revisionKey } from '../../workload/index.ts';
 import { tableLabel } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
@@ -137,7 +138,7 @@ const conditions: readonly KubeObject[] = [
   { name: 'not-opted-out', expression: `${labelOf(injectKey)}.hasValue() || ${annotation(injectKey)} != "false"` },
   { name: 'not-ambient', expression: `${labelOf(dataplaneModeKey)}.orValue("") != "ambient"` },
   { name: 'not-windows', expression: `${operatingSystem} != "windows" && ${selectedSystem} != "windows"` },
-  { name: 'not-local', expression: `${annotation('config.kubernetes.io/local-config')} != "true"` },
+  { name: 'not-local', expression: `${annotation(localConfigKey)} != "true"` },
   { name: 'labelled-or-opted-in', expression: `${label} != "" || request.namespace in params.spec.unlabelled` },
   { name: 'no-tag', expression: `!(${label} in params.spec.tags) || request.namespace in params.spec.held` },
   {

@@ -19,7 +19,7 @@ export type Step =
   /** The pod or its own proxy does not get ready, so other pods must not follow. */
   | { readonly kind: 'stopped'; readonly because: string };
 
-/** When each step of this call began (see `stepKey`), `call`: when the call itself began, and the keys of `trialMarks`. */
+/** Start times. The keys are those of `stepKey` and `trialMarks`, and `call` for the call itself. */
 export type Began = ReadonlyMap<string, number>;
 
 export interface Clock {
