@@ -127,3 +127,15 @@ tests:
             exp_annotations:
               summary: The mover keeps failing to read its rules, the cluster or the cloud.
               runbook: docs/runbooks/mover-errors.md
+  - interval: 1m
+    input_series:
+      - { series: 'fairway_mover_machine_problems{pod="a",code="group-stopped"}', values: 1+0x40 }
+    alert_rule_test:
+      - { alertname: FairwayMachinesNeedHelp, eval_time: 29m, exp_alerts: [] }
+      - alertname: FairwayMachinesNeedHelp
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Updates of virtual machines have failed, or cannot begin.
+              runbook: docs/runbooks/machines-need-help.md

@@ -51,3 +51,10 @@ groups:
         annotations:
           summary: The mover keeps failing to read its rules, the cluster or the cloud.
           runbook: docs/runbooks/mover-errors.md
+      - alert: FairwayMachinesNeedHelp
+        expr: sum without (instance, pod, code) (fairway_mover_machine_problems) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: Updates of virtual machines have failed, or cannot begin.
+          runbook: docs/runbooks/machines-need-help.md

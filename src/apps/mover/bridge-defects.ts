@@ -25,7 +25,7 @@ export class BridgeDefects {
   #admin(container: string): ReadAdmin {
     return (path) =>
       this.#ports('GET', adminPortOf(container), path).catch((error: unknown) => {
-        if (error instanceof TransientError && error.message.includes(': HTTP 404')) return '';
+        if (error instanceof TransientError && error.httpStatus === 404) return '';
         throw error;
       });
   }

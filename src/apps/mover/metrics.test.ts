@@ -12,6 +12,8 @@ test('only the leader has metrics of the upgrade, and only those of its last pas
   assert.deepEqual(await gaugesOf(metrics), ['leader 0']);
   metrics.setLeader(true);
   metrics.observe(lateUpgrade);
+  for (const code of ['machine-stuck', 'group-stopped'])
+    metrics.observeMachines([{ code, severity: 'error', message: '' }]);
   const stops = [...failedInThree, stopOf('d', 'move-refused')];
   metrics.observe({ ...lateUpgrade, mover: { ...lateUpgrade.mover, stops } });
   assert.deepEqual(await gaugesOf(metrics), [
@@ -26,6 +28,7 @@ test('only the leader has metrics of the upgrade, and only those of its last pas
     'stragglers{because="move-failed"} 1',
     'failed_workloads{revision="1-26-0"} 3',
     'revision_stopped{revision="1-26-0"} 1',
+    'machine_problems{code="group-stopped"} 1',
   ]);
   metrics.setLeader(false);
   assert.deepEqual(await gaugesOf(metrics), ['leader 0']);

@@ -2,6 +2,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, type OpenMetricsContentType, Registry } from 'prom-client';
 import { isFailure, type MeshStatusInput, stoppedRevisions } from '../../core/progress/index.ts';
 import { type Way, ways } from '../../core/rollout/fleet/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import { serveHealth } from '../shared/health.ts';
 
@@ -26,15 +27,19 @@ export function createMoverMetrics() {
   const leader = new Gauge({ registers, name: 'fairway_mover_leader', help: '1 while it holds the Lease.' });
   const failed = new Counter({ registers, name: 'fairway_mover_failed_passes_total', help: 'Passes with an error.' });
   const showPass = registerPassGauges(registers);
+  const showMachines = registerMachineProblems(registers);
   showPass(undefined);
   return {
     /** A former leader drops its last pass, which would otherwise keep alerts firing. */
     setLeader: (isLeader: boolean): void => {
       leader.set(Number(isLeader));
-      if (!isLeader) showPass(undefined);
+      if (isLeader) return;
+      showPass(undefined);
+      showMachines([]);
     },
     /** For the leader, after each successful pass. */
     observe: (pass: Pass): void => showPass(pass),
+    observeMachines: showMachines,
     countMove: registerMoves(registers),
     countFailedPass: (): void => failed.inc(),
     scrape: async () => ({ type: registry.contentType, text: await registry.metrics() }),
@@ -67,6 +72,15 @@ function registerMoves(registers: Registers): (move: Move) => void {
   return ({ way, result, durationMs }) => {
     moves.inc({ way, result });
     if (result === 'moved') seconds.observe({ way }, durationMs / 1000);
+  };
+}
+
+function registerMachineProblems(registers: Registers): (problems: readonly Problem[]) => void {
+  const help = 'Problems of the last pass over virtual machines.';
+  const gauge = new Gauge({ registers, name: 'fairway_mover_machine_problems', help, labelNames: ['code'] });
+  return (problems) => {
+    gauge.reset();
+    for (const { code } of problems) gauge.inc({ code });
   };
 }
 

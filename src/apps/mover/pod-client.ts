@@ -45,7 +45,9 @@ export class PodClient {
     const { namespace, name: pod } = this.#pod;
     const { status, body } = await this.#access.podHttp({ namespace, pod, port, method, path, onLines });
     if (status < 300) return body;
-    throw new TransientError(`${namespace}/${pod}:${port}${path}: HTTP ${status} ${body.slice(0, 200)}`);
+    throw new TransientError(`${namespace}/${pod}:${port}${path}: HTTP ${status} ${body.slice(0, 200)}`, {
+      httpStatus: status,
+    });
   }
 }
 

@@ -31,6 +31,7 @@ interface Wanted {
   readonly hold?: Hold;
   readonly isBack: boolean;
   readonly isUrgent?: boolean;
+  readonly nowMs?: number;
   readonly selecting?: readonly Selecting[];
   readonly isRetired?: (revision: string) => boolean;
   /** The only label that an injector serves. Without it, the namespace has a label, so that all new pods get `revision`. */
@@ -282,4 +283,17 @@ test('it is known before the move that the bridge stays in the only pod of a Ser
   };
   assert.match(await warningsWith(old), /^bridge-stays: .*ServiceEntry details/);
   assert.equal(await warningsWith(old, { ...old, metadata: { ...old.metadata, name: 'other' } }), '');
+});
+
+test('it is known before the move that the kubelet would delay the restart of the proxy', async () => {
+  const lastState = { terminated: { startedAt: '1970-01-01T00:00:00Z' } };
+  const initContainerStatuses = [{ name: 'istio-proxy', restartCount: 2, lastState }];
+  const pod = { ...old, status: { ...old.status, initContainerStatuses } };
+  const warningsAt = async (nowMs: number): Promise<string> => {
+    const prepared = await prepare(pod, 'b-2', { isBack: false, nowMs });
+    assert.ok(prepared.kind === 'moves');
+    return prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join();
+  };
+  assert.match(await warningsAt(60_000), /^bridge-stays: .*third restart.* in 9 minutes/);
+  assert.equal(await warningsAt(600_000), '');
 });

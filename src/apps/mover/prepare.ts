@@ -72,6 +72,8 @@ export interface Wanted {
   readonly selecting: readonly Selecting[];
   /** What pods use, by name; empty if the cluster does not measure it. */
   readonly metrics: ReadonlyMap<string, PodMetrics>;
+  /** For a warning of the kubelet's back-off. The mover needs none, because it continues such a move by itself. */
+  readonly nowMs?: number;
 }
 
 export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
@@ -145,7 +147,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const pinned =
     pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
   const obstacle = await readEntryObstacle(cluster, namespace, pod);
-  const staying = stayingBridge(pod, { namespace, image: destination.image }, obstacle);
+  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs: wanted.nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const warnings = [...lost, ...undone, ...pinned, ...staying, ...settings];
   return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };

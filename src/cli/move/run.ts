@@ -112,7 +112,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };
   const candidates = await inBatches(pods, async (pod) => ({
     pod,
-    prepared: await preparePod(connection, pod, wanted),
+    prepared: await preparePod(connection, pod, { ...wanted, nowMs: io.nowMs() }),
   }));
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), { flags, report, signal });
   return candidates.filter(({ prepared }) => prepared.kind === 'moves').slice(0, flags.atMost).length;

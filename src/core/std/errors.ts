@@ -73,7 +73,7 @@ export class ManifestError extends FairwayError {
 /** An external service did not respond, or is unavailable; a retry may succeed. */
 export class TransientError extends FairwayError {
   readonly code = 'unavailable';
-  /** Set if an API server has answered a read with an error. */
+  /** Set if an API server or a pod has answered with an error. */
   readonly httpStatus: number | undefined;
 
   constructor(message: string, details: Details & { readonly httpStatus?: number } = {}) {

@@ -1,23 +1,27 @@
 // Repeats the passes of mxrc while this replica is the leader.
 import type { Problem } from '../../../core/std/errors.ts';
+import type { MoverMetrics } from '../metrics.ts';
 import { type PassContext, runPass } from './pass.ts';
 
 export interface ServeContext extends PassContext {
   /** The pause before each pass. A cloud must show the changes of the last pass within it, also those of another leader. */
   readonly intervalMs: number;
+  readonly metrics: Pick<MoverMetrics, 'observeMachines' | 'countFailedPass'>;
 }
 
 /** Logs each problem once while it lasts. */
 export async function leadMachines(context: ServeContext, leadership: AbortSignal): Promise<void> {
-  const { log, sleep, intervalMs } = context;
+  const { log, metrics, sleep, intervalMs } = context;
   let problems: readonly Problem[] = [];
   for (await sleep(intervalMs); !leadership.aborted; await sleep(intervalMs)) {
     try {
       const logged = new Set(problems.map(keyOf));
       problems = await runPass(context, leadership, problems);
+      metrics.observeMachines(problems);
       for (const { severity, message, ...fields } of problems.filter((each) => !logged.has(keyOf(each))))
         log[severity === 'error' ? 'error' : 'warn'](fields, message);
     } catch (error) {
+      metrics.countFailedPass();
       log.error({ err: error }, 'this pass has changed nothing');
     }
   }

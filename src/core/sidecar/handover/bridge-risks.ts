@@ -1,8 +1,8 @@
 // What can go wrong in a pod whose bridge stays.
 import type { Problem } from '../../std/errors.ts';
 import { controllerKey } from '../../workload/index.ts';
-import { bridgePrefix, type Pod } from './pod.ts';
-import { lastingObstacle } from './restart-obstacle.ts';
+import { bridgePrefix, hasRunningBridge, type Pod } from './pod.ts';
+import { backOffObstacle, lastingObstacle } from './restart-obstacle.ts';
 
 interface Spec {
   readonly ephemeralContainers?: readonly { readonly name: string }[] | undefined;
@@ -24,21 +24,27 @@ export function bridgeRisks({ ephemeralContainers = [] }: Spec): readonly Proble
   ];
 }
 
-/** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
-export function stayingBridge(
-  pod: Pod,
-  { namespace, image }: { readonly namespace: string; readonly image: string },
-  obstacle?: string,
-): readonly Problem[] {
-  const because = lastingObstacle(pod, image) ?? obstacle;
-  if (because === undefined) return [];
-  return [
-    {
-      code: 'bridge-stays',
-      severity: 'warning',
-      path: `${namespace}/${controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`}`,
-      message: `a second proxy would stay until the pod is replaced, because ${because}`,
-      hint: 'restart the pod instead: the kubelet does not restart a second proxy that crashes',
-    },
-  ];
+interface Move {
+  readonly namespace: string;
+  readonly image: string;
+  /** Without it, the kubelet's back-off does not count. */
+  readonly nowMs?: number | undefined;
 }
+
+/** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
+export function stayingBridge(pod: Pod, { namespace, image, nowMs }: Move, obstacle?: string): readonly Problem[] {
+  const path = `${namespace}/${controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`}`;
+  const warn = (message: string, hint: string): readonly Problem[] => [
+    { code: 'bridge-stays', severity: 'warning', path, message, hint: `${hint}: ${noRestart}` },
+  ];
+  const lasting = lastingObstacle(pod, image) ?? obstacle;
+  if (lasting !== undefined)
+    return warn(`a second proxy would stay until the pod is replaced, because ${lasting}`, 'restart the pod instead');
+  // An unfinished move may need no further restart.
+  const passing = nowMs === undefined || hasRunningBridge(pod) ? undefined : backOffObstacle(pod, image, nowMs);
+  return passing === undefined
+    ? []
+    : warn(`a second proxy would stay, because ${passing}`, 'wait that long if you can');
+}
+
+const noRestart = 'the kubelet does not restart a second proxy that crashes';

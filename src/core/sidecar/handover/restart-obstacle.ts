@@ -9,8 +9,12 @@ const firstBackOffSeconds = 10;
 
 /** Why the pod's own proxy must not restart, so that the bridge has to stay; undefined if it may. */
 export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
-  const lasting = lastingObstacle(pod, recordOf(pod)?.image);
-  if (lasting !== undefined) return lasting;
+  const image = recordOf(pod)?.image;
+  return lastingObstacle(pod, image) ?? backOffObstacle(pod, image, nowMs);
+}
+
+/** An obstacle to a restart with this image that ends within ten minutes. */
+export function backOffObstacle(pod: Pod, image: string | undefined, nowMs: number): string | undefined {
   // A pod whose proxy is in a crash loop is not ready anyway, so a delay does no harm.
   if (proxyStatusOf(pod)?.state?.waiting !== undefined) return undefined;
   const again = (restartMs: number, because: string): string | undefined => {
@@ -24,7 +28,7 @@ export function restartObstacle(pod: Pod, nowMs: number): string | undefined {
   const strict = strictProbe(pod, restartSeconds + firstBackOffSeconds);
   if (third !== undefined || strict === undefined) return third;
   return again(
-    sameImageRestartMs(pod),
+    sameImageRestartMs(pod, image),
     `the kubelet would delay the second restart of the proxy with one image, and ${strict}`,
   );
 }
@@ -67,9 +71,9 @@ function strictProbe({ spec }: Pod, seconds: number): string | undefined {
 }
 
 /** The kubelet has one back-off for each image of a container (`GetBackoffKey`), so only a restart that keeps the image continues the last one. */
-function sameImageRestartMs(pod: Pod): number {
+function sameImageRestartMs(pod: Pod, image: string | undefined): number {
   const { restartCount = 0, state } = proxyStatusOf(pod) ?? {};
-  const isSame = restartCount > 0 && recordOf(pod)?.image === proxyOf(pod)?.image;
+  const isSame = restartCount > 0 && image === proxyOf(pod)?.image;
   return parseTimestamp(isSame ? state?.running?.startedAt : undefined) ?? Number.NEGATIVE_INFINITY;
 }
 
