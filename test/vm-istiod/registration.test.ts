@@ -51,6 +51,8 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await eventually('the proxy forwards HTTP', () => site.outside.run(...curl).status === 0);
   const client = await site.startClient(100);
   const checks = await startScript(machine.inside, 'agent-client.ts', ports.envoyStatus, 'vm.shop.svc.cluster.local');
+  await failInTrial(mesh, machine);
+  bindAddress(mesh, machine);
   for (const [revision, result, controllers] of changes) {
     const before = list();
     machine.setTag(revision);
@@ -65,11 +67,49 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await moveByRollouts(t, { site, mesh, machine });
   await sleep(removalMs);
   assert.equal(list().items.map(summarize).join(), healthyAt('1-32-0'));
+  await assertRenews(site);
   await assertNothingLost(t, client);
   await assertNothingLost(t, checks);
   machine.app?.kill();
   await eventually('the entry is not healthy', () => list().items.map(summarize).join().endsWith(' False'));
 });
+
+/** Envoy rejects a static cluster whose endpoint is a name. Only the istiod of 1-32-0 sends it. */
+async function failInTrial(mesh: Mesh, machine: Machine): Promise<void> {
+  const endpoint = { address: { socket_address: { address: 'a.test', port_value: 80 } } };
+  const load_assignment = { cluster_name: 'bad', endpoints: [{ lb_endpoints: [{ endpoint }] }] };
+  const patch = { operation: 'ADD', value: { name: 'bad', type: 'STATIC', load_assignment } };
+  mesh.apply({
+    apiVersion: 'networking.istio.io/v1alpha3',
+    kind: 'EnvoyFilter',
+    metadata: { name: 'bad', namespace: 'shop', labels: { 'istio.io/rev': '1-32-0' } },
+    spec: { configPatches: [{ applyTo: 'CLUSTER', patch }] },
+  });
+  machine.setTag('1-32-0');
+  await machine.logs(/1-32-0 failed: its proxy did not get ready: the new Envoy rejected/);
+  mesh.kubectl('-n', 'shop', 'delete', 'envoyfilter', 'bad');
+  machine.setTag('1-31-0');
+  await machine.reports('1-31-0');
+}
+
+/** Adds a listener on the machine's address, which the network namespace of a trial lacks. */
+function bindAddress(mesh: Mesh, { address }: Machine): void {
+  const [port, hosts] = [{ number: 9099, protocol: 'HTTP_PROXY', name: 'proxy' }, ['*/*']];
+  const spec = { egress: [{ port, bind: address, captureMode: 'NONE', hosts }, { hosts }] };
+  mesh.apply({
+    apiVersion: 'networking.istio.io/v1',
+    kind: 'Sidecar',
+    metadata: { name: 'vm', namespace: 'shop' },
+    spec,
+  });
+}
+
+/** The proxy has started while /etc/certs had the certificate of its predecessor. */
+async function assertRenews({ folder }: Site): Promise<void> {
+  const read = (): string => readFileSync(join(folder, 'certs/cert-chain.pem'), 'utf8');
+  const before = read();
+  await eventually('the certificate is renewed', () => read() !== before);
+}
 
 /** `snapshot` and `plan` find the machine by the entry that istiod has written. */
 function assertPlanned({ folder }: Site, { kubeconfig }: Mesh): void {
@@ -158,14 +198,16 @@ function configureMachine(site: Site, mesh: Mesh, istiods: readonly Istiod[]): M
     ['127.0.0.1 localhost', ...istiods.map(({ host, serverName }) => `${host} ${serverName}`), ''].join('\n'),
   );
   put(root, 'run/secrets/tokens/istio-token', mesh.token('shop', 'cart'));
-  mkdirSync(certs);
+  for (const folder of [certs, join(root, 'etc/certs')]) mkdirSync(folder);
   execFileSync('chown', ['1337:1337', certs]);
   const mounts = `cp /etc/passwd /etc/group "$0/etc"
     mount --bind "$0/run" /run
     mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc
+    mount --bind "$0/../certs" /etc/certs
     exec "$@"`;
+  const identity = { FILE_MOUNTED_CERTS: '', PROV_CERT: '/etc/certs', OUTPUT_CERTS: '/etc/certs', SECRET_TTL: '40s' };
   return {
-    env: { ...proxyMetadata, POD_NAME: 'vm-1', FILE_MOUNTED_CERTS: '', PROV_CERT: certs, OUTPUT_CERTS: certs },
+    env: { ...proxyMetadata, POD_NAME: 'vm-1', ...identity },
     wrapper: ['unshare', '--mount', 'sh', '-ec', mounts, root],
   };
 }
