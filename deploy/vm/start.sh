@@ -45,6 +45,11 @@ export MINIMUM_DRAIN_DURATION="${PROXY_DRAIN:-10s}" FAIRWAY_DRAIN_DEADLINE="${PR
 capabilities=
 [ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || capabilities='--inh-caps +net_admin --ambient-caps +net_admin'
 
+# Envoy opens /dev/stdout for access logs. It cannot open the journal's socket, or a pipe of root, so it gets a pipe of its own.
+mkfifo -m 600 output
+{ cat || exec cat > /dev/null; } < output &
+exec > output 2>&1
+
 chown -R "$user:" .
 # The flags are split at spaces, but are not patterns of files.
 set -f

@@ -21,6 +21,10 @@ for (const [name, from, to] of [
     listener(name, { port: from, host: '0.0.0.0', routes: name, direction: name }),
     routes(name, name),
   );
+// Istio's usual access log. This listener gets no requests, so that the output stays short.
+plane.set(
+  listener('logged', { port: ports.logged, routes: 'inbound', direction: 'inbound', accessLog: '/dev/stdout' }),
+);
 plane.set(resource(nameTableType, '', encode([1, encode([1, 'cart.test'], [2, encode([1, '203.0.113.7'])])])));
 writeFileSync(rootFile, mesh.authority.root);
 process.stdout.write('ready\n');

@@ -1,5 +1,6 @@
 // The ports of Istio, of the application, of a service that the application calls, and of the store of artifacts.
 export const ports = {
+  logged: 8090,
   inbound: 15_006,
   outbound: 15_001,
   status: 15_020,
