@@ -71,8 +71,7 @@ for (const variant of ['DELTA_GRPC', 'GRPC'] as const) {
         listener('in', { port, routes: 'in', direction: 'inbound', extensions }),
       );
       await statusIs(scene, 403);
-      const admin: ReadAdmin = async (path) =>
-        await (await fetch(`http://127.0.0.1:${scene.ports.admin}${path}`)).text();
+      const admin = async (path: string) => await (await fetch(`http://127.0.0.1:${scene.ports.admin}${path}`)).text();
       const dumpPath = '/config_dump?resource=ecds_filters';
       const standIn = await admin(dumpPath);
       plane.set(wasmFilter(`${modules}/none.wasm`, 3));
@@ -80,9 +79,10 @@ for (const variant of ['DELTA_GRPC', 'GRPC'] as const) {
       plane.set(wasmFilter(`${modules}/m.wasm`, 2));
       await until('Envoy has the file', async () => (await admin(dumpPath)).includes('"filename": "modules/'));
       await statusIs(scene, 200);
-      const fresh: ReadAdmin = async (path) => (path === dumpPath ? standIn : await admin(path));
-      assert.match((await findDefect({ old: admin, fresh })) ?? '', /cannot download a Wasm module/);
-      assert.equal(await findDefect({ old: admin, fresh: admin }), undefined);
+      const old: ReadAdmin = (path, onLines) => admin(path).then(onLines);
+      const fresh: ReadAdmin = async (path, onLines) => onLines(path.includes('ecds') ? standIn : await admin(path));
+      assert.match((await findDefect({ old, fresh })) ?? '', /cannot download a Wasm module/);
+      assert.equal(await findDefect({ old, fresh: old }), undefined);
       plane.set(extension(filter, wasmType, encode()));
       await until('the rejection', () =>
         plane.acknowledgements.some(({ error }) => error?.includes('has neither a remote nor a local module') === true),

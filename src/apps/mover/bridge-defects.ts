@@ -23,10 +23,9 @@ export class BridgeDefects {
 
   /** An Envoy without extensions answers with 404. */
   #admin(container: string): ReadAdmin {
-    return (path) =>
-      this.#ports('GET', adminPortOf(container), path).catch((error: unknown) => {
-        if (error instanceof TransientError && error.httpStatus === 404) return '';
-        throw error;
+    return (path, onLines) =>
+      this.#ports('GET', adminPortOf(container), path, onLines).then(onLines, (error: unknown) => {
+        if (!(error instanceof TransientError && error.httpStatus === 404)) throw error;
       });
   }
 }

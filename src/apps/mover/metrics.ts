@@ -26,8 +26,7 @@ export function createMoverMetrics() {
   const registers = [registry];
   const leader = new Gauge({ registers, name: 'fairway_mover_leader', help: '1 while it holds the Lease.' });
   const failed = new Counter({ registers, name: 'fairway_mover_failed_passes_total', help: 'Passes with an error.' });
-  const showPass = registerPassGauges(registers);
-  const showMachines = registerMachineProblems(registers);
+  const [showPass, showMachines] = [registerPassGauges(registers), registerMachineProblems(registers)];
   showPass(undefined);
   return {
     /** A former leader drops its last pass, which would otherwise keep alerts firing. */

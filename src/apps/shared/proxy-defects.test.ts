@@ -2,15 +2,31 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findDefect, type ReadAdmin } from './proxy-defects.ts';
 
-const working: ReadAdmin = () => Promise.resolve('');
-const rejecting: ReadAdmin = () => Promise.resolve('cluster_manager.cds.update_rejected: 1\n');
+/** The keys are parts of paths. test/envoy/defects.test.ts uses the answers of a real Envoy. */
+function envoy(answers: Readonly<Record<string, string>>): ReadAdmin {
+  return (path, onLines) =>
+    Promise.resolve(onLines(Object.entries(answers).find(([key]) => path.includes(key))?.[1] ?? ''));
+}
+
+const cds = { cds: 'cluster_manager.cds.update_rejected: 1\n' };
+const lds = { lds: 'listener_manager.lds.update_rejected: 2\n' };
+const named = '  "name": "a"\n';
 const silent: ReadAdmin = () => Promise.reject(new Error('no answer'));
 
 for (const [what, old, fresh, expected] of [
-  ['only the new proxy has rejected a cluster', working, rejecting, /rejected its configuration/],
-  ['both have rejected one', rejecting, rejecting, /^none$/],
-  ['the old proxy does not answer', silent, working, /^none$/],
-  ['the new proxy does not answer', working, silent, /no answer/],
+  ['only the new proxy has rejected a cluster', {}, cds, /rejected its configuration/],
+  ['the old one has rejected only a listener', lds, cds, /rejected its configuration/],
+  ['both have rejected one, and have the same', { ...cds, clusters: named }, { ...cds, clusters: named }, /^none$/],
+  ['both have rejected one, and the new one lacks it', { ...cds, clusters: named }, cds, /lacks the cluster a,/],
+  ['the new one does not need a cluster', { clusters: named }, {}, /^none$/],
+  ['the new one does not need a route', { route_configs: named }, {}, /^none$/],
+  ['the new one waits for a secret', { active_secrets: named }, { warming_secrets: named }, /lacks the secret a,/],
+  ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
   test(`findDefect if ${what}: ${expected.source}`, async () =>
-    assert.match((await findDefect({ old, fresh }).catch(String)) ?? 'none', expected));
+    assert.match((await findDefect({ old: envoy(old), fresh: envoy(fresh) })) ?? 'none', expected));
+
+test('only the new proxy has to answer', async () => {
+  assert.equal(await findDefect({ old: silent, fresh: envoy({}) }), undefined);
+  await assert.rejects(findDefect({ old: envoy({}), fresh: silent }), /no answer/);
+});

@@ -1,42 +1,142 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
-import { parseStats } from '../../core/sidecar/proxy/index.ts';
+import { escapeControls } from '../../core/std/escape-controls.ts';
 
-/** Returns the body of a path on Envoy's admin port; empty for 404. Rejects if Envoy does not answer. */
-export type ReadAdmin = (path: string) => Promise<string>;
+/** Passes the body of a path on Envoy's admin port in whole lines; nothing for 404. Rejects if Envoy does not answer. */
+export type ReadAdmin = (path: string, onLines: (text: string) => void) => Promise<void>;
 
 interface Proxies {
   readonly old: ReadAdmin;
   readonly fresh: ReadAdmin;
 }
 
+/** A path on the admin port, and a pattern whose group finds names in its answer. */
+type Query = readonly [path: string, names: RegExp];
+
+const counted = (filter: string): Query => [
+  `/stats?usedonly&filter=${encodeURIComponent(filter)}`,
+  new RegExp(`^(${filter}): [1-9]`, 'gm'),
+];
+const nameField = /"name": "(.{1,256})",?$/gm;
+/** Envoy copies all resources that match, of every type. This omits Istio's clusters (`a|80||b`) and listeners (`0.0.0.0_80`). */
+const others = `&name_regex=${encodeURIComponent('[^|_]*|[^|]*\\D')}`;
+const dumped = (resource: string, mask: string, filter = others): Query => [
+  `/config_dump?resource=${resource}&mask=${mask}${filter}`,
+  nameField,
+];
+
+const queries = {
+  rejectedClusters: counted('cluster_manager.cds.update_rejected'),
+  rejectedListeners: counted('listener_manager.lds.update_rejected'),
+  cluster: dumped('dynamic_active_clusters', 'cluster.name', ''),
+  listener: ['/listeners', /^(.{1,256}?)::/gm],
+  route: dumped('dynamic_route_configs', 'route_config.name'),
+  extension: dumped('ecds_filters', 'ecds_filter.name'),
+  secret: dumped('dynamic_active_secrets', 'name'),
+} as const satisfies Readonly<Record<string, Query>>;
+
+/** What `findLostConfiguration` may read of the old proxy. */
+export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
+
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect({ old: read, fresh }: Proxies): Promise<string | undefined> {
-  const old: ReadAdmin = (path) => read(path).catch(() => '');
-  const rejection = await findRejection(fresh);
-  if (rejection !== undefined && (await findRejection(old)) === undefined) return rejection;
-  return await findLostModule({ old, fresh });
+  const old: ReadAdmin = (path, onLines) => read(path, onLines).catch(() => undefined);
+  return await firstOf(findLostConfiguration({ old, fresh }), findLostModule({ old, fresh }));
 }
 
-/** istiod does not send a rejected cluster again, so the next change of any Service makes the proxy ready without it. */
-export async function findRejection(read: ReadAdmin): Promise<string | undefined> {
-  if (!(await isCounted(read, /^(cluster_manager\.cds|listener_manager\.lds)\.update_rejected$/))) return undefined;
-  return 'the new Envoy rejected its configuration; its log says why';
+/** For a new proxy that is ready. */
+export async function findLostConfiguration(proxies: Proxies): Promise<string | undefined> {
+  return await firstOf(
+    findRejected(proxies, 'cluster', queries.rejectedClusters),
+    findRejected(proxies, 'listener', queries.rejectedListeners),
+    findUnloaded(proxies, 'route', /"route_config_name": "(.{1,256})",?$/gm),
+    findUnloaded(proxies, 'extension', nameField),
+    findWarmingSecret(proxies),
+  );
 }
 
-/** An agent that cannot download a module gives Envoy a filter that rejects or allows all requests. */
+/** A rejection of a type of which the old proxy has never rejected anything. It also shows before the new proxy is ready. */
+export async function findRejection({ old, fresh }: Proxies): Promise<string | undefined> {
+  for (const query of [queries.rejectedClusters, queries.rejectedListeners])
+    if ((await has(fresh, query)) && !(await has(old, query))) return rejected;
+  return undefined;
+}
+
+const rejected = 'the new Envoy rejected its configuration; its log says why';
+
+/**
+ * istiod does not send a rejected cluster again, so the next change of any Service makes the proxy ready without it.
+ * The old proxy's counter may be from a mistake that was corrected long ago, so then the names decide.
+ */
+async function findRejected(
+  proxies: Proxies,
+  kind: 'cluster' | 'listener',
+  counter: Query,
+): Promise<string | undefined> {
+  if (!(await has(proxies.fresh, counter))) return undefined;
+  if (!(await has(proxies.old, counter))) return rejected;
+  return describe(kind, await without(await namesOf(proxies.old, queries[kind]), proxies.fresh, queries[kind]));
+}
+
+/** Istio's statistics omit rejections of routes and extensions. Another revision may not need one, so a listener must name it. */
+async function findUnloaded(
+  { old, fresh }: Proxies,
+  kind: 'route' | 'extension',
+  use: RegExp,
+): Promise<string | undefined> {
+  const missing = await without(await namesOf(old, queries[kind]), fresh, queries[kind]);
+  const unused = await without(missing, fresh, ['/config_dump?resource=dynamic_listeners', use]);
+  // It may have arrived since the first request.
+  return describe(kind, await without(missing.difference(unused), fresh, queries[kind]));
+}
+
+/** A gateway also gets ready without the certificate of one of its hosts. */
+async function findWarmingSecret({ old, fresh }: Proxies): Promise<string | undefined> {
+  const warming = await namesOf(fresh, dumped('dynamic_warming_secrets', 'name'));
+  return describe('secret', warming.difference(await without(warming, old, queries.secret)));
+}
+
+/** An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. */
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
-  if (!(await isCounted(old, /^wasm\..*\.v8\.active$/))) return undefined;
+  if (!(await has(old, counted('wasm\\..{0,99}\\.v8\\.active')))) return undefined;
   const count = await countStandIns(fresh);
   if (count === 0 || count <= (await countStandIns(old))) return undefined;
   return 'the new proxy cannot download a Wasm module that the old one runs; its log says why';
 }
 
-async function isCounted(read: ReadAdmin, names: RegExp): Promise<boolean> {
-  const { values } = parseStats(await read(`/stats?usedonly&filter=${encodeURIComponent(names.source)}`));
-  return values.entries().some(([name, value]) => names.test(name) && value > 0);
+async function countStandIns(read: ReadAdmin): Promise<number> {
+  let count = 0;
+  await scan(read, [`/config_dump?resource=ecds_filters${others}`, /\.rbac\.v3\.(RBAC)"/g], () => count++);
+  return count;
 }
 
-/** Such a filter is an RBAC extension. Envoy builds its whole configuration for the answer, so only proxies with modules are asked. */
-async function countStandIns(read: ReadAdmin): Promise<number> {
-  return (await read('/config_dump?resource=ecds_filters')).match(/\.rbac\.v3\.RBAC"/g)?.length ?? 0;
+function describe(kind: string, [name]: ReadonlySet<string>): string | undefined {
+  return name && `the new Envoy lacks the ${kind} ${escapeControls(name)}, which the old one has; its log says why`;
+}
+
+async function firstOf(...checks: readonly Promise<string | undefined>[]): Promise<string | undefined> {
+  return (await Promise.all(checks)).find(Boolean);
+}
+
+const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
+
+/** The pod is not trusted. A name is copied, because a part of a string keeps the whole string in memory. */
+const maxNames = 20_000;
+
+async function namesOf(read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
+  const names = new Set<string>();
+  await scan(read, query, (name) => names.size < maxNames && names.add(structuredClone(name)));
+  return names;
+}
+
+/** The names that are not in the answer. Without names, it sends no request. */
+async function without(names: ReadonlySet<string>, read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
+  const left = new Set(names);
+  if (left.size > 0) await scan(read, query, (name) => left.delete(name));
+  return left;
+}
+
+async function scan(read: ReadAdmin, [path, names]: Query, onName: (name: string) => unknown): Promise<void> {
+  await read(path, (text) => {
+    for (const [, name = ''] of text.matchAll(names)) onName(name);
+  });
 }

@@ -89,10 +89,10 @@ export async function isReady({ net }: Host, slot: number): Promise<boolean> {
 }
 
 export function readAdmin({ net }: Host, slot: number): ReadAdmin {
-  return async (path) => {
+  return async (path, onLines) => {
     const at = { host: '127.0.0.1', port: portsOf(slot).admin, path };
-    const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 5000 });
+    const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 10_000, maxBytes: 64 * 2 ** 20 });
     if (response.kind !== 'answer') throw new Error(response.problem);
-    return response.status === 200 ? new TextDecoder().decode(response.body) : '';
+    if (response.status === 200) onLines(new TextDecoder().decode(response.body));
   };
 }

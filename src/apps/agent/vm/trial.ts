@@ -1,15 +1,16 @@
 // Tries the proxy of a version in a network namespace of its own, which no client reaches. `mxagent try` runs in it: it
 // starts the proxy, waits until that is ready, and ends. With it, the kernel ends all its processes.
+import { parseObject, textAt } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import { findRejection } from '../../shared/proxy-defects.ts';
+import { findLostConfiguration, findRejection, oldProxyPaths, type ReadAdmin } from '../../shared/proxy-defects.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
 import { describeExit } from './describe-exit.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
-import { isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
+import { findRunning, isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
 
 /** A slot that no other proxy uses. */
 const trialSlot = slots.length;
@@ -54,8 +55,7 @@ export class Trial {
   async #run(revision: string): Promise<string | undefined> {
     const { folders, self } = this.#options;
     const { host, log } = this.#context;
-    const rejections = await Promise.all(slots.map((slot) => readRejection(host, slot)));
-    host.files.write(rejectedFile(folders), String(rejections.some(Boolean)));
+    await recordOldProxy(host, folders);
     const endRelay = await serveControlPlane(host, this.#options, revision);
     const flags = ['--state-folder', folders.state, '--run-folder', folders.run];
     const { status, stdout, stderr } = await host.processes.run('/bin/sh', [
@@ -74,11 +74,20 @@ export class Trial {
   }
 }
 
-/** This file contains `true` if a running proxy has rejected configuration. A rejection then does not fail the trial, as in `findDefect`. */
-const rejectedFile = ({ run }: Folders): string => `${run}/has-rejected`;
+/** A trial cannot reach the proxy that serves, so it reads that proxy's answers from this file. */
+const answersFile = ({ run }: Folders): string => `${run}/old-proxy.json`;
 
-async function readRejection(host: Host, slot: number): Promise<string | undefined> {
-  return await findRejection(readAdmin(host, slot)).catch(() => undefined);
+async function recordOldProxy(host: Host, folders: Folders): Promise<void> {
+  const old = findRunning(host, folders).find(({ isDraining }) => isDraining !== true);
+  const [read, answers] = [old && readAdmin(host, old.slot), {}];
+  const record = (path: string) => read?.(path, (text) => Object.assign(answers, { [path]: text }));
+  await Promise.allSettled(oldProxyPaths.map(async (path) => await record(path)));
+  host.files.write(answersFile(folders), JSON.stringify(answers));
+}
+
+function replayOldProxy(host: Host, folders: Folders): ReadAdmin {
+  const answers = parseObject(host.files.read(answersFile(folders)) ?? '') ?? {};
+  return (path, onLines) => Promise.resolve(onLines(textAt(answers, path) ?? ''));
 }
 
 /** The folder is new, because root would follow links that the last trial has left in it. */
@@ -115,11 +124,11 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
 
 /** Returns why the proxy is not ready. The limit is for a daemon that was killed and does not start again. */
 async function waitUntilReady(host: Host, folders: Folders): Promise<string | undefined> {
-  const mayReject = host.files.read(rejectedFile(folders)) === 'true';
+  const proxies = { old: replayOldProxy(host, folders), fresh: readAdmin(host, trialSlot) };
   for (let waitedMs = 0; waitedMs < usualHostPolicy.startMs; waitedMs += pollMs) {
     const hasStarted = await isReady(host, trialSlot);
-    const rejection = mayReject ? undefined : await readRejection(host, trialSlot);
-    if (hasStarted || rejection !== undefined) return rejection;
+    const defect = await (hasStarted ? findLostConfiguration : findRejection)(proxies).catch(() => undefined);
+    if (hasStarted || defect !== undefined) return defect;
     await pause(host, pollMs);
   }
   return 'the time is over';

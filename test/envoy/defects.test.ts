@@ -1,0 +1,60 @@
+// The answers of a real Envoy show which part of its configuration it has rejected.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { findDefect, type ReadAdmin } from '../../src/apps/shared/proxy-defects.ts';
+import { encode } from '../../src/core/formats/wire/index.ts';
+import { cluster, endpoints, extension, listener, type Resource, resource, routes, types } from '../xds/resources.ts';
+import { type EnvoyVersion, envoyVersions } from './parts.ts';
+import { freePorts, timeLimit, until } from './scene.ts';
+import { newMesh, startPlane, startXdsScene } from './xds-scene.ts';
+
+const rbac = 'type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC';
+
+/** Each replaces a valid resource. */
+const invalid: Readonly<Record<string, Resource>> = {
+  'route 80': resource(types.routes, '80', encode([1, '80'], [2, encode([1, 'without domains'])])),
+  'extension my_filter': extension('my_filter', rbac, encode([1, encode([1, 7])])),
+};
+
+async function startEnvoy(t: TestContext, envoy: EnvoyVersion, ...replaced: readonly Resource[]) {
+  const mesh = await newMesh();
+  const [plane, [port = 0]] = await Promise.all([startPlane(t, mesh), freePorts(1)]);
+  const extensions = [{ name: 'my_filter', typeUrls: [rbac] }];
+  const inbound = listener('0.0.0.0_80', { port, routes: '80', direction: 'inbound', extensions });
+  plane.set(cluster('a|80'), endpoints('a|80', [1]), routes('80', 'a|80'), extension('my_filter', rbac, encode()));
+  plane.set(inbound, ...replaced);
+  const { ports } = await startXdsScene(t, { mesh, port: plane.port, version: envoy });
+  const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${ports.admin}${path}`);
+  await until('Envoy is ready', () =>
+    get('/ready').then(
+      ({ ok }) => ok,
+      () => false,
+    ),
+  );
+  const read: ReadAdmin = async (path, onLines) => onLines(await (await get(path)).text());
+  return { plane, read };
+}
+
+/** As if the Envoy had once rejected a cluster and a listener. */
+function withRejections(read: ReadAdmin): ReadAdmin {
+  const counters = 'cluster_manager.cds.update_rejected: 1\nlistener_manager.lds.update_rejected: 1\n';
+  return (path, onLines) => (path.startsWith('/stats') ? Promise.resolve(onLines(counters)) : read(path, onLines));
+}
+
+for (const envoy of [envoyVersions[0], envoyVersions.at(-1)].filter((each) => each !== undefined))
+  test(`Envoy ${envoy} shows which configuration it lacks`, timeLimit, async (t) => {
+    const { read: old } = await startEnvoy(t, envoy);
+    assert.equal(await findDefect({ old, fresh: old }), undefined);
+    for (const [name, replaced] of Object.entries(invalid)) {
+      const { read: fresh } = await startEnvoy(t, envoy, replaced);
+      assert.match((await findDefect({ old, fresh })) ?? '', new RegExp(`lacks the ${name},`));
+      assert.equal(await findDefect({ old: fresh, fresh }), undefined);
+    }
+    const { plane, read: fresh } = await startEnvoy(t, envoy);
+    const compare = async () => (await findDefect({ old: withRejections(old), fresh: withRejections(fresh) })) ?? '';
+    assert.equal(await compare(), '');
+    plane.remove(types.listener, '0.0.0.0_80');
+    await until('the listener is missed', async () => (await compare()).includes('lacks the listener 0.0.0.0_80,'));
+    plane.remove(types.cluster, 'a|80');
+    await until('the cluster is missed', async () => (await compare()).includes('lacks the cluster a|80,'));
+  });
