@@ -5,7 +5,8 @@ import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
 import { ProvenProxies } from './proven-proxies.ts';
-import { type Faults, SimulatedPod } from './testing/simulated-pod.ts';
+import type { Faults } from './testing/faults.ts';
+import { SimulatedPod } from './testing/simulated-pod.ts';
 
 const ownAdminPort = 15000;
 const bridgeAdminPort = 15200;
@@ -52,6 +53,8 @@ test('an application that fails after the restart has cut its connections stops 
 for (const [what, faults, connectionsMs, [least, most]] of [
   ['is not ready for a while', { isUnready: (nowMs) => nowMs > 20_000 && nowMs < 70_000 }, 600_000, [102, 120]],
   ['keeps changing its readiness', { isUnready: (nowMs) => nowMs > 20_000 && nowMs % 20_000 < 5000 }, 0, [600, 700]],
+  ['uses a pool of idle connections for 80 s', { pooledUntilMs: 80_000 }, 600_000, [113, 130]],
+  ['uses such a pool until it is cut', { pooledUntilMs: 900_000 }, 60_000, [103, 125]],
   ['has no connections to cut', {}, 10_000, [44, 60]],
 ] as const satisfies readonly (readonly [string, Faults, number, readonly number[]])[])
   test(`the move of a pod that ${what} takes ${least} to ${most} s with its trial`, async () => {

@@ -1,4 +1,5 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
+import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
 
 /** Passes the body of a path on Envoy's admin port in whole lines; nothing for 404. Rejects if Envoy does not answer. */
@@ -119,12 +120,12 @@ async function firstOf(...checks: readonly Promise<string | undefined>[]): Promi
 
 const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
 
-/** The pod is not trusted. A name is copied, because a part of a string keeps the whole string in memory. */
+/** The pod is not trusted. */
 const maxNames = 20_000;
 
 async function namesOf(read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
   const names = new Set<string>();
-  await scan(read, query, (name) => names.size < maxNames && names.add(structuredClone(name)));
+  await scan(read, query, (name) => names.size < maxNames && names.add(detachText(name)));
   return names;
 }
 

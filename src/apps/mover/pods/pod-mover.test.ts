@@ -5,7 +5,8 @@ import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { revisionKey } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
-import { type Faults, SimulatedPod } from '../testing/simulated-pod.ts';
+import type { Faults } from '../testing/faults.ts';
+import { SimulatedPod } from '../testing/simulated-pod.ts';
 import { PodMover } from './pod-mover.ts';
 
 /** Stops an upgrade from `old` to `new` while it waits for a connection of the closed old proxy. */

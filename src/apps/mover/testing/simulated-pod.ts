@@ -16,33 +16,13 @@ import type { MoveContext, PodMove } from '../move-context.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
+import type { Faults } from './faults.ts';
 import { merged } from './merged.ts';
 
 interface Envoy {
   isOpen: boolean;
   readonly address: string;
   readonly startedMs: number;
-}
-
-export interface Faults {
-  /** When the bridge ends by itself. */
-  readonly bridgeDiesAtMs?: number;
-  /** Connections of the application that do not end. */
-  readonly active?: number;
-  /** Whether the network to a port of the pod fails. */
-  readonly isCut?: (port: number, nowMs: number) => boolean;
-  /** The control plane that the bridge reports. */
-  readonly bridgeAddress?: string;
-  /** The Envoy of the new control plane rejects its clusters. */
-  readonly isRejected?: boolean;
-  /** The pod's own proxy does not get ready after a restart. */
-  readonly isOwnBroken?: boolean;
-  /** The other pods of the namespace. With them, a Service selects the pod. */
-  readonly others?: readonly Pod[];
-  /** The application has a readiness probe with Kubernetes' defaults. */
-  readonly hasProbe?: boolean;
-  /** Whether the application fails its readiness probe. `image` is that of the pod's own proxy. */
-  readonly isUnready?: (nowMs: number, image: string | undefined) => boolean;
 }
 
 const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' } } };
@@ -181,7 +161,9 @@ export class SimulatedPod {
   #envoyAnswer({ address, startedMs, isOpen }: Envoy, path: string): string {
     if (path === '/server_info')
       return JSON.stringify({ node: { metadata: { PROXY_CONFIG: { discoveryAddress: address } } } });
-    if (path.startsWith('/clusters')) return `inbound|80||::10.0.0.1:80::rq_active::${this.#faults.active ?? 0}\n`;
+    const { active = 0, pooledUntilMs = 0 } = this.#faults;
+    const [host, total] = ['inbound|80||::10.0.0.1:80', Math.floor(Math.min(this.#nowMs, pooledUntilMs) / 10_000)];
+    if (path.startsWith('/clusters')) return `${host}::rq_active::${active}\n${host}::rq_total::${total}\n`;
     if (!path.startsWith('/stats') || this.#nowMs - startedMs < bootMs) return '';
     const clusters = this.#faults.isRejected === true && address === 'istiod-new:15012' ? 'rejected' : 'success';
     const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.state: 0\n`;

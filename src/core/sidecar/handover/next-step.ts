@@ -8,7 +8,7 @@
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
-import { awaitTrial } from './trial.ts';
+import { awaitSecondTrial, awaitTrial } from './trial.ts';
 
 export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges, failure } = facts;
@@ -18,7 +18,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const isProven = isRetiring || bridges.length === 0 || own.readyMs >= clock.policy.settleMs;
     if (!isProven) return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
-    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitTrial('cut', clock) ?? { kind: 'done' };
+    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
@@ -62,7 +62,7 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   const others = bridges.filter((each) => each !== bridge);
   const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
   const retiring = waiting ?? retire(own, clock) ?? retireAll(others, clock);
-  return retiring ?? awaitTrial('trial', clock) ?? { kind: 'restart' };
+  return retiring ?? awaitTrial(own, clock) ?? { kind: 'restart' };
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */

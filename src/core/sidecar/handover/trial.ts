@@ -1,12 +1,26 @@
 // The trial: the time in which an application has to stay ready with the new proxy.
-import type { HandoverFacts } from './facts.ts';
+import type { HandoverFacts, ProxyFacts } from './facts.ts';
 import { type Clock, isWithin, type Step, stepKey } from './step.ts';
 
-/** See `trialMarks` for when a trial begins. */
-export function awaitTrial(mark: 'trial' | 'cut', clock: Clock): Step | undefined {
-  const { trialMs } = clock.policy;
-  if ((mark === 'cut' && !clock.began.has(mark)) || !isWithin(mark, trialMs, clock)) return undefined;
-  return { kind: 'wait', until: `the application has stayed ready for ${trialMs / 1000} s`, isLong: true };
+/**
+ * The trial before the restart; see `trialMarks` for when it begins. Each idle connection of a pool brings one more request to the old proxy,
+ * and a probe that passes because of it proves nothing.
+ */
+export function awaitTrial(own: ProxyFacts, clock: Clock): Step | undefined {
+  const { trialMs, connectionsMs } = clock.policy;
+  const isPooled = wasUsed(own, trialMs) && isWithin(`close ${own.name}`, connectionsMs, clock);
+  return isPooled || isWithin('trial', trialMs, clock) ? waiting(clock) : undefined;
+}
+
+/** The trial after a restart that has cut connections. */
+export function awaitSecondTrial(clock: Clock): Step | undefined {
+  return clock.began.has('cut') && isWithin('cut', clock.policy.trialMs, clock) ? waiting(clock) : undefined;
+}
+
+const wasUsed = ({ isOpen, quietMs }: ProxyFacts, withinMs: number): boolean => !isOpen && quietMs < withinMs;
+
+function waiting({ policy }: Clock): Step {
+  return { kind: 'wait', until: `the application has stayed ready for ${policy.trialMs / 1000} s`, isLong: true };
 }
 
 /** A pod whose readiness keeps changing does not prolong its trial for more than this. */
@@ -18,8 +32,8 @@ const flappingMs = 600_000;
  */
 export function trialMarks({ own, readiness }: HandoverFacts, step: Step, clock: Clock): readonly string[] {
   const isClosedWithin = (ms: number): boolean => isWithin(`close ${own.name}`, ms, clock);
-  const { connectionsMs } = clock.policy;
-  if (step.kind === 'restart') return own.active > 0 ? ['cut'] : [];
+  const { connectionsMs, trialMs } = clock.policy;
+  if (step.kind === 'restart') return own.active > 0 || wasUsed(own, trialMs) ? ['cut'] : [];
   const usesOld = stepKey(step) === `close ${own.name}` || (own.active > 0 && isClosedWithin(connectionsMs));
   return usesOld || (readiness === 'missing' && isClosedWithin(connectionsMs + flappingMs)) ? ['trial'] : [];
 }

@@ -1,0 +1,25 @@
+// What goes wrong in a simulated pod.
+import type { Pod } from '../../../core/sidecar/handover/index.ts';
+
+export interface Faults {
+  /** When the bridge ends by itself. */
+  readonly bridgeDiesAtMs?: number;
+  /** Connections of the application that do not end. */
+  readonly active?: number;
+  /** The application has idle connections, and uses one of them every 10 s until this time. */
+  readonly pooledUntilMs?: number;
+  /** Whether the network to a port of the pod fails. */
+  readonly isCut?: (port: number, nowMs: number) => boolean;
+  /** The control plane that the bridge reports. */
+  readonly bridgeAddress?: string;
+  /** The Envoy of the new control plane rejects its clusters. */
+  readonly isRejected?: boolean;
+  /** The pod's own proxy does not get ready after a restart. */
+  readonly isOwnBroken?: boolean;
+  /** The other pods of the namespace. With them, a Service selects the pod. */
+  readonly others?: readonly Pod[];
+  /** The application has a readiness probe with Kubernetes' defaults. */
+  readonly hasProbe?: boolean;
+  /** Whether the application fails its readiness probe. `image` is that of the pod's own proxy. */
+  readonly isUnready?: (nowMs: number, image: string | undefined) => boolean;
+}
