@@ -156,6 +156,23 @@ for (const [what, ports, expected] of [
     if (outcome.kind === 'failed') assert.match(outcome.because, /Wasm module/);
   });
 
+test('the bridge stays if the restarted proxy cannot download a Wasm module, and the next call finishes', async () => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  let hasRestarted = false;
+  const podHttp: PodHttp = async (request) => {
+    if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
+    const isLacking = request.path.includes('ecds') && request.port === ownAdminPort && hasRestarted;
+    return isLacking ? { status: 200, body: '.rbac.v3.RBAC"' } : await context.podHttp(request);
+  };
+  const outcome = await movePod({ ...context, podHttp }, pod.move, ({ kind }) => {
+    hasRestarted ||= kind === 'restart';
+  });
+  assert.match(JSON.stringify(outcome), /stopped.*Wasm module/);
+  assert.deepEqual(pod.open, [bridgeAdminPort]);
+  assert.deepEqual([(await movePod(pod.context(), pod.move, () => {})).kind, pod.open], ['done', [ownAdminPort]]);
+});
+
 test('a bridge that gets ready after it has rejected a cluster does not replace the old proxy', async () => {
   const pod = new SimulatedPod();
   const context = pod.context();

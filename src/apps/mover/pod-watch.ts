@@ -6,7 +6,7 @@ import {
   type Pod,
   passingFailure,
 } from '../../core/sidecar/handover/index.ts';
-import { BridgeDefects } from './bridge-defects.ts';
+import { DefectCheck } from './defect-check.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 import { Observer, type PodPorts } from './observe.ts';
 import { Readiness } from './readiness.ts';
@@ -20,14 +20,14 @@ interface Call {
 export class PodWatch {
   readonly #observer: Observer;
   readonly #readiness: Readiness;
-  readonly #defects: BridgeDefects;
+  readonly #defects: DefectCheck;
   /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
 
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
-    this.#defects = new BridgeDefects(ports);
+    this.#defects = new DefectCheck(ports);
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {
@@ -35,7 +35,11 @@ export class PodWatch {
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
     const bridges = await Promise.all(effective.map((each) => this.#defects.check(each, own)));
-    const seen = { own, bridges, readiness: this.#readiness.observe(pod, own) };
+    const seen = {
+      own: await this.#defects.checkOwn(own, bridges),
+      bridges,
+      readiness: this.#readiness.observe(pod, own),
+    };
     this.#failed ??= passingFailure(seen);
     return { ...seen, failure: this.#failed ?? unexpectedEnd(pod, call) };
   }

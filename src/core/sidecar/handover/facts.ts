@@ -11,7 +11,7 @@ export interface ProxyFacts {
   readonly isServing?: boolean;
   /** Whether Envoy has started without the configuration that it has rejected. */
   readonly hasRejected?: boolean;
-  /** Why it must not replace the pod's own proxy although it got ready. It then counts as having rejected its configuration. */
+  /** Why it must not replace the other proxy although it got ready. A bridge then counts as having rejected its configuration. */
   readonly defect?: string;
   /** How long it has been ready. */
   readonly readyMs: number;

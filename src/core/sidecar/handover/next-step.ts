@@ -13,6 +13,8 @@ import { awaitSecondTrial, awaitTrial } from './trial.ts';
 export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges, failure } = facts;
   if (clock.began.has('recover')) return recovered(facts, clock);
+  if (own.defect !== undefined && bridges.some(({ isOpen, isReady }) => isOpen && isReady))
+    return keepBridge(own, clock);
   // A bridge that closes shows that the new proxy was ready. It must not restart because its readiness changes for a moment.
   const isRetiring = bridges.some(({ name }) => ['drain', 'close'].some((step) => clock.began.has(`${step} ${name}`)));
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
@@ -28,6 +30,14 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (!bridge.isReady) return awaitBridge(facts, bridge, clock);
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
   return handOver(facts, bridge, clock);
+}
+
+/** The restarted proxy is closed again, so that the pod is as before the restart, and a later call can repeat that. */
+function keepBridge({ name, defect }: ProxyFacts, { began }: Clock): Step {
+  const isDone = (kind: string): boolean => (began.get(`${kind} ${name}`) ?? -1) > (began.get('restart') ?? -1);
+  const kind = (['close', 'drain'] as const).find((each) => !isDone(each));
+  if (kind !== undefined) return { kind, proxy: name };
+  return { kind: 'stopped', because: `a second proxy serves the pod, because after the restart ${defect}` };
 }
 
 const notReady =

@@ -1,0 +1,43 @@
+// Checks once for each new proxy of a pod that it can replace the one that serves.
+import { type ProxyFacts } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
+import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
+import { adminPortOf, type PodPorts } from './observe.ts';
+
+export class DefectCheck {
+  readonly #ports: PodPorts;
+  readonly #found = new Map<string, string | undefined>();
+
+  constructor(ports: PodPorts) {
+    this.#ports = ports;
+  }
+
+  /** Checks only while the pod's old proxy serves. After that, the pod could leave the bridge only by a restart. */
+  async check(bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
+    const defect = await this.#find(bridge, own.isNew ? undefined : own);
+    return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
+  }
+
+  /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. */
+  async checkOwn(own: ProxyFacts, bridges: readonly ProxyFacts[]): Promise<ProxyFacts> {
+    const defect = await this.#find(own, bridges.find(serves));
+    return defect === undefined ? own : { ...own, defect };
+  }
+
+  async #find(fresh: ProxyFacts, old: ProxyFacts | undefined): Promise<string | undefined> {
+    const { name } = fresh;
+    if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name))
+      this.#found.set(name, await findDefect({ old: this.#admin(old.name), fresh: this.#admin(name) }));
+    return this.#found.get(name);
+  }
+
+  /** An Envoy without extensions answers with 404. */
+  #admin(container: string): ReadAdmin {
+    return (path, onLines) =>
+      this.#ports('GET', adminPortOf(container), path, onLines).then(onLines, (error: unknown) => {
+        if (!(error instanceof TransientError && error.httpStatus === 404)) throw error;
+      });
+  }
+}
+
+const serves = ({ isOpen, isReady }: ProxyFacts): boolean => isOpen && isReady;
