@@ -41,16 +41,16 @@ export MINIMUM_DRAIN_DURATION="${PROXY_DRAIN:-10s}" FAIRWAY_DRAIN_DEADLINE="${PR
 # Empty variables also override `proxyMetadata` in the mesh configuration.
 [ "${PROXY_TRIAL:-false}" = false ] || export ISTIO_META_AUTO_REGISTER_GROUP= ISTIO_META_WORKLOAD_ENTRY=
 
-# With TPROXY, Envoy opens transparent sockets.
-capabilities=
-[ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || capabilities='--inh-caps +net_admin --ambient-caps +net_admin'
+# With TPROXY, Envoy runs as root, as in Istio's package. The rules would send the proxy's user back to Envoy when it connects to the application.
+runner=$user
+[ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || runner=root
 
 # Envoy opens /dev/stdout for access logs. It cannot open the journal's socket, or a pipe of root, so it gets a pipe of its own.
 mkfifo -m 600 output
 { cat || exec cat > /dev/null; } < output &
 exec > output 2>&1
 
-chown -R "$user:" .
+chown -R "$runner:" .
 # The flags are split at spaces, but are not patterns of files.
 set -f
-exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups $capabilities "$version/agent" proxy sidecar ${ISTIO_AGENT_FLAGS:-}
+exec setpriv --reuid "$runner" --regid "$(id -g "$user")" --init-groups "$version/agent" proxy sidecar ${ISTIO_AGENT_FLAGS:-}

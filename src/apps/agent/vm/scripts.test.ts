@@ -29,7 +29,7 @@ const rows: readonly (readonly [script: string, env: Readonly<Record<string, str
   ['start.sh', { ISTIO_NAMESPACE: 'shop' }, /^POD_NAMESPACE=shop$/m],
   ['start.sh', { ISTIO_SERVICE: 'vm.shop' }, /serviceCluster: 'vm\.shop'/],
   ['start.sh', { ISTIO_AGENT_FLAGS: '--proxyLogLevel debug' }, /proxy sidecar --proxyLogLevel debug$/m],
-  ['start.sh', { ISTIO_INBOUND_INTERCEPTION_MODE: 'TPROXY' }, /--ambient-caps \+net_admin/],
+  ['start.sh', { ISTIO_INBOUND_INTERCEPTION_MODE: 'TPROXY', ENVOY_USER: 'daemon' }, /--reuid root --regid [1-9]/],
   ['start.sh', { CA_ADDR: 'istiod-1-25-2.istio-system.svc:15012' }, /^CA_ADDR=mesh\.test/m],
   ['start.sh', { CA_ROOT_CA: '/old.pem' }, /^CA_ROOT_CA=.*\/root-cert\.pem$/m],
   ['start.sh', { CA_ADDR: 'ca.test:443' }, /^CA_ADDR=ca\.test:443$/m],
