@@ -114,7 +114,7 @@ test('the Debian package installs the program of its unit, keeps changed setting
   const inRoot = [`--root=${root}`, '--log=/dev/null', '--force-depends,script-chrootless'];
   const install = [...inRoot, '--install', join(release, 'mxagent-amd64.deb')];
   run('dpkg', install);
-  const [, program = ''] = /^ExecStart=(\S+)/m.exec(read(root, 'usr/lib/systemd/system/mxagent.service')) ?? [];
+  const [, program = ''] = /exec (\S+) run/.exec(read(root, 'usr/lib/systemd/system/mxagent.service')) ?? [];
   assert.match(run(join(root, program), ['--help']), /^Usage: mxagent/);
   writeFileSync(join(root, 'etc/mxagent/mxagent.env'), 'MXAGENT_TAG_SOURCE=gce\n');
   run('dpkg', install);

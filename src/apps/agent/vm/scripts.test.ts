@@ -46,6 +46,18 @@ for (const [script, given, output] of rows)
     assert.match(`${stderr}${stdout}`, output);
   });
 
+test("mxagent's unit reads Istio's settings as a shell does", () => {
+  const unit = readFileSync('deploy/vm/mxagent.service', 'utf8').replaceAll('\\\n', ' ');
+  const [, command = ''] = /^ExecStart=(.*)$/m.exec(unit) ?? [];
+  const local = command
+    .replace(/\/var\/lib\/istio\/envoy|\/etc\/mxagent/g, folder)
+    .replace('/usr/bin/mxagent run', 'env');
+  writeFileSync(join(folder, 'sidecar.env'), 'A=1 # a comment\nB=1\n');
+  writeFileSync(join(folder, 'cluster.env'), 'export B="$A,22"\n');
+  const { stdout } = spawnSync('/bin/sh', ['-c', local], { env: {}, encoding: 'utf8' });
+  assert.deepEqual(stdout.match(/^[AB]=.*/gm)?.sort(), ['A=1', 'B=1,22']);
+});
+
 test('a proxy starts in an empty folder, and a link of the last one is not followed', () => {
   const [run, other] = [join(folder, 'run'), join(folder, 'other')];
   mkdirSync(join(run, '0'), { recursive: true });

@@ -82,7 +82,8 @@ async function requireRoot(store: Store, { signed: { version } }: Metadata<Root>
   throw new UsageError(`${store.name} has no ${metadataFolder}/${version}.root.json`, { hint: restoreHint });
 }
 
-const restoreHint = 'it is damaged or was changed by others: restore the folder `metadata` from a backup';
+const restoreHint =
+  'check that --keys belongs to this --store. If so, the store is damaged or was changed by others: restore the folder `metadata` from a backup';
 
 /** Each root is signed by the keys of the one before it. */
 async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Metadata<Root>> {

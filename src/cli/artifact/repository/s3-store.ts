@@ -1,6 +1,7 @@
 // A store in an S3 bucket: s3://BUCKET/FOLDER. Region, credentials and endpoint come from the environment, as for AWS's own command.
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { unescape } from 'node:querystring';
 import { GetObjectCommand, PutObjectCommand, S3Client, S3ServiceException } from '@aws-sdk/client-s3';
 import type { Part } from '../../../adapters/artifacts/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
@@ -18,9 +19,15 @@ interface Bucket {
 export function s3Store(address: URL, env: Io['env']): Store {
   // Servers that are compatible with S3 have neither a host name per bucket nor all checksums.
   const forcePathStyle = (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']) !== undefined;
-  const client = new S3Client({ forcePathStyle, requestChecksumCalculation: 'WHEN_REQUIRED' });
+  // The SDK knows only the first variable.
+  const region = env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION'];
+  const client = new S3Client({
+    ...(region && { region }),
+    forcePathStyle,
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+  });
   const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
-  const folder = address.pathname.replace(/^\/+|\/+$/g, '');
+  const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');
   const at = (path: string) => ({ Bucket: address.host, Key: folder === '' ? path : `${folder}/${path}` });
   const bucket: Bucket = { client, name, at };
   return {
