@@ -25,7 +25,7 @@ function machine({ isFull = false, isOnly = true, status = 200, interceptCode = 
     disk.isFull && path === stateFile ? `${path}: no space left on device` : fake.files.write(path, content);
   const spawn: typeof fake.processes.spawn = (program) => ({
     ...fake.processes.spawn(program),
-    ...(program.path.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: interceptCode }) }),
+    ...(program.args[2]?.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: interceptCode }) }),
   });
   const processes = { ...fake.processes, spawn, claim: () => Promise.resolve(isOnly) };
   const host = { ...fake, files: { ...fake.files, write }, processes };
@@ -200,5 +200,5 @@ test('interception rules that fail after a boot are tried again', async () => {
 });
 
 function intercepts({ spawned }: ReturnType<typeof fakeHost>): readonly string[] {
-  return spawned.map(({ path }) => path).filter((path) => path.endsWith('intercept.sh'));
+  return spawned.map(({ args }) => args[2] ?? '').filter((path) => path.endsWith('intercept.sh'));
 }

@@ -87,7 +87,7 @@ export class Daemon {
     if (this.#hasRules || revision === undefined) return;
     const slot = this.#proxies.slotOf(revision);
     if (slot !== undefined && (await isReady(host, slot))) return; // the effect `intercept` follows
-    const because = await replaceRules(host, this.#options.folders, { revision, slot: slot ?? 0 });
+    const because = await replaceRules(host, this.#options.folders, { revision, slot: slot ?? 0, isReady: false });
     this.#hasRules = because === undefined;
     if (because === undefined) return;
     log('error', 'cannot add the interception rules', { problem: because });
@@ -189,7 +189,7 @@ export class Daemon {
     this.#enqueue('rules', async () => {
       await this.#queues.effects; // the last change of rules may have begun a drain
       if (slot === undefined || !isCurrent()) return;
-      const because = await replaceRules(this.#context.host, this.#options.folders, { revision, slot });
+      const because = await replaceRules(this.#context.host, this.#options.folders, { revision, slot, isReady: true });
       if (because === undefined) this.#hasRules = true;
       else await pause(this.#context.host, interceptAgainMs);
       if (!isCurrent()) return;

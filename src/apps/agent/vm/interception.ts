@@ -2,21 +2,28 @@
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { describeExit } from './describe-exit.ts';
-import { type Folders, versionPath } from './layout.ts';
+import { type Folders, slotPath, versionPath } from './layout.ts';
 import { proxyEnvironment, type Running } from './running.ts';
 
 /** iptables waits up to 30 s for its lock. */
 const longestMs = 60_000;
 
-/** Returns why the rules were not replaced. */
+/**
+ * A daemon that has restarted can have other settings than its running proxy. Rules for these, such as DNS capture, would send traffic to
+ * ports on which that proxy does not listen. Older daemons have not recorded the environment.
+ */
+const withEnvironment = `[ -s "$1" ] || exec "$0"; exec env -i /bin/sh -c '. "$1"; exec "$0"' "$0" "$1"`;
+
+/** Returns why the rules were not replaced. If the proxy is ready, they follow its settings. */
 export function replaceRules(
   { clock, processes }: Host,
   folders: Folders,
-  { revision, slot }: Pick<Running, 'revision' | 'slot'>,
+  { revision, slot, isReady }: Pick<Running, 'revision' | 'slot'> & { readonly isReady: boolean },
 ): Promise<string | undefined> {
   const path = `${versionPath(folders, revision)}/${artifactFiles.intercept}`;
   const env = proxyEnvironment(folders, revision, slot);
-  const { pid, ended } = processes.spawn({ path, args: [], env, user: undefined });
+  const args = ['-c', withEnvironment, path, isReady ? `${slotPath(folders, slot)}.env` : ''];
+  const { pid, ended } = processes.spawn({ path: '/bin/sh', args, env, user: undefined });
   return new Promise((resolve) => {
     const cancel = clock.after(longestMs, () => {
       // The whole process group, so that no iptables changes the rules later.

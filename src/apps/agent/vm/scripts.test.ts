@@ -6,6 +6,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fakeHost } from '../testing/fake-host.ts';
+import { replaceRules } from './interception.ts';
 import { findRunning, startProxy } from './running.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-scripts-'));
@@ -71,6 +72,25 @@ test('a proxy starts in an empty folder, and a link of the last one is not follo
   startProxy({ ...fake, processes: { ...fake.processes, spawn } }, { state: folder, run }, 'a', 0);
   assert.deepEqual([readFileSync(other, 'utf8'), readdirSync(join(run, '0'))], ['kept', []]);
   assert.match(readFileSync(join(run, '0.json'), 'utf8'), /"revision":"a"/);
+});
+
+test('the rules follow the settings of the running proxy, not those of a later daemon', () => {
+  const folders = { state: folder, run: join(folder, 'run-2') };
+  mkdirSync(join(folder, 'versions/a'), { recursive: true });
+  writeFileSync(join(folder, 'versions/a/intercept.sh'), '#!/bin/sh\necho "$OLD,$NEW"', { mode: 0o755 });
+  const [fake, outputs] = [fakeHost({}), [] as string[]];
+  const daemonWith = (settings: object): typeof fake => {
+    const spawn: typeof fake.processes.spawn = (program) => {
+      const env = { ...process.env, ...settings, ...program.env };
+      outputs.push(spawnSync(program.path, program.args, { env, encoding: 'utf8' }).stdout);
+      return fake.processes.spawn(program);
+    };
+    return { ...fake, processes: { ...fake.processes, spawn } };
+  };
+  startProxy(daemonWith({ OLD: "a 'b'" }), folders, 'a', 0);
+  for (const isReady of [true, false])
+    void replaceRules(daemonWith({ NEW: 'c' }), folders, { revision: 'a', slot: 0, isReady });
+  assert.deepEqual(outputs.slice(1), ["a 'b',\n", ',c\n']);
 });
 
 test('a daemon finds proxies by the files that every version writes, and not by those that a proxy can write', () => {
