@@ -13,6 +13,14 @@
 {{- fail (printf "the cluster %s of fairway.yml has its own rules: name this cluster with --set cluster=NAME" $name) }}
 {{- end }}
 {{- end }}
+{{- with (fromYaml .Values.fairway).clusters }}
+{{- if and $.Values.cluster (not (hasKey . $.Values.cluster)) }}
+{{- fail (printf "fairway.yml has no cluster %s, only %s. Names such as no or on need quotes there" $.Values.cluster (keys . | sortAlpha | join ", ")) }}
+{{- end }}
+{{- end }}
+{{- if and .Values.mover.enabled .Values.mover.machines (not .Values.cluster) }}
+{{- fail "mover.machines needs the name in the machines' tag mesh-cluster: add --set cluster=NAME" }}
+{{- end }}
 {{- if and .Values.defaultRevision (not (has .Values.defaultRevision .Values.inject)) }}
 {{- fail (printf "defaultRevision %s is not in inject: add it there" .Values.defaultRevision) }}
 {{- end }}

@@ -151,7 +151,7 @@ function countsOf(states: ReadonlyMap<string, States>): ReadonlyMap<string, numb
 function warningsOf(path: string, { mixed, revision, withoutSidecar }: NamespaceState): readonly Problem[] {
   const problems: Problem[] = [];
   if (mixed !== undefined) {
-    const message = `the namespace has ${mixed}; rollouts.yml gives it ${revision}, so the others move with their next deploy`;
+    const message = `the namespace has ${mixed}; rollouts.yml gives it ${revision}, so the others move with their next deploy, or when a mover runs`;
     const hint = 'to keep the other revision, change its line in rollouts.yml';
     problems.push({ code: 'namespace-mixed', severity: 'warning', path, message, hint });
   }
