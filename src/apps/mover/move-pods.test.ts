@@ -61,11 +61,15 @@ const returned: Pod = {
   spec: { containers: [], ephemeralContainers: [{ name: 'fairway-proxy-1' }] },
 };
 
+const unfinished = replica('other', 'web', { ...destination, call: 'x' });
+const moving: Pod = { ...unfinished, spec: returned.spec };
+
 for (const [what, other, isRescue, expected] of [
   ['a replica that has returned to its first revision', returned, false, 'skipped'],
   ['a moved replica', replica('other', 'web', destination), false, 'skipped'],
   ['a moved replica, on the way back', replica('other', 'web', destination), true, 'gone'],
-  ['a replica that still moves', replica('other', 'web', { ...destination, call: 'x' }), false, 'gone'],
+  ['a replica that still moves', moving, false, 'gone'],
+  ['a replica whose move has stopped after its bridge', unfinished, false, 'skipped'],
   ['a replica that has not moved', replica('other', 'web'), false, 'gone'],
   ['a moved pod of another workload', replica('other', 'db', destination), false, 'gone'],
 ] as const)

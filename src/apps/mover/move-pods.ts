@@ -13,11 +13,8 @@ export interface PodToMove {
   readonly move: PodMove;
 }
 
-export type PodResult =
-  | Outcome
-  | { readonly kind: 'skipped'; readonly because: string }
-  /** The cluster refused a request or did not answer, or Fairway has a bug. A later call continues. */
-  | { readonly kind: 'stopped'; readonly because: string };
+/** It is also `stopped` if the cluster refused a request or did not answer, or if Fairway has a bug. A later call continues. */
+export type PodResult = Outcome | { readonly kind: 'skipped'; readonly because: string };
 
 export interface MovePodsOptions {
   /** The most pods that move at the same time. */

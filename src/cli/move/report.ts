@@ -186,7 +186,7 @@ function resultText(result: PodResult, { from, to }: Route, seconds: number): st
     case 'failed':
       return `still uses ${from}: ${result.because}`;
     case 'stopped':
-      return `has not finished its move to ${to}; run the command again: ${result.because}`;
+      return `has not finished its move to ${to}${result.isFinal ? '' : '; run the command again'}: ${result.because}`;
     case 'gone':
       return 'was deleted during its move';
     case 'taken-over':

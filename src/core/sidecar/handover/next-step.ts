@@ -59,6 +59,7 @@ function awaitPod(facts: HandoverFacts, clock: Clock): Step | undefined {
   return {
     kind: 'stopped',
     because: 'the pod is not ready with its new proxy; `fairway move --back` restores its original proxy',
+    isFinal: true,
   };
 }
 
@@ -100,6 +101,7 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
   return {
     kind: 'stopped',
     because: `${because}${own.problem ? ` (${own.problem})` : ''}. If that lasts, replace the pod`,
+    isFinal: true,
   };
 }
 

@@ -1,7 +1,7 @@
 // A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
 import { controllerKey, injectedRevision } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
-import { bridgePrefix, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
+import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { recordOf } from './record.ts';
 
 /** Limits how long a pod with slow probes occupies a place of the mover. */
@@ -47,10 +47,14 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   );
 }
 
-/** A pod that has returned to its first revision has no record, but it still lists its bridges. */
+/**
+ * A pod with a bridge may only be unready because its proxy restarts. One that stays unready keeps the `call` of its move.
+ * A pod that has returned to its first revision has no record, but it still lists its bridges.
+ */
 function hasMovedTo(pod: Pod, revision: string): boolean {
   const record = recordOf(pod);
-  if (record !== undefined) return record.revision === revision && record.call === undefined;
+  if (record !== undefined)
+    return record.revision === revision && (record.call === undefined || !hasRunningBridge(pod));
   const hadBridge = pod.spec.ephemeralContainers?.some(({ name }) => name.startsWith(bridgePrefix)) === true;
   return hadBridge && injectedRevision(pod.metadata) === revision;
 }
