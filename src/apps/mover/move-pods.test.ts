@@ -62,7 +62,8 @@ const returned: Pod = {
 };
 
 const unfinished = replica('other', 'web', { ...destination, call: 'x' });
-const moving: Pod = { ...unfinished, spec: returned.spec };
+const running = { name: 'fairway-proxy-1', state: { running: {} } };
+const moving: Pod = { ...unfinished, spec: returned.spec, status: { ephemeralContainerStatuses: [running] } };
 
 for (const [what, other, isRescue, expected] of [
   ['a replica that has returned to its first revision', returned, false, 'skipped'],

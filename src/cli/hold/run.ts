@@ -11,16 +11,17 @@ import {
   untilText,
 } from '../../core/rollout/hold/index.ts';
 import { dayMs } from '../../core/std/duration.ts';
-import { UsageError } from '../../core/std/errors.ts';
+import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { revisionNameProblem } from '../../core/std/revision-name.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
+import type { Cluster } from '../../ports/cluster.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
-import { printData, table, writeLine } from '../shared/print.ts';
+import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
+import { readLostByHold } from './lost-by-hold.ts';
 import { deleteHold, placeHold } from './place-hold.ts';
 
 export interface HoldFlags extends ClusterAccess {
@@ -51,11 +52,18 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
       writeLine(io.stderr, `warning: ${warning}`);
       io.exitCode = 1;
     }
+    writeProblems(await readLostByHold(cluster, hold).catch(unchecked), io);
     writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');
     const move = withAccess(`fairway move -n ${namespace}`, flags);
     writeLine(io.stdout, `Otherwise run \`${move}\`${warning === undefined ? ', or restart them' : ''}.`);
     writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
+}
+
+/** The hold is stored, so an error here must not look like its failure. */
+function unchecked(error: unknown): readonly Problem[] {
+  const message = `cannot check which objects lose the pods: ${error instanceof Error ? error.message : String(error)}`;
+  return [{ code: 'config-loses-pods', severity: 'warning', message }];
 }
 
 function durationOf({ for: text }: SetFlags): number {
@@ -115,7 +123,7 @@ export async function runRelease(flags: HoldFlags, io: Io): Promise<void> {
 async function inNamespace(
   flags: HoldFlags,
   io: Io,
-  use: (cluster: ApiServer, namespace: string) => Promise<void>,
+  use: (cluster: Cluster, namespace: string) => Promise<void>,
 ): Promise<void> {
   const connection = await connectCluster(flags, io);
   try {

@@ -4,11 +4,15 @@ import {
   type AdoptionFacts,
   adopt,
   type DryRun,
+  needsConfiguration,
   needsDryRun,
+  type PodTemplate,
 } from '../../core/admission/adoption/index.ts';
 import { injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
+import { dataplaneModeKey, isConfiguration } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunPod } from './dry-run-pod.ts';
+import { readSelecting } from './selecting-objects.ts';
 
 /** A dry run can take two seconds while Krispr is down. */
 const atOnce = 16;
@@ -19,7 +23,9 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
   const dryRuns = new Map<string, DryRun>();
   const tryIn = async ({ namespace }: Adoption) => dryRuns.set(namespace, await dryRunPod(cluster, namespace, {}));
   for (let i = 0; i < open.length; i += atOnce) await Promise.all(open.slice(i, i + atOnce).map(tryIn));
-  return adopt({ ...facts, dryRuns });
+  const tried = adopt({ ...facts, dryRuns });
+  if (!tried.some(needsConfiguration)) return tried;
+  return adopt({ ...facts, dryRuns, configuration: (await readSelecting(cluster)).filter(isConfiguration) });
 }
 
 /** The facts before any dry run. */
@@ -41,7 +47,12 @@ export function adoptionFacts(
       .filter(
         ({ isOutside, isIndirect, revision }) => isOutside !== true && (isIndirect !== true || revision !== undefined),
       )
-      .map(({ key, namespace, podLabels = {} }) => ({ workload: key, namespace, labels: podLabels })),
+      .map(templateOf),
+    ambientTemplates: workloads.map(templateOf).filter(({ labels }) => labels[dataplaneModeKey] === 'ambient'),
     dryRuns: new Map(),
   };
+}
+
+function templateOf({ key, namespace, podLabels = {} }: Snapshot['workloads'][number]): PodTemplate {
+  return { workload: key, namespace, labels: podLabels };
 }

@@ -81,6 +81,17 @@ export async function readSelectingFor(
   return unique([...own.flat(), ...shared.filter((each) => each.namespace !== namespace)]);
 }
 
+/** As `readSelectingFor` without controllers, but it skips the types that the account may not list. */
+export async function readReadableFor(cluster: ApiServer, namespace: string): Promise<readonly Selecting[]> {
+  const options = { namespace, onForbidden: (): void => {} };
+  const lists = [
+    readMeshWide(cluster),
+    readTypes(cluster, selectingTypes, options),
+    readConfiguration(cluster, options),
+  ];
+  return unique((await Promise.all(lists)).flat());
+}
+
 /** Only Istio's configuration, for machines: their labels do not change with the revision. */
 export async function readConfigurationFor(
   cluster: ApiServer,

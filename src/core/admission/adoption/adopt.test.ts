@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { injectorsOf, type RuleFacts } from '../injectors/index.ts';
+import { injectorsOf, type RuleFacts, selectingOf } from '../injectors/index.ts';
 import { type AdoptionFacts, adopt, type PodTemplate, type Step } from './index.ts';
 
 const forPods = { rules: [{ operations: ['CREATE'], resources: ['pods'] }] };
@@ -66,6 +66,14 @@ const shop = (labels: Readonly<Record<string, string>>, facts: Partial<AdoptionF
   });
 
 const labelled = pods('Deployment/web', '1-26-0');
+const policyOf = (revision: string) => {
+  const metadata = { name: 'deny', namespace: 'shop', labels: { 'istio.io/rev': revision } };
+  return selectingOf({ apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata });
+};
+const ambientPods = (revision?: string) => {
+  const own = pods('Deployment/db', revision);
+  return { ambientTemplates: [{ ...own, labels: { ...own.labels, ...ambient } }] };
+};
 const rows: readonly (readonly [
   what: string,
   labels: object,
@@ -77,6 +85,15 @@ const rows: readonly (readonly [
   ['ambient', ambient, { templates: [labelled] }, undefined],
   ['ambient with sidecars', { ...ambient, ...enabled }, { templates: [labelled] }, 'ambient'],
   ['ambient with injection off', { ...ambient, 'istio-injection': 'disabled' }, {}, undefined],
+  ['ambient pods that would lose their sidecar', enabled, ambientPods(), 'ambient'],
+  ['ambient pods that keep it by their own label', enabled, ambientPods('1-26-0'), 'remove'],
+  [
+    'a policy of the present revision',
+    enabled,
+    { templates: [labelled], configuration: policyOf('1-25-2') },
+    'configure',
+  ],
+  ['a policy of the next revision', enabled, { templates: [labelled], configuration: policyOf('1-26-0') }, 'remove'],
   ['no workload', enabled, {}, 'remove'],
   ['an unlabelled workload', enabled, { templates: [labelled, pods('CronJob/report')] }, 'label'],
   ['all are labelled', enabled, { templates: [labelled] }, 'remove'],

@@ -7,56 +7,15 @@ import {
   type Labels,
   losingNamespace,
   mayHaveSidecars,
-  membershipOf,
-  type NamespaceSelection,
   overridingKeys,
   revisionKey,
   selectableLabels,
   withoutOverriding,
 } from '../../workload/index.ts';
 import { type Injector, matching } from '../injectors/index.ts';
-import { type Coverage, type CoverageFacts, coverageOf } from './coverage.ts';
-
-/** The pod template of a workload, also of one without pods. */
-export interface PodTemplate {
-  /** namespace/Kind/name */
-  readonly workload: string;
-  readonly namespace: string;
-  readonly labels: Labels;
-}
-
-export interface AdoptionFacts extends CoverageFacts {
-  readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
-  /** Of workloads that can have a sidecar. */
-  readonly templates: readonly PodTemplate[];
-  readonly selections?: readonly NamespaceSelection[];
-  /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
-  readonly unlabelledGateways?: readonly string[];
-}
-
-/**
- * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
- * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
- * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
- */
-export type Step = 'ambient' | 'label' | 'serve' | 'gateway' | 'select' | 'cover' | 'remove' | 'done';
-
-export interface Adoption {
-  readonly namespace: string;
-  /** The labels of the namespace that decide about its pods, as key=value. */
-  readonly namespaceLabels: readonly string[];
-  readonly workloads: number;
-  /** Workloads whose template has a revision label. */
-  readonly labelled: number;
-  /** The next step. */
-  readonly step: Step;
-  /** The objects that the step is about: namespace/Kind/name. */
-  readonly affected: readonly string[];
-  readonly coverage: Coverage;
-  /** The revisions of new pods: now, and without the labels of the namespace. */
-  readonly now: readonly string[];
-  readonly after: readonly string[];
-}
+import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
+import { coverageOf } from './coverage.ts';
+import { ambientStep, hasRevision, nextStep, unique, withConfiguration } from './next-step.ts';
 
 /** One result for each namespace that has sidecars, or whose label requests them. */
 export function adopt(facts: AdoptionFacts): readonly Adoption[] {
@@ -69,6 +28,11 @@ export function adopt(facts: AdoptionFacts): readonly Adoption[] {
 /** Whether the result of a dry run can change the step. */
 export function needsDryRun({ step, coverage }: Adoption): boolean {
   return coverage.kind === 'untried' && (step === 'cover' || step === 'done');
+}
+
+/** Whether the next step changes the revision of some pods, so that Istio's configuration can change the step. */
+export function needsConfiguration({ step, now, after }: Adoption): boolean {
+  return step === 'remove' && new Set([...now, ...after]).size > 1;
 }
 
 function adoptionOf(
@@ -91,8 +55,11 @@ function adoptionOf(
   const unserved = templates.filter((each) => revisionsThen(each).length === 0);
   const gateways = revisionKey in labels ? gatewaysIn(name, facts) : [];
   const selecting = losingNamespace(facts.selections ?? [], { before, after });
-  const isAmbient = membershipOf({ namespace: { name, labels } }).because === 'ambient';
-  const step = nextStep({ templates, unserved, gateways, selecting, isLabelled, isAmbient, coverage });
+  const [change, progress] = [
+    { name, labels, revisionsNow, revisionsThen },
+    { templates, unserved, gateways, selecting, isLabelled, coverage },
+  ];
+  const step = ambientStep(change, facts) ?? withConfiguration(nextStep(progress), templates, change, facts);
   const revisions = { now: unique(templates.flatMap(revisionsNow)), after: unique(templates.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;
   return { namespace: name, namespaceLabels, workloads: templates.length, labelled, ...step, coverage, ...revisions };
@@ -105,41 +72,4 @@ function revisionsIn(labels: Labels, injectors: readonly Injector[]): (template:
 
 function gatewaysIn(namespace: string, { unlabelledGateways = [] }: AdoptionFacts): readonly string[] {
   return unlabelledGateways.filter((key) => key.startsWith(`${namespace}/`));
-}
-
-interface Progress {
-  readonly templates: readonly PodTemplate[];
-  /** Those that no injector selects after the labels of the namespace have gone. */
-  readonly unserved: readonly PodTemplate[];
-  /** Gateways that have their revision from the namespace. */
-  readonly gateways: readonly string[];
-  /** Objects that select the namespace by the labels that go. */
-  readonly selecting: readonly string[];
-  readonly isLabelled: boolean;
-  readonly isAmbient: boolean;
-  readonly coverage: Coverage;
-}
-
-function nextStep(progress: Progress): Pick<Adoption, 'step' | 'affected'> {
-  const { templates, unserved, gateways, selecting, isLabelled, isAmbient, coverage } = progress;
-  if (isAmbient) return { step: 'ambient', affected: [] };
-  const unlabelled = templates.filter((each) => !hasRevision(each));
-  if (unlabelled.length > 0) return { step: 'label', affected: workloadsOf(unlabelled) };
-  if (unserved.length > 0) return { step: 'serve', affected: workloadsOf(unserved) };
-  if (gateways.length > 0) return { step: 'gateway', affected: gateways };
-  if (selecting.length > 0) return { step: 'select', affected: selecting };
-  if (!isLabelled) return { step: coverage.kind === 'failing' ? 'cover' : 'done', affected: [] };
-  return { step: coverage.kind === 'covered' ? 'remove' : 'cover', affected: [] };
-}
-
-function hasRevision({ labels }: PodTemplate): boolean {
-  return (labels[revisionKey] ?? '') !== '';
-}
-
-function workloadsOf(templates: readonly PodTemplate[]): readonly string[] {
-  return unique(templates.map(({ workload }) => workload));
-}
-
-function unique(texts: readonly string[]): readonly string[] {
-  return [...new Set(texts)].sort(compareCodePoints);
 }

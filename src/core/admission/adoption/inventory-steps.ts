@@ -2,7 +2,8 @@
 import type { InstalledRevision, Inventory, InventoryWorkload } from '../../rollout/inventory/index.ts';
 import { revisionKey } from '../../workload/index.ts';
 import type { Injector } from '../injectors/index.ts';
-import { adopt, type PodTemplate, type Step } from './adopt.ts';
+import { adopt } from './adopt.ts';
+import type { PodTemplate, Step } from './adoption.ts';
 import { nextCommand } from './next-command.ts';
 
 /** The later steps depend on Gateways, selectors and Krispr, which a snapshot does not contain. */

@@ -2,7 +2,7 @@
 import { listNames } from '../../std/list-names.ts';
 import { shellWord } from '../../std/shell-flag.ts';
 import { dataplaneModeKey, labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
-import type { Adoption, Step } from './adopt.ts';
+import type { Adoption, Step } from './adoption.ts';
 
 /** The next step as a command, or as a sentence if there is no command for it. */
 export function nextCommand(adoption: Adoption): string {
@@ -11,12 +11,13 @@ export function nextCommand(adoption: Adoption): string {
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
   const texts: Readonly<Record<Step, string>> = {
-    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}, or ${namespaceLabels.join(' and ')}`,
+    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}${names.length === 0 ? '' : ` of ${listNames(names)}`}, or ${namespaceLabels.join(' and ')}`,
     label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
     gateway: `kubectl ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
+    configure: `first make these objects apply to ${adoption.after.join(', ')} too: ${listNames(adoption.affected)}`,
     remove: `kubectl label namespace ${shellWord(namespace)} ${keys}`,
     done: 'done',
   };

@@ -1,0 +1,49 @@
+// What decides about the next step of a namespace, and that step.
+import type { Labels, NamespaceSelection, Selecting } from '../../workload/index.ts';
+import type { Coverage, CoverageFacts } from './coverage.ts';
+
+/** The pod template of a workload, also of one without pods. */
+export interface PodTemplate {
+  /** namespace/Kind/name */
+  readonly workload: string;
+  readonly namespace: string;
+  readonly labels: Labels;
+}
+
+export interface AdoptionFacts extends CoverageFacts {
+  readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
+  /** Of workloads that can have a sidecar. */
+  readonly templates: readonly PodTemplate[];
+  /** Of workloads that only the ambient label of their pods excludes. Injectors ignore that label. */
+  readonly ambientTemplates?: readonly PodTemplate[];
+  /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */
+  readonly configuration?: readonly Selecting[];
+  readonly selections?: readonly NamespaceSelection[];
+  /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
+  readonly unlabelledGateways?: readonly string[];
+}
+
+/**
+ * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
+ * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
+ * `configure`: change Istio's objects that the next revision would ignore.
+ * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
+ */
+export type Step = 'ambient' | 'label' | 'serve' | 'gateway' | 'select' | 'cover' | 'configure' | 'remove' | 'done';
+
+export interface Adoption {
+  readonly namespace: string;
+  /** The labels of the namespace that decide about its pods, as key=value. */
+  readonly namespaceLabels: readonly string[];
+  readonly workloads: number;
+  /** Workloads whose template has a revision label. */
+  readonly labelled: number;
+  /** The next step. */
+  readonly step: Step;
+  /** The objects that the step is about: namespace/Kind/name. */
+  readonly affected: readonly string[];
+  readonly coverage: Coverage;
+  /** The revisions of new pods: now, and without the labels of the namespace. */
+  readonly now: readonly string[];
+  readonly after: readonly string[];
+}

@@ -1,0 +1,85 @@
+// Chooses the first step that a namespace still needs.
+import { proxyVersions } from '../../rollout/fleet/index.ts';
+import { compareCodePoints } from '../../std/order.ts';
+import { type Labels, lostSelections, membershipOf, revisionKey } from '../../workload/index.ts';
+import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
+import type { Coverage } from './coverage.ts';
+
+type NextStep = Pick<Adoption, 'step' | 'affected'>;
+
+/** A namespace, and the revisions of new pods with and without its labels. */
+interface Change {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly revisionsNow: (template: PodTemplate) => readonly string[];
+  readonly revisionsThen: (template: PodTemplate) => readonly string[];
+}
+
+export function ambientStep(change: Change, { ambientTemplates = [] }: AdoptionFacts): NextStep | undefined {
+  const { name, labels, revisionsNow, revisionsThen } = change;
+  if (membershipOf({ namespace: { name, labels } }).because === 'ambient') return { step: 'ambient', affected: [] };
+  const losing = ambientTemplates.filter(
+    (each) => each.namespace === name && revisionsNow(each).length > revisionsThen(each).length,
+  );
+  return losing.length === 0 ? undefined : { step: 'ambient', affected: workloadsOf(losing) };
+}
+
+/** istiod ignores an object whose label names another revision, also if that is an AuthorizationPolicy. */
+export function withConfiguration(
+  next: NextStep,
+  templates: readonly PodTemplate[],
+  change: Change,
+  facts: AdoptionFacts,
+): NextStep {
+  const { configuration = [], rules } = facts;
+  if (next.step !== 'remove' || configuration.length === 0) return next;
+  const pods = templates.map((each) => {
+    const labelsWith = ([revision = '']: readonly string[]): Labels => ({ ...each.labels, [revisionKey]: revision });
+    return {
+      namespace: each.namespace,
+      before: labelsWith(change.revisionsNow(each)),
+      after: labelsWith(change.revisionsThen(each)),
+    };
+  });
+  const lost = lostSelections(configuration, pods, {
+    ...proxyVersions(undefined),
+    ...(rules && { versionOf: rules.versionOf }),
+  });
+  const affected = unique(lost.map(({ selecting: { namespace, kind, name } }) => `${namespace}/${kind}/${name}`));
+  return affected.length === 0 ? next : { step: 'configure', affected };
+}
+
+interface Progress {
+  readonly templates: readonly PodTemplate[];
+  /** Those that no injector selects after the labels of the namespace have gone. */
+  readonly unserved: readonly PodTemplate[];
+  /** Gateways that have their revision from the namespace. */
+  readonly gateways: readonly string[];
+  /** Objects that select the namespace by the labels that go. */
+  readonly selecting: readonly string[];
+  readonly isLabelled: boolean;
+  readonly coverage: Coverage;
+}
+
+export function nextStep(progress: Progress): NextStep {
+  const { templates, unserved, gateways, selecting, isLabelled, coverage } = progress;
+  const unlabelled = templates.filter((each) => !hasRevision(each));
+  if (unlabelled.length > 0) return { step: 'label', affected: workloadsOf(unlabelled) };
+  if (unserved.length > 0) return { step: 'serve', affected: workloadsOf(unserved) };
+  if (gateways.length > 0) return { step: 'gateway', affected: gateways };
+  if (selecting.length > 0) return { step: 'select', affected: selecting };
+  if (!isLabelled) return { step: coverage.kind === 'failing' ? 'cover' : 'done', affected: [] };
+  return { step: coverage.kind === 'covered' ? 'remove' : 'cover', affected: [] };
+}
+
+export function hasRevision({ labels }: PodTemplate): boolean {
+  return (labels[revisionKey] ?? '') !== '';
+}
+
+function workloadsOf(templates: readonly PodTemplate[]): readonly string[] {
+  return unique(templates.map(({ workload }) => workload));
+}
+
+export function unique(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts)].sort(compareCodePoints);
+}
