@@ -15,6 +15,7 @@ for (const [what, app, target, expected] of [
   ['a rollback waits for no policy', 'vm', '1-1', 'begin'],
   ['an upgrade waits if the configuration cannot be read', 'unread', '1-3', 'shop'],
   ['a rollback does not wait if the configuration cannot be read', 'unread', '1-1', 'begin'],
+  ['an upgrade without the tag waits too', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
   ['a pause does not hide the policy', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
 ] as const)
   test(`machines: ${what}`, async () => {
@@ -27,7 +28,8 @@ for (const [what, app, target, expected] of [
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
     const read = () =>
       app === 'unread' ? Promise.reject(new Error('forbidden')) : Promise.resolve(selectingOf(policy));
-    const machines = withLost([machine], [entry], rules, await readConfigurations([machine], rules, read));
+    const own = what.includes('without the tag') ? { ...machine, tags: { ...tags, [tagKeys.revision]: '' } } : machine;
+    const machines = withLost([own], [entry], rules, await readConfigurations([own], rules, read));
     const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.deepEqual([...begun, ...problems.map(({ path }) => path)], [expected]);

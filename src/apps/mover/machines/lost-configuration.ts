@@ -57,15 +57,19 @@ export function withLost(
 
 type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
 
-/** Undefined if the machine keeps its revision, or has none. */
+/** Undefined if the machine keeps its revision. `from` is empty without the tag; such a machine can still run a proxy. */
 function routeOf(machine: CloudMachine, { targetOf }: UpdateRules): Route | undefined {
   const [namespace, from] = [namespaceOf(machine), revisionOf(machine)];
-  if (namespace === undefined || from === '') return undefined;
+  if (namespace === undefined) return undefined;
   const target = targetOf(namespace) ?? from;
   return target === from ? undefined : { namespace, from, target };
 }
 
 function changeOf(entry: WorkloadEntry | undefined, { namespace, from, target }: Route) {
   const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
-  return { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: target } };
+  return {
+    namespace,
+    before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
+    after: { ...labels, [revisionKey]: target },
+  };
 }
