@@ -45,7 +45,7 @@ function rejected({ requested, message: reason }: Extract<Probe, { kind: 'reject
   if (webhook === undefined)
     return { code: 'order-broken', severity: 'warning', message, hint: 'choose another namespace with --namespace' };
   const hint =
-    'no pod of this revision can start: restart the server of the webhook, or delete its configuration if the revision is removed';
+    'no pod that this webhook selects can start: restart its server, or delete its configuration if its revision is removed. Krispr may have changed the label of the dry-run pod';
   return { code: 'injector-silent', severity: 'error', path: webhook, message, hint };
 }
 
