@@ -135,7 +135,7 @@ tests:
       - alertname: FairwayMachinesNeedHelp
         eval_time: 31m
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, code: group-stopped }
             exp_annotations:
               summary: Updates of virtual machines have failed, or cannot begin.
               runbook: docs/runbooks/machines-need-help.md

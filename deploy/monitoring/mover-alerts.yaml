@@ -52,7 +52,7 @@ groups:
           summary: The mover keeps failing to read its rules, the cluster or the cloud.
           runbook: docs/runbooks/mover-errors.md
       - alert: FairwayMachinesNeedHelp
-        expr: sum without (instance, pod, code) (fairway_mover_machine_problems) > 0
+        expr: max without (instance, pod) (fairway_mover_machine_problems) > 0
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -3,26 +3,46 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { findDefect, type ReadAdmin } from '../../src/apps/shared/proxy-defects.ts';
 import { encode } from '../../src/core/formats/wire/index.ts';
-import { cluster, endpoints, extension, listener, type Resource, resource, routes, types } from '../xds/resources.ts';
+import {
+  cluster,
+  endpoints,
+  extension,
+  listener,
+  type Resource,
+  resource,
+  routes,
+  secret,
+  types,
+} from '../xds/resources.ts';
 import { type EnvoyVersion, envoyVersions } from './parts.ts';
 import { freePorts, timeLimit, until } from './scene.ts';
 import { newMesh, startPlane, startXdsScene } from './xds-scene.ts';
 
 const rbac = 'type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC';
 
+const mesh = await newMesh();
+const otherKey = (await mesh.authority.issue({ type: 'dns', value: 'other.test' })).key;
+
 /** Each replaces a valid resource. */
 const invalid: Readonly<Record<string, Resource>> = {
   'route 80': resource(types.routes, '80', encode([1, '80'], [2, encode([1, 'without domains'])])),
+  'listener 0.0.0.0_80': resource(types.listener, '0.0.0.0_80', encode([1, '0.0.0.0_80'])),
+  'certificate for istiod.test': secret('kubernetes://a', { ...mesh.tls.pair, key: otherKey }),
   'extension my_filter': extension('my_filter', rbac, encode([1, encode([1, 7])])),
 };
 
 async function startEnvoy(t: TestContext, envoy: EnvoyVersion, ...replaced: readonly Resource[]) {
-  const mesh = await newMesh();
   const [plane, [port = 0]] = await Promise.all([startPlane(t, mesh), freePorts(1)]);
   const extensions = [{ name: 'my_filter', typeUrls: [rbac] }];
-  const inbound = listener('0.0.0.0_80', { port, routes: '80', direction: 'inbound', extensions });
+  const inbound = listener('0.0.0.0_80', {
+    port,
+    routes: '80',
+    direction: 'inbound',
+    extensions,
+    secretName: 'kubernetes://a',
+  });
   plane.set(cluster('a|80'), endpoints('a|80', [1]), routes('80', 'a|80'), extension('my_filter', rbac, encode()));
-  plane.set(inbound, ...replaced);
+  plane.set(inbound, secret('kubernetes://a', mesh.tls.pair), ...replaced);
   const { ports } = await startXdsScene(t, { mesh, port: plane.port, version: envoy });
   const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${ports.admin}${path}`);
   await until('Envoy is ready', () =>
@@ -47,14 +67,12 @@ for (const envoy of [envoyVersions[0], envoyVersions.at(-1)].filter((each) => ea
     assert.equal(await findDefect({ old, fresh: old }), undefined);
     for (const [name, replaced] of Object.entries(invalid)) {
       const { read: fresh } = await startEnvoy(t, envoy, replaced);
-      assert.match((await findDefect({ old, fresh })) ?? '', new RegExp(`lacks the ${name},`));
+      assert.match((await findDefect({ old: withRejections(old), fresh })) ?? '', new RegExp(`lacks the ${name},`));
       assert.equal(await findDefect({ old: fresh, fresh }), undefined);
     }
     const { plane, read: fresh } = await startEnvoy(t, envoy);
     const compare = async () => (await findDefect({ old: withRejections(old), fresh: withRejections(fresh) })) ?? '';
     assert.equal(await compare(), '');
-    plane.remove(types.listener, '0.0.0.0_80');
-    await until('the listener is missed', async () => (await compare()).includes('lacks the listener 0.0.0.0_80,'));
     plane.remove(types.cluster, 'a|80');
     await until('the cluster is missed', async () => (await compare()).includes('lacks the cluster a|80,'));
   });

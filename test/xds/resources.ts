@@ -15,6 +15,7 @@ export const types = {
   endpoints: `${type}envoy.config.endpoint.v3.ClusterLoadAssignment`,
   listener: `${type}envoy.config.listener.v3.Listener`,
   routes: `${type}envoy.config.route.v3.RouteConfiguration`,
+  secret: `${type}envoy.extensions.transport_sockets.tls.v3.Secret`,
   extension: `${type}envoy.config.core.v3.TypedExtensionConfig`,
 } as const;
 
@@ -71,6 +72,8 @@ export interface ListenerOptions {
   readonly accessLog?: string;
   readonly direction: 'inbound' | 'outbound';
   readonly tls?: MeshTls;
+  /** The name of its certificate in SDS, instead of `tls`. */
+  readonly secretName?: string;
   /** HTTP filters from ECDS, before the router. */
   readonly extensions?: readonly { readonly name: string; readonly typeUrls: readonly string[] }[];
 }
@@ -78,7 +81,7 @@ export interface ListenerOptions {
 /** An HTTP listener with routes from RDS. */
 export function listener(
   name: string,
-  { port, host = loopback, routes: routeName, direction, accessLog, tls, extensions = [] }: ListenerOptions,
+  { port, host = loopback, routes: routeName, direction, accessLog, tls, secretName, extensions = [] }: ListenerOptions,
 ): Resource {
   const router = encode(
     [1, 'envoy.filters.http.router'],
@@ -95,9 +98,17 @@ export function listener(
     [4, any('envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager', manager)],
   );
   const socket = tls && transportSocket('DownstreamTlsContext', encode([1, commonTls(tls)], [2, encode([1, true])]));
-  const chain = encode([3, filter], [6, socket]);
+  const chain = encode([3, filter], [6, secretName === undefined ? socket : socketWithSecret(secretName)]);
   const bytes = encode([1, name], [2, address(host, port)], [3, chain], [16, direction === 'inbound' ? 1 : 2]);
   return resource(types.listener, name, bytes);
+}
+
+function socketWithSecret(name: string): Uint8Array {
+  return transportSocket('DownstreamTlsContext', encode([1, encode([6, encode([1, name], [2, overAds])])]));
+}
+
+export function secret(name: string, { cert, key }: KeyPair): Resource {
+  return resource(types.secret, name, encode([1, name], [2, encode([1, encode([3, cert])], [2, encode([3, key])])]));
 }
 
 function fileLog(path: string): Uint8Array {

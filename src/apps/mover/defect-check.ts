@@ -18,9 +18,12 @@ export class DefectCheck {
     return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
   }
 
-  /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. */
+  /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. A bridge of another revision is no measure for it. */
   async checkOwn(own: ProxyFacts, bridges: readonly ProxyFacts[]): Promise<ProxyFacts> {
-    const defect = await this.#find(own, bridges.find(serves));
+    const defect = await this.#find(
+      own,
+      bridges.find((each) => each.isNew && serves(each)),
+    );
     return defect === undefined ? own : { ...own, defect };
   }
 

@@ -173,6 +173,20 @@ test('the bridge stays if the restarted proxy cannot download a Wasm module, and
   assert.deepEqual([(await movePod(pod.context(), pod.move, () => {})).kind, pod.open], ['done', [ownAdminPort]]);
 });
 
+test('the way back keeps the original proxy that still serves, also if that has once rejected a listener', async () => {
+  const pod = new SimulatedPod();
+  const isProving = (step: Step): boolean => step.kind === 'wait' && step.until.includes('has run for');
+  await assert.rejects(movePod(pod.context(), pod.move, (step) => assert.ok(!isProving(step))));
+  const context = pod.context();
+  const podHttp: PodHttp = async (request) =>
+    request.port === ownAdminPort && request.path.endsWith('lds.update_rejected')
+      ? { status: 200, body: 'listener_manager.lds.update_rejected: 1\n' }
+      : await context.podHttp(request);
+  const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
+  const { kind } = await movePod({ ...context, podHttp }, { ...pod.move, destination, isRescue: true }, () => {});
+  assert.deepEqual([kind, pod.open], ['done', [ownAdminPort]]);
+});
+
 test('a bridge that gets ready after it has rejected a cluster does not replace the old proxy', async () => {
   const pod = new SimulatedPod();
   const context = pod.context();

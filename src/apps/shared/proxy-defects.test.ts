@@ -11,16 +11,30 @@ function envoy(answers: Readonly<Record<string, string>>): ReadAdmin {
 const cds = { cds: 'cluster_manager.cds.update_rejected: 1\n' };
 const lds = { lds: 'listener_manager.lds.update_rejected: 2\n' };
 const named = '  "name": "a"\n';
+const host = '  "dns": "a.test"\n';
 const silent: ReadAdmin = () => Promise.reject(new Error('no answer'));
 
 for (const [what, old, fresh, expected] of [
   ['only the new proxy has rejected a cluster', {}, cds, /rejected its configuration/],
   ['the old one has rejected only a listener', lds, cds, /rejected its configuration/],
   ['both have rejected one, and have the same', { ...cds, clusters: named }, { ...cds, clusters: named }, /^none$/],
-  ['both have rejected one, and the new one lacks it', { ...cds, clusters: named }, cds, /lacks the cluster a,/],
+  [
+    'both have rejected one, and the new one lacks it',
+    { ...cds, clusters: named },
+    { ...cds, dynamic_listeners: named },
+    /lacks the cluster a,/,
+  ],
+  ['both have rejected one, and the new one does not need it', { ...cds, clusters: named }, cds, /^none$/],
   ['the new one does not need a cluster', { clusters: named }, {}, /^none$/],
   ['the new one does not need a route', { route_configs: named }, {}, /^none$/],
   ['the new one waits for a secret', { active_secrets: named }, { warming_secrets: named }, /lacks the secret a,/],
+  [
+    'the new one has rejected a secret',
+    { active_secrets: named, certs: host },
+    { active_secrets: named },
+    /certificate for a.test,/,
+  ],
+  ['the new one does not need a secret', { active_secrets: named, certs: host }, {}, /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
   test(`findDefect if ${what}: ${expected.source}`, async () =>

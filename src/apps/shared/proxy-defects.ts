@@ -33,7 +33,22 @@ const queries = {
   route: dumped('dynamic_route_configs', 'route_config.name'),
   extension: dumped('ecds_filters', 'ecds_filter.name'),
   secret: dumped('dynamic_active_secrets', 'name'),
+  host: ['/certs', /"dns": "(.{1,256})",?$/gm],
 } as const satisfies Readonly<Record<string, Query>>;
+
+const [listeners, routes] = ['/config_dump?resource=dynamic_listeners', '/config_dump?resource=dynamic_route_configs'];
+const clusterField = /"(?:name|cluster|cluster_name)": "(.{1,256})",?$/gm;
+
+/** Where the configuration names a resource. These answers can be long. Envoy also lists the listeners that it has rejected. */
+const uses = {
+  cluster: [
+    [listeners, clusterField],
+    [routes + others, clusterField],
+  ],
+  listener: [[listeners, nameField]],
+  route: [[listeners, /"route_config_name": "(.{1,256})",?$/gm]],
+  extension: [[listeners, nameField]],
+} as const satisfies Readonly<Record<string, readonly Query[]>>;
 
 /** What `findLostConfiguration` may read of the old proxy. */
 export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
@@ -49,9 +64,10 @@ export async function findLostConfiguration(proxies: Proxies): Promise<string | 
   return await firstOf(
     findRejected(proxies, 'cluster', queries.rejectedClusters),
     findRejected(proxies, 'listener', queries.rejectedListeners),
-    findUnloaded(proxies, 'route', /"route_config_name": "(.{1,256})",?$/gm),
-    findUnloaded(proxies, 'extension', nameField),
-    findWarmingSecret(proxies),
+    // Istio's statistics omit rejections of the other types.
+    findUnloaded(proxies, 'route'),
+    findUnloaded(proxies, 'extension'),
+    findUnusableSecret(proxies),
   );
 }
 
@@ -74,26 +90,26 @@ async function findRejected(
   counter: Query,
 ): Promise<string | undefined> {
   if (!(await has(proxies.fresh, counter))) return undefined;
-  if (!(await has(proxies.old, counter))) return rejected;
-  return describe(kind, await without(await namesOf(proxies.old, queries[kind]), proxies.fresh, queries[kind]));
+  return (await has(proxies.old, counter)) ? await findUnloaded(proxies, kind) : rejected;
 }
 
-/** Istio's statistics omit rejections of routes and extensions. Another revision may not need one, so a listener must name it. */
-async function findUnloaded(
-  { old, fresh }: Proxies,
-  kind: 'route' | 'extension',
-  use: RegExp,
-): Promise<string | undefined> {
+/** Another revision may not need a resource of the old proxy, so it counts only if the new proxy's configuration names it. */
+async function findUnloaded({ old, fresh }: Proxies, kind: keyof typeof uses): Promise<string | undefined> {
   const missing = await without(await namesOf(old, queries[kind]), fresh, queries[kind]);
-  const unused = await without(missing, fresh, ['/config_dump?resource=dynamic_listeners', use]);
+  let unused = missing;
+  for (const use of uses[kind]) unused = await without(unused, fresh, use);
   // It may have arrived since the first request.
   return describe(kind, await without(missing.difference(unused), fresh, queries[kind]));
 }
 
-/** A gateway also gets ready without the certificate of one of its hosts. */
-async function findWarmingSecret({ old, fresh }: Proxies): Promise<string | undefined> {
-  const warming = await namesOf(fresh, dumped('dynamic_warming_secrets', 'name'));
-  return describe('secret', warming.difference(await without(warming, old, queries.secret)));
+/** A gateway also gets ready without a certificate. Envoy lists a secret that it has rejected as active, but not among its certificates. */
+async function findUnusableSecret({ old, fresh }: Proxies): Promise<string | undefined> {
+  const secrets = new Set(await namesOf(old, queries.secret));
+  for (const own of ['default', 'ROOTCA']) secrets.delete(own);
+  const missing = await without(secrets, fresh, queries.secret);
+  const unused = await without(missing, fresh, dumped('dynamic_warming_secrets', 'name'));
+  if (secrets.size === 0 || missing.size > 0) return describe('secret', missing.difference(unused));
+  return describe('certificate for', await without(await namesOf(old, queries.host), fresh, queries.host));
 }
 
 /** An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. */

@@ -28,7 +28,9 @@ for (const [what, app, target, expected] of [
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
     const read = () =>
       app === 'unread' ? Promise.reject(new Error('forbidden')) : Promise.resolve(selectingOf(policy));
-    const own = what.includes('without the tag') ? { ...machine, tags: { ...tags, [tagKeys.revision]: '' } } : machine;
+    const own = what.includes('without the tag')
+      ? { ...machine, tags: { ...tags, [tagKeys.revision]: '' }, report: { serving: '1-2', isIdle: true } }
+      : machine;
     const machines = withLost([own], [entry], rules, await readConfigurations([own], rules, read));
     const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));

@@ -19,9 +19,11 @@ export type ReadConfiguration = (namespace: string) => Promise<readonly Selectin
 /** By namespace. A problem if it cannot be read, which must not stop other namespaces or a rollback. */
 type Configurations = ReadonlyMap<string | undefined, readonly Selecting[] | Problem>;
 
+type Reporting = CloudMachine & Pick<Machine, 'report'>;
+
 /** Reads only namespaces whose machines have to change. */
 export async function readConfigurations(
-  machines: readonly CloudMachine[],
+  machines: readonly Reporting[],
   rules: UpdateRules,
   read: ReadConfiguration,
 ): Promise<Configurations> {
@@ -57,10 +59,10 @@ export function withLost(
 
 type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
 
-/** Undefined if the machine keeps its revision. `from` is empty without the tag; such a machine can still run a proxy. */
-function routeOf(machine: CloudMachine, { targetOf }: UpdateRules): Route | undefined {
-  const [namespace, from] = [namespaceOf(machine), revisionOf(machine)];
-  if (namespace === undefined) return undefined;
+/** Undefined if the machine keeps its revision, or has none. A machine keeps its proxy if its tag is removed. */
+function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefined {
+  const [namespace, from] = [namespaceOf(machine), revisionOf(machine) || machine.report?.serving];
+  if (namespace === undefined || from === undefined) return undefined;
   const target = targetOf(namespace) ?? from;
   return target === from ? undefined : { namespace, from, target };
 }
@@ -69,7 +71,7 @@ function changeOf(entry: WorkloadEntry | undefined, { namespace, from, target }:
   const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
   return {
     namespace,
-    before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
+    before: { ...labels, [revisionKey]: from },
     after: { ...labels, [revisionKey]: target },
   };
 }

@@ -6,6 +6,7 @@ import {
   healthTest,
   isUpdating,
   type Machine,
+  revisionOf,
   type TagChange,
   type UpdateRules,
   type WorkloadEntry,
@@ -73,16 +74,17 @@ function rankOf({ kind, machine }: TagChange): number {
 export async function observeMachines(sources: Sources, rules: UpdateRules): Promise<readonly Machine[]> {
   const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
-  const configurations = await readConfigurations(machines, rules, readConfiguration);
-  const updating = machines.filter(isUpdating);
+  const updating = machines.filter((each) => isUpdating(each) || revisionOf(each) === '');
   const reports = new Map<string, HostReport | undefined>();
   for (let i = 0; i < updating.length; i += reportsAtOnce)
     await Promise.all(
       updating.slice(i, i + reportsAtOnce).map(async ({ id, address }) => reports.set(id, await readReport(address))),
     );
+  const reporting = machines.map((each) => ({ ...each, report: reports.get(each.id) }));
+  const configurations = await readConfigurations(reporting, rules, readConfiguration);
   const entries = await readEntries();
   const isHealthy = healthTest(entries);
-  const observed = machines.map((each) => ({ ...each, isHealthy: isHealthy(each), report: reports.get(each.id) }));
+  const observed = reporting.map((each) => ({ ...each, isHealthy: isHealthy(each) }));
   return withLost(observed, entries, rules, configurations);
 }
 

@@ -16,6 +16,7 @@ import { connectCluster } from '../../shared/connect-cluster.ts';
 import type { Io } from '../../shared/io.ts';
 import { list } from '../../shared/list-objects.ts';
 import { writeLine } from '../../shared/print.ts';
+import { requireAnswer } from './answer.ts';
 import { requireSameSidecars } from './same-sidecars.ts';
 import { requireTemplates } from './templates.ts';
 
@@ -37,7 +38,7 @@ export async function switchInjector(
       await requireTemplates(cluster, revision);
       if (flags.force !== true) await requireSameSidecars(cluster, revision);
       requireOwn(all, istiods, revision);
-      await requireAnswer(cluster, revision);
+      await requireAnswer(cluster, all, revision);
     }
     const switched = what === 'take-over' ? takeOver : giveBack;
     for (const configuration of istiods) await change(cluster, configuration, switched(configuration), io);
@@ -78,28 +79,6 @@ function requireOwn(all: readonly Configuration[], istiods: readonly Configurati
     `${name} selects fewer pods than istiod's injector: ${uncovered} would start without a sidecar`,
     {
       hint: `install it with --default-revision ${revision}, and with --every-namespace if istiod injects pods without a label`,
-    },
-  );
-}
-
-/**
- * Creates a pod as a dry run, because the CA bundle may be there and the server not. An account that may not create pods skips this check: the
- * API server then answers before it calls webhooks.
- */
-async function requireAnswer(cluster: Cluster, revision: string): Promise<void> {
-  const body = {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { generateName: 'fairway-take-over-', labels: { [revisionKey]: revision } },
-    spec: { containers: [{ name: 'probe', image: 'fairway.invalid/take-over:0' }] },
-  };
-  const answer = await cluster.send({ method: 'POST', path: '/api/v1/namespaces/default/pods?dryRun=All', body });
-  const { message = '' } = (answer.body ?? {}) as { readonly message?: string };
-  if (!/failed calling webhook "[^"]*inject\.fairway\.dev"/.test(message)) return;
-  throw new TransientError(
-    `${injectConfigurationName(revision)} does not respond, so pods of ${revision} could not be created: ${message}`,
-    {
-      hint: 'wait until the server is ready: kubectl -n fairway-system rollout status deployment/fairway-admission',
     },
   );
 }

@@ -139,6 +139,24 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     { probes: [{ kind: 'rejected', requested: 'x', message: 'failed calling webhook "rev.object": not found' }] },
     ['injector-silent'],
   ],
+  [
+    'an injector that denies the pod',
+    {
+      probes: [
+        {
+          kind: 'rejected',
+          requested: 'x',
+          message: `admission webhook "${injectors[0]?.webhooks?.[0]?.name}" denied the request`,
+        },
+      ],
+    },
+    ['injector-silent'],
+  ],
+  [
+    'a policy that denies the pod',
+    { probes: [{ kind: 'rejected', requested: 'x', message: 'admission webhook "kyverno" denied the request' }] },
+    ['order-broken'],
+  ],
   ['no caBundle', { configurations: [withBundle(), ...injectors] }, ['ca-bundle']],
   [
     'no caBundle in a webhook that istioctl has deactivated',

@@ -16,7 +16,7 @@ export { classFindings } from './findings.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
 export { differsFromAuto, type NativeSidecarSetting, type NodeFacts, nativeSidecarMode } from './native.ts';
 export type { PolicyFacts } from './policy-findings.ts';
-export type { Probe } from './probe-findings.ts';
+export { failedWebhook, type Probe } from './probe-findings.ts';
 export type { RunningProxies } from './proxy-findings.ts';
 export {
   leanSelectingOf,

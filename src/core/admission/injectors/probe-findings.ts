@@ -1,7 +1,7 @@
 // Findings from pods that were created by server-side dry run.
 import type { Problem } from '../../std/errors.ts';
 import { revisionKey } from '../../workload/index.ts';
-import { matching } from './configuration.ts';
+import { type Injector, matching } from './configuration.ts';
 import type { Injection } from './template-findings.ts';
 
 /** The result of creating a pod with a revision label by server-side dry run. `requested` is that label. */
@@ -22,7 +22,7 @@ export type Probe =
 
 export function probeFindings(probe: Probe, { injectors, labelsOf, hasKrispr }: Injection): readonly Problem[] {
   if (probe.kind === 'uncorrected') return hasKrispr && probe.expected !== undefined ? [uncorrected(probe)] : [];
-  if (probe.kind === 'rejected') return [rejected(probe)];
+  if (probe.kind === 'rejected') return [rejected(probe, injectors)];
   const { namespace, requested, label, injected } = probe;
   if (label === undefined || injected === label) return [];
   // The label may be a tag, and a label of the namespace takes precedence.
@@ -37,16 +37,27 @@ export function probeFindings(probe: Probe, { injectors, labelsOf, hasKrispr }: 
 }
 
 /**
- * Either an injector does not answer and fails closed, or something outside the mesh, such as a quota, forbids the pod.
+ * Either an injector denies the pod or does not answer, or something outside the mesh, such as a quota, forbids the pod.
  */
-function rejected({ requested, message: reason }: Extract<Probe, { kind: 'rejected' }>): Problem {
-  const webhook = /failed calling webhook "([^"]+)"/.exec(reason)?.[1];
+function rejected(
+  { requested, message: reason }: Extract<Probe, { kind: 'rejected' }>,
+  injectors: readonly Injector[],
+): Problem {
+  const webhook = failedWebhook(reason, injectors);
   const message = `a dry-run pod with ${requested} was rejected: ${reason}`;
   if (webhook === undefined)
     return { code: 'order-broken', severity: 'warning', message, hint: 'choose another namespace with --namespace' };
   const hint =
-    'no pod that this webhook selects can start: restart its server, or delete its configuration if its revision is removed. Krispr may have changed the label of the dry-run pod';
+    'no pod that this webhook selects can start: repair its server, or delete its configuration if its revision is removed. Krispr may have changed the label of the dry-run pod';
   return { code: 'injector-silent', severity: 'error', path: webhook, message, hint };
+}
+
+/** The webhook in the API server's message, if it has not answered, or if it is an injector and has denied the pod. */
+export function failedWebhook(message: string, injectors: readonly Injector[]): string | undefined {
+  const denying = /admission webhook "([^"]+)" denied/.exec(message)?.[1];
+  return injectors.some(({ webhook }) => webhook === denying)
+    ? denying
+    : /failed calling webhook "([^"]+)"/.exec(message)?.[1];
 }
 
 function uncorrected({ namespace, expected }: Extract<Probe, { kind: 'uncorrected' }>): Problem {
