@@ -81,7 +81,7 @@ for (const variant of ['DELTA_GRPC', 'GRPC'] as const) {
       await statusIs(scene, 200);
       const old: ReadAdmin = (path, onLines) => admin(path).then(onLines);
       const fresh: ReadAdmin = async (path, onLines) => onLines(path.includes('ecds') ? standIn : await admin(path));
-      assert.match((await findDefect({ old, fresh })) ?? '', /cannot download a Wasm module/);
+      assert.match((await findDefect({ old, fresh })) ?? '', /cannot download or load a Wasm module/);
       assert.equal(await findDefect({ old, fresh: old }), undefined);
       plane.set(extension(filter, wasmType, encode()));
       await until('the rejection', () =>
@@ -91,3 +91,31 @@ for (const variant of ['DELTA_GRPC', 'GRPC'] as const) {
     },
   );
 }
+
+test('an Envoy shows that it cannot load a module', timeLimit, async (t) => {
+  const mesh = await newMesh();
+  const modules = await startModules(t, { '/m.wasm': emptyFilter(), '/cut.wasm': emptyFilter().subarray(0, 20) });
+  const startWith = async (module: string): Promise<ReadAdmin> => {
+    const plane = await startPlane(t, mesh);
+    const scene = await startXdsScene(t, { mesh, port: plane.port, env: { FAIRWAY_WASM_FOLDER: 'modules' } });
+    await startApp(t, scene.ports.app);
+    const { inbound: port, app, admin } = scene.ports;
+    const inbound = listener('in', {
+      port,
+      routes: 'in',
+      direction: 'inbound',
+      extensions: [{ name: filter, typeUrls }],
+    });
+    plane.set(
+      cluster('app'),
+      endpoints('app', [app]),
+      routes('in', 'app'),
+      wasmFilter(`${modules}/${module}`, 2),
+      inbound,
+    );
+    await statusIs(scene, module === 'm.wasm' ? 200 : 500);
+    return async (path, onLines) => onLines(await (await fetch(`http://127.0.0.1:${admin}${path}`)).text());
+  };
+  const [old, fresh] = await Promise.all([startWith('m.wasm'), startWith('cut.wasm')]);
+  assert.match((await findDefect({ old, fresh })) ?? '', /cannot download or load a Wasm module/);
+});

@@ -112,18 +112,26 @@ async function findUnusableSecret({ old, fresh }: Proxies): Promise<string | und
   return describe('certificate for', await without(await namesOf(old, queries.host), fresh, queries.host));
 }
 
-/** An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. */
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
-  if (!(await has(old, counted('wasm\\..{0,99}\\.v8\\.active')))) return undefined;
-  const count = await countStandIns(fresh);
-  if (count === 0 || count <= (await countStandIns(old))) return undefined;
-  return 'the new proxy cannot download a Wasm module that the old one runs; its log says why';
+  if (!(await has(old, wasmMachines))) return undefined;
+  const count = await countLostModules(fresh);
+  if (count === 0 || count <= (await countLostModules(old))) return undefined;
+  return 'the new proxy cannot download or load a Wasm module that the old one runs; its log says why';
 }
 
-async function countStandIns(read: ReadAdmin): Promise<number> {
-  let count = 0;
-  await scan(read, [`/config_dump?resource=ecds_filters${others}`, /\.rbac\.v3\.(RBAC)"/g], () => count++);
-  return count;
+const wasmMachines = counted('wasm\\..{0,99}\\.v8\\.active');
+
+/**
+ * An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. Envoy also lists a module that it
+ * cannot load, but has no statistics for it. Old versions have them only for all modules together.
+ */
+async function countLostModules(read: ReadAdmin): Promise<number> {
+  const counts = { RBAC: 0, Wasm: 0 };
+  const types = /\.(?:rbac|http\.wasm)\.v3\.(RBAC|Wasm)"/g;
+  await scan(read, [`/config_dump?resource=ecds_filters${others}`, types], (type) => counts[type as 'RBAC' | 'Wasm']++);
+  const { size } = await namesOf(read, ['/stats?filter=vm_reload$', /^wasm\.(.{1,256})\.vm_reload: /gm]);
+  const loaded = size === 0 && (await has(read, wasmMachines)) ? counts.Wasm : size;
+  return counts.RBAC + Math.max(0, counts.Wasm - loaded);
 }
 
 function describe(kind: string, [name]: ReadonlySet<string>): string | undefined {
