@@ -30,10 +30,18 @@
 {{- /* A revision whose istiod no longer injects needs Fairway's injector. `helm template` has no cluster to look at. */}}
 {{- range (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
 {{- $revision := dig "labels" "istio.io/rev" "" .metadata }}
-{{- if and (dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata) (not (has $revision $.Values.inject)) }}
+{{- if dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata }}
 {{- $own := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" (printf "fairway-2-inject-%s" $revision) }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $own) $.Release.Name }}
+{{- if not (has $revision $.Values.inject) }}
 {{- fail (printf "without %s in inject, its new pods would start without a sidecar: run `fairway admission give-back %s` first" $revision $revision) }}
+{{- end }}
+{{- range $own.webhooks }}
+{{- $value := get (dict "namespace.inject.fairway.dev" "defaultRevision" "auto.inject.fairway.dev" "everyNamespace") .name }}
+{{- if and $value (not (get $.Values $value)) }}
+{{- fail (printf "without %s, some new pods would start without a sidecar: run `fairway admission give-back %s` first" $value $revision) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

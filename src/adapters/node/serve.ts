@@ -18,6 +18,7 @@ import { constants, createGzip, createZstdCompress } from 'node:zlib';
 import { limitConnections } from '../../core/std/limit-connections.ts';
 import { limitPipelining } from '../../core/std/limit-pipelining.ts';
 import type { RequestHandler, Server, ServerRequest } from '../../ports/host.ts';
+import { delayFloods } from './delay-floods.ts';
 import { processUsage } from './usage.ts';
 
 /** Limits for slow clients, because each connection uses memory of the application's pod. */
@@ -38,7 +39,8 @@ export async function serve(
   answer: RequestHandler,
   { isShared = false, mostConnections = maxConnections } = {},
 ): Promise<Server> {
-  const server = createServer(limits, limitPipelining(handlerOf(answer, isShared)));
+  const server = createServer(limits);
+  server.on('request', limitPipelining(delayFloods(server, handlerOf(answer, isShared))));
   // Leaves half of the file descriptors for the responses.
   limitConnections(server, Math.min(mostConnections, Math.floor(processUsage().maxOpenFiles / 2)));
   server.on('clientError', (_, socket) => rejectMalformed(socket));

@@ -4,6 +4,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { writeReview } from '../../core/admission/review/index.ts';
 import type { AnswerCache, AnswerDependencies, CachedAnswer } from './answer-cache.ts';
 import { parseBody, readBody } from './body.ts';
+import type { FairQueue } from './fair-queue.ts';
+import { inTurn } from './in-turn.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 import type { Metrics } from './metrics.ts';
 import type { ReviewResult } from './review-result.ts';
@@ -31,6 +33,7 @@ export interface ServerContext {
   readonly metrics: Metrics;
   /** For the bodies and answers of all requests. */
   readonly memory: MemoryBudget;
+  readonly queue: FairQueue;
   readonly isDraining: () => boolean;
   readonly onError: (error: unknown) => void;
 }
@@ -65,7 +68,9 @@ async function answer(request: IncomingMessage, response: ServerResponse, contex
   if (body.kind === 'aborted') return;
   if (body.kind === 'rejected') return reject(response, body, context);
   const started = performance.now();
-  const outcome = cachedAnswer(match, body.text) ?? review(match, body.text);
+  const { text: sent } = body;
+  const outcome = await inTurn(request, sent, context, () => cachedAnswer(match, sent) ?? review(match, sent));
+  if (outcome === undefined) return;
   if ('status' in outcome) return reject(response, outcome, context);
   const { result, text } = outcome;
   send(response, { type: 'application/json', text }, context);

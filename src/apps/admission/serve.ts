@@ -12,6 +12,7 @@ import { type Address, serveHealth } from '../shared/health.ts';
 import { type Caches, emptyCaches, startCaches } from './caches.ts';
 import { type ClusterVersion, followVersion, unknownVersion } from './cluster-version.ts';
 import { type Events, noEvents, startEvents } from './events.ts';
+import { FairQueue } from './fair-queue.ts';
 import type { FirstSeenStore } from './first-seen.ts';
 import { followRules, type RulePorts } from './follow-rules.ts';
 import { injectRoute } from './inject-route.ts';
@@ -106,7 +107,14 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
     ];
     const onError = (error: unknown): void => log.error({ error: String(error) }, 'request failed');
     const memory = memoryBudget(maxUnfinishedBytes, () => metrics.cut.inc({ because: 'memory' }));
-    const context = { routes, metrics, memory, isDraining: () => phase === 'draining', onError };
+    const context = {
+      routes,
+      metrics,
+      memory,
+      queue: new FairQueue(),
+      isDraining: () => phase === 'draining',
+      onError,
+    };
     const listener = await serveTls({
       address: settings.listen,
       certificate: ports.certificate,

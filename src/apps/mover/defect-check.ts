@@ -18,7 +18,7 @@ export class DefectCheck {
     return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
   }
 
-  /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. A bridge of another revision is no measure for it. */
+  /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. It is not compared with a bridge of another revision. */
   async checkOwn(own: ProxyFacts, bridges: readonly ProxyFacts[]): Promise<ProxyFacts> {
     const defect = await this.#find(
       own,

@@ -1,5 +1,5 @@
 // Reads which pods of a Service are ready.
-import type { Cluster } from '../../ports/cluster.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
 
 export interface Service {
   readonly namespace: string;
@@ -30,12 +30,12 @@ interface Endpoints {
 const unknown: Endpoints = { addresses: [], isSilent: false };
 
 /** Never fails: if the cluster does not show the endpoints, there are no addresses, but the Service does not count as silent. */
-export async function readEndpoints(cluster: Cluster, service: Service): Promise<Endpoints> {
+export async function readEndpoints(cluster: ApiServer, service: Service): Promise<Endpoints> {
   return await endpointsOf(cluster, service).catch(() => unknown);
 }
 
 /** The addresses of the Service's pods. The Service's own address is valid only in the cluster; outside, it may belong to another machine. */
-async function endpointsOf(cluster: Cluster, { namespace, name, port = 443 }: Service): Promise<Endpoints> {
+async function endpointsOf(cluster: ApiServer, { namespace, name, port = 443 }: Service): Promise<Endpoints> {
   const path = `/api/v1/namespaces/${namespace}/services/${name}`;
   const { status, body } = await cluster.send({ method: 'GET', path });
   if (status === 404) return { addresses: [], isSilent: true };

@@ -1,10 +1,17 @@
 // Reads from a cluster what decides about the label of each namespace, and prints the next steps.
 import { type AdoptionFacts, adopt, nextCommand } from '../../core/admission/adoption/index.ts';
-import type { ReadRules } from '../../core/admission/review/index.ts';
+import { type ReadRules, servedBy, servedByAll } from '../../core/admission/review/index.ts';
+import { activeHolds } from '../../core/rollout/hold/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
-import { configurationsOf, isPolicyBound, namespacesOf, replicaSetsOf } from '../shared/cluster-objects.ts';
+import {
+  configurationsOf,
+  holdConfigMapsOf,
+  isPolicyBound,
+  namespacesOf,
+  replicaSetsOf,
+} from '../shared/cluster-objects.ts';
 import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
 import { readCluster } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
@@ -25,7 +32,7 @@ export interface AdoptFlags extends ClusterAccess, ClusterRulesFlags {
 export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   const { read, missing, problems } = await readClusterRules(flags, io);
   const found = await readCluster(flags, io, async (cluster) => {
-    const all = await readFacts(cluster, read);
+    const all = await readFacts(cluster, read, io.nowMs());
     const namespaces = all.namespaces.filter(({ name }) => name === (flags.namespace ?? name));
     const facts = { ...all, namespaces, ...(await readLabelUsers(cluster, namespaces)) };
     return flags.manifests === undefined ? await readAdoptions(cluster, facts) : adopt(facts);
@@ -43,7 +50,7 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   if (found.some(({ step }) => step !== 'done')) io.exitCode = 1;
 }
 
-async function readFacts(cluster: ApiServer, read: ReadRules | undefined): Promise<AdoptionFacts> {
+async function readFacts(cluster: ApiServer, read: ReadRules | undefined, nowMs: number): Promise<AdoptionFacts> {
   const [configurations, namespaces, replicaSets, hasPolicy] = await Promise.all([
     configurationsOf(cluster),
     namespacesOf(cluster),
@@ -52,7 +59,9 @@ async function readFacts(cluster: ApiServer, read: ReadRules | undefined): Promi
   ]);
   const objects = await readWorkloads(cluster, read?.fleet.kinds ?? [], replicaSets);
   const workloads = objects.map((each) => workloadFacts(each));
-  return adoptionFacts({ configurations, namespaces, workloads, rules: ruleFacts(read) }, hasPolicy);
+  const holds = activeHolds(await holdConfigMapsOf(cluster), nowMs);
+  const rules = ruleFacts(read, { holds, served: servedByAll(configurations.map(servedBy)) });
+  return adoptionFacts({ configurations, namespaces, workloads, rules }, hasPolicy);
 }
 
 function unknownNamespace(namespace: string): UsageError {

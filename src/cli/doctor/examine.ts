@@ -1,9 +1,11 @@
 // Connects to a cluster and examines it for `fairway doctor`.
 import { nextCommand } from '../../core/admission/adoption/index.ts';
-import { diagnose, type Snapshot } from '../../core/admission/injectors/index.ts';
-import { type Problem, TransientError } from '../../core/std/errors.ts';
+import { diagnose, injectorsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
+import { injectConfigurationName } from '../../core/admission/install/index.ts';
+import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { requireTemplates } from '../admission/take-over/templates.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
@@ -26,7 +28,8 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const options = { cluster, namespace: flags.namespace, read, nowMs: io.nowMs() };
     const skipped = missing === undefined ? [] : [withoutRules(missing)];
     const snapshot = await readSnapshot(options);
-    const found = diagnose(snapshot, await readNextSteps(cluster, snapshot));
+    const found = [...diagnose(snapshot, await readNextSteps(cluster, snapshot))];
+    found.push(...(await readTemplateProblems(cluster, snapshot)));
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
@@ -41,6 +44,30 @@ async function readNextSteps(cluster: ApiServer, snapshot: Snapshot) {
   const facts = adoptionFacts({ ...snapshot, namespaces }, snapshot.policy?.isBound === true);
   const adoptions = await readAdoptions(cluster, { ...facts, ...(await readLabelUsers(cluster, namespaces)) });
   return new Map(adoptions.map((each) => [each.namespace, `next safe step: ${nextCommand(each)}`]));
+}
+
+/** Fairway's injector keeps its last templates until it restarts, so a dry run does not show that they are gone. */
+async function readTemplateProblems(cluster: ApiServer, { configurations }: Snapshot): Promise<readonly Problem[]> {
+  const own = injectorsOf(configurations).filter(
+    ({ configuration, revision }) => configuration === injectConfigurationName(revision),
+  );
+  const problems = Array.from(
+    new Set(own.map(({ revision }) => revision)),
+    async (revision): Promise<readonly Problem[]> => {
+      const error = await requireTemplates(cluster, revision).catch((thrown: unknown) => thrown);
+      if (!(error instanceof UsageError)) return [];
+      return [
+        {
+          code: 'injector-silent',
+          severity: 'error',
+          path: injectConfigurationName(revision),
+          message: error.message,
+          hint: error.hint ?? '',
+        },
+      ];
+    },
+  );
+  return (await Promise.all(problems)).flat();
 }
 
 function withoutRules(path: string): Problem {

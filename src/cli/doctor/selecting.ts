@@ -1,7 +1,7 @@
 // Reads the objects that may select pods by their revision.
 import { type RuleFacts, selectingFindings, type TemplateLabels } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import type { ProxyVersions } from '../../core/workload/index.ts';
+import { managedGatewayKey, type ProxyVersions } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
@@ -22,10 +22,10 @@ export async function readLost(
   return selectingFindings({ selecting, templates: templateLabels(workloads), rules, versions });
 }
 
-/** The labels of the workloads that are in the mesh. */
+/** The labels of the workloads that are in the mesh. The pods of a Gateway have a proxy, although they switch injection off. */
 function templateLabels(workloads: readonly Workload[]): readonly TemplateLabels[] {
   return workloads
-    .filter((each) => workloadFacts(each).isOutside !== true)
+    .filter((each) => workloadFacts(each).isOutside !== true || managedGatewayKey in (each.metadata.labels ?? {}))
     .map(({ metadata, spec }) => ({
       namespace: metadata.namespace ?? '',
       labels: spec?.template?.metadata?.labels ?? {},

@@ -120,15 +120,15 @@ async function probesOf(
   namespaces: Snapshot['namespaces'],
   rules: Snapshot['rules'],
 ): Promise<Snapshot['probes']> {
-  const tried = requested === undefined ? namespaceForPods(namespaces) : namedIn(namespaces, requested);
+  const served = namedRevisions(injectorsOf(configurations));
+  const usableIn = (name: string): string | undefined =>
+    served.find((revision) => revision === rules?.revisionOf(name) && !rules.isRetired(revision));
+  const tried = requested === undefined ? namespaceForPods(namespaces, usableIn) : namedIn(namespaces, requested);
   if (tried === undefined) return [];
   const { name: namespace, labels } = tried;
-  const served = namedRevisions(injectorsOf(configurations));
-  const assigned = rules?.revisionOf(namespace);
-  const isUsable = assigned !== undefined && served.includes(assigned) && rules?.isRetired(assigned) !== true;
   // If the namespace decides about the revision, all pods get the same.
   const revisions = overridingLabel(labels) === undefined ? served : served.slice(0, 1);
-  return tryPods({ cluster, namespace, revisions, expectedRevision: isUsable ? assigned : undefined });
+  return tryPods({ cluster, namespace, revisions, expectedRevision: usableIn(namespace) });
 }
 
 function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapshot['namespaces'][number] {
@@ -139,15 +139,23 @@ function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapsho
   });
 }
 
-/** The first that is neither terminating nor a system namespace, preferably one whose labels do not decide about its pods. */
-function namespaceForPods(namespaces: Snapshot['namespaces']): Snapshot['namespaces'][number] | undefined {
+/**
+ * The first that is neither terminating nor a system namespace, preferably one whose labels do not decide about its pods.
+ * Only a namespace with a usable revision shows whether Krispr works.
+ */
+function namespaceForPods(
+  namespaces: Snapshot['namespaces'],
+  usableIn: (name: string) => string | undefined,
+): Snapshot['namespaces'][number] | undefined {
   const ordinary = namespaces.filter(
     ({ name, labels, isDeleted }) =>
       isDeleted !== true &&
       !/^kube-|^istio-|-system$/.test(name) &&
       membershipOf({ namespace: { name, labels } }).kind !== 'out',
   );
-  return ordinary.find(({ labels }) => overridingLabel(labels) === undefined) ?? ordinary[0];
+  const assigned = ordinary.filter(({ name }) => usableIn(name) !== undefined);
+  const plain = [...assigned, ...ordinary].filter(({ labels }) => overridingLabel(labels) === undefined);
+  return plain[0] ?? assigned[0] ?? ordinary[0];
 }
 
 /** When the last root certificate expires. */

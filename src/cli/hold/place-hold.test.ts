@@ -13,11 +13,15 @@ interface Scene {
   readonly namespaceLabel?: string;
   readonly stored?: object;
   readonly isQuotaFull?: true;
+  /** The revision whose injector does not answer. */
+  readonly down?: string;
 }
 
 const injectors: Readonly<Record<string, string>> = { 'a-1': 'a-1', 'b-2': 'b-2', stable: 'a-1' };
 
-function created(label: string, { namespaceLabel, isQuotaFull }: Scene): ClusterResponse {
+function created(label: string, { namespaceLabel, isQuotaFull, down }: Scene): ClusterResponse {
+  if (label === down)
+    return { status: 500, body: { message: 'failed calling webhook "rev.object.sidecar-injector.istio.io"' } };
   if (isQuotaFull) return { status: 403, body: { message: 'exceeded quota' } };
   const revision = injectors[namespaceLabel ?? label];
   const annotations = revision === undefined ? {} : { 'sidecar.istio.io/status': JSON.stringify({ revision }) };
@@ -48,6 +52,8 @@ const stored = (day: string) => ({
 });
 const krispr = ['b-2', 'a-1'] as const;
 const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[] = [
+  ['its injector is down', { krispr, down: 'a-1' }, /^UsageError: with a hold on a-1, no new pod/],
+  ['the injector of the present revision is down', { krispr, down: 'b-2' }, /^POST held$/],
   ['is created', { krispr }, /^POST held$/],
   ['is renewed without a gap', { krispr, stored: stored('1969-12-31') }, /^PUT held$/],
   ['replaces an old ConfigMap', { krispr, stored: stored('1969-01-01') }, /^DELETE POST held$/],

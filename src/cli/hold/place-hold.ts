@@ -70,7 +70,7 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
           ? 'new pods of this namespace get no sidecar, so it needs no hold'
           : `ask an administrator to check that ${revision} is installed, and to ${relabelHint(namespace, revision, labels)}`,
     });
-  if (pod.kind === 'rejected' || pod.label !== revision) return;
+  if (pod.kind === 'rejected' || pod.label !== revision) return await requireInjector(cluster, { namespace, revision });
   if (pod.injected !== undefined)
     throw new UsageError(`${revision} is a revision tag, which can move`, { hint: `use --revision ${pod.injected}` });
   throw new UsageError(`no injector serves revision ${revision} in namespace ${namespace}`, {
@@ -78,9 +78,28 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
   });
 }
 
+type Target = Pick<Hold, 'namespace' | 'revision'>;
+
+/** An owner cannot list the injectors, so this recognizes them by the names of their webhooks. */
+async function requireInjector(cluster: ApiServer, target: Target): Promise<void> {
+  const pod = await tryWithoutKrispr(cluster, target);
+  if (
+    pod.kind !== 'rejected' ||
+    !/webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)"/.test(pod.message)
+  )
+    return;
+  throw new UsageError(`with a hold on ${target.revision}, no new pod could be created: ${pod.message}`, {
+    hint: `ask the operators of the mesh to start the control plane of ${target.revision}`,
+  });
+}
+
 /** Krispr skips a pod with this annotation, so its label reaches the injectors. */
-async function isServed(cluster: ApiServer, { namespace, revision }: Hold): Promise<boolean> {
-  const pod = await dryRunPod(cluster, namespace, { [revisionKey]: revision }, { [localConfigKey]: 'true' });
+function tryWithoutKrispr(cluster: ApiServer, { namespace, revision }: Target) {
+  return dryRunPod(cluster, namespace, { [revisionKey]: revision }, { [localConfigKey]: 'true' });
+}
+
+async function isServed(cluster: ApiServer, { namespace, revision }: Target): Promise<boolean> {
+  const pod = await tryWithoutKrispr(cluster, { namespace, revision });
   return pod.kind === 'created' && pod.injected !== undefined && revisionName(pod.injected) === revision;
 }
 

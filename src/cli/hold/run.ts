@@ -21,7 +21,7 @@ import type { Io } from '../shared/io.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
-import { readLostByHold } from './lost-by-hold.ts';
+import { readHoldProblems } from './hold-problems.ts';
 import { deleteHold, placeHold } from './place-hold.ts';
 
 export interface HoldFlags extends ClusterAccess {
@@ -46,23 +46,23 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
   await inNamespace(flags, io, async (cluster, namespace) => {
     const hold = { namespace, revision, untilMs, because };
     const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep });
+    const problems = await readHoldProblems(cluster, hold).catch(unchecked);
+    const isFollowed = warning === undefined && problems.every(({ severity }) => severity !== 'error');
     writeLine(io.stdout, `The ${describeHold(hold)}.`);
-    if (warning === undefined) writeLine(io.stdout, `New pods get ${revision} from now on.`);
-    else {
-      writeLine(io.stderr, `warning: ${warning}`);
-      io.exitCode = 1;
-    }
-    writeProblems(await readLostByHold(cluster, hold).catch(unchecked), io);
+    if (isFollowed) writeLine(io.stdout, `New pods get ${revision} from now on.`);
+    else io.exitCode = 1;
+    if (warning !== undefined) writeLine(io.stderr, `warning: ${warning}`);
+    writeProblems(problems, io);
     writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');
     const move = withAccess(`fairway move -n ${namespace}`, flags);
-    writeLine(io.stdout, `Otherwise run \`${move}\`${warning === undefined ? ', or restart them' : ''}.`);
+    writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
     writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
 }
 
 /** The hold is stored, so an error here must not look like its failure. */
 function unchecked(error: unknown): readonly Problem[] {
-  const message = `cannot check which objects lose the pods: ${error instanceof Error ? error.message : String(error)}`;
+  const message = `cannot check the running pods: ${error instanceof Error ? error.message : String(error)}`;
   return [{ code: 'config-loses-pods', severity: 'warning', message }];
 }
 

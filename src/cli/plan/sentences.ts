@@ -140,7 +140,7 @@ function ratio(part: number, whole: number): string {
 /** The latest date at which all pods and VMs have moved, and how it is calculated. */
 export function boundSentences({ bound, doneByMs, totals }: Plan): string[] {
   const { totalMs, machinesMs } = bound;
-  const span = totalMs < dayMs ? formatDuration(totalMs) : `${Math.round((totalMs / dayMs) * 10) / 10} days`;
+  const span = totalMs < dayMs ? formatDuration(totalMs) : pluralize(Math.round((totalMs / dayMs) * 10) / 10, 'day');
   const [ofPods, ...notes] = bound.drainMs > 0 ? podSentences(bound, totals) : [];
   const ofMachines = machinesMs === undefined ? undefined : `${daysText(machinesMs)} until all VMs are updated`;
   const times = [ofPods, ofMachines].filter((each) => each !== undefined);

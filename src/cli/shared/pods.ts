@@ -46,9 +46,11 @@ export function podFacts({
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
     unfinishedCalls: Array.from(new Set(owned.filter(isUnfinished).map(keyOf)), unfinishedCall),
-    uninjected: owned
-      .filter(lacksProxy)
-      .map((pod) => ({ workload: keyOf(pod), namespace: pod.metadata.namespace ?? '' })),
+    uninjected: owned.filter(lacksProxy).map((pod) => ({
+      workload: keyOf(pod),
+      namespace: pod.metadata.namespace ?? '',
+      hasLabel: isInMesh(pod.metadata),
+    })),
   };
 }
 
@@ -74,8 +76,10 @@ function isInMesh(metadata: Named['metadata']): boolean {
   return metadata.labels?.[revisionKey] !== undefined && membershipOf({ pod: metadata }).kind !== 'out';
 }
 
-function lacksProxy({ metadata }: OwnedPod): boolean {
-  return isInMesh(metadata) && proxyRevision(metadata) === undefined;
+function lacksProxy({ metadata, owner }: OwnedPod): boolean {
+  return (
+    owner.kind !== 'Node' && membershipOf({ pod: metadata }).kind !== 'out' && proxyRevision(metadata) === undefined
+  );
 }
 
 /** One for each workload and revision. A moved pod needs the control planes of two revisions. */

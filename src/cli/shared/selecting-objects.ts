@@ -13,23 +13,11 @@ import {
   selectingTypes,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { boundKinds } from './bound-kinds.ts';
 import { configurationsOf } from './cluster-objects.ts';
 import { leanMetadata } from './lean-metadata.ts';
 import { isForbidden, listIfServed } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
-
-/** Types whose own label limits them to a revision. Only objects with this label are read. */
-const bound: readonly ObjectType[] = [
-  ['networking.istio.io/v1beta1', 'VirtualService', 'virtualservices'],
-  ['networking.istio.io/v1beta1', 'ServiceEntry', 'serviceentries'],
-  ['gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes'],
-  ['gateway.networking.k8s.io/v1', 'GRPCRoute', 'grpcroutes'],
-  // Depending on its release, the Gateway API serves one of these versions or both.
-  ...['v1', 'v1alpha2'].flatMap((version): readonly ObjectType[] => [
-    [`gateway.networking.k8s.io/${version}`, 'TCPRoute', 'tcproutes'],
-    [`gateway.networking.k8s.io/${version}`, 'TLSRoute', 'tlsroutes'],
-  ]),
-];
 
 const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
   [...selectingTypes, ...configuringTypes].filter(([, kind]) => kinds.includes(kind));
@@ -38,7 +26,7 @@ const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
 /** The rights to read Istio's configuration, and to find its control planes. Their ConfigMaps would need a Role in a namespace that may not exist. */
 export function configurationRules(): Role['rules'] {
-  const types = Map.groupBy([...configuringTypes, ...bound], ([apiVersion]) => apiVersion.split('/')[0] ?? '');
+  const types = Map.groupBy([...configuringTypes, ...boundKinds], ([apiVersion]) => apiVersion.split('/')[0] ?? '');
   const rules = Array.from(types, ([group, some]) => ({
     apiGroups: [group],
     resources: [...new Set(some.map(([, , plural]) => plural))],
@@ -108,7 +96,7 @@ export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecti
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = (): void => {};
   const lists = [
-    readTypes(cluster, [...bound, ...typesOf('DestinationRule')], { query: labelled, onForbidden }),
+    readTypes(cluster, [...boundKinds, ...typesOf('DestinationRule')], { query: labelled, onForbidden }),
     readTypes(cluster, typesOf('NetworkPolicy', 'Gateway'), { onForbidden }),
     ...roots.map((namespace) => readConfiguration(cluster, { namespace, onForbidden })),
   ];
@@ -156,7 +144,7 @@ interface ListOptions {
 async function readConfiguration(cluster: ApiServer, options: ListOptions): Promise<readonly Selecting[]> {
   const lists = [
     readTypes(cluster, configuringTypes, options),
-    readTypes(cluster, bound, { ...options, query: labelled }),
+    readTypes(cluster, boundKinds, { ...options, query: labelled }),
   ];
   return (await Promise.all(lists)).flat();
 }

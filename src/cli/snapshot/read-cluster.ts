@@ -130,7 +130,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
     outsideMesh,
     ...withoutUndefined({
       owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,
-      revision,
+      revision: revision || undefined,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
       installedWith: installedWith(metadata.labels),
@@ -145,7 +145,9 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
 const prunedComponents: readonly string[] = ['IngressGateways', 'EgressGateways', 'Cni', 'Ztunnel'];
 
 function installedWith(labels: Labels = {}): string | undefined {
-  return prunedComponents.includes(labels['operator.istio.io/component'] ?? '') ? labels[revisionKey] : undefined;
+  return prunedComponents.includes(labels['operator.istio.io/component'] ?? '')
+    ? labels[revisionKey] || undefined
+    : undefined;
 }
 
 /** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. Its owner reference is not that of a controller. */

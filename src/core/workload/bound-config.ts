@@ -6,8 +6,8 @@ import { type PodSelector, workloadSelector } from './selector.ts';
 
 const groups = /^(?:networking|security|telemetry|extensions)\.istio\.io\//;
 
-/** The routes of the Gateway API. A Gateway itself is a workload of its revision. */
-const routes = /^gateway\.networking\.k8s\.io\//;
+/** The Gateway API and its extensions. A Gateway itself is a workload of its revision. */
+const gatewayApi = /^(?:gateway|inference)\.networking\.(?:x-)?k8s\.io\//;
 
 /** These configure the proxies of their own namespace, or in the root namespace those of the mesh. Others also apply to clients elsewhere. */
 const local = /^(?:Sidecar|EnvoyFilter|ProxyConfig|Telemetry|WasmPlugin|TrafficExtension|.*(?:Policy|Authentication))$/;
@@ -15,7 +15,7 @@ const local = /^(?:Sidecar|EnvoyFilter|ProxyConfig|Telemetry|WasmPlugin|TrafficE
 export const boundPath = ['metadata', 'labels'] as const;
 
 export function mayBeBound(apiVersion = '', kind = ''): boolean {
-  return groups.test(apiVersion) || (routes.test(apiVersion) && kind.endsWith('Route'));
+  return groups.test(apiVersion) || (gatewayApi.test(apiVersion) && kind !== 'Gateway' && kind !== 'GatewayClass');
 }
 
 /** What limits an object of Istio to some revisions, as selectors of pods: its label, and the versions of proxies in an EnvoyFilter. */
@@ -27,7 +27,7 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
   const kind = textAt(object, 'kind') ?? '';
   const revision = textMap(asObject(object['metadata'])['labels'])[revisionKey];
   if (revision === undefined || !mayBeBound(textAt(object, 'apiVersion'), kind)) return [];
-  const isLocal = local.test(kind);
+  const isLocal = local.test(kind) && groups.test(textAt(object, 'apiVersion') ?? '');
   const { selector, workloadSelector: ofWorkloads } = asObject(object['spec']);
   const hasPods = isLocal || kind === 'Gateway';
   const { matchLabels, matchExpressions = [] } = workloadSelector(hasPods ? (selector ?? labelsOf(ofWorkloads)) : {});

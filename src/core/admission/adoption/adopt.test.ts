@@ -94,6 +94,7 @@ const rows: readonly (readonly [
     'configure',
   ],
   ['a policy of the next revision', enabled, { templates: [labelled], configuration: policyOf('1-26-0') }, 'remove'],
+  ['a revision whose injector is down', enabled, { templates: [labelled], silent: ['1-26-0'] }, 'serve'],
   ['no workload', enabled, {}, 'remove'],
   ['an unlabelled workload', enabled, { templates: [labelled, pods('CronJob/report')] }, 'label'],
   ['all are labelled', enabled, { templates: [labelled] }, 'remove'],

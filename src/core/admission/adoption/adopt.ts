@@ -30,7 +30,7 @@ export function needsDryRun({ step, coverage }: Adoption): boolean {
   return coverage.kind === 'untried' && (step === 'cover' || step === 'done');
 }
 
-/** Whether the next step changes the revision of some pods, so that Istio's configuration can change the step. */
+/** Whether the next step changes the revision of some pods, so that `configuration` and `silent` can change the step. */
 export function needsConfiguration({ step, now, after }: Adoption): boolean {
   return step === 'remove' && new Set([...now, ...after]).size > 1;
 }
@@ -52,7 +52,9 @@ function adoptionOf(
   const isAllIn = isLabelled || coverage.kind !== 'off';
   const templates = candidates.filter((each) => isAllIn || hasRevision(each) || revisionsNow(each).length > 0);
   if (!isLabelled && templates.length === 0) return undefined;
-  const unserved = templates.filter((each) => revisionsThen(each).length === 0);
+  const unserved = templates.filter((each) =>
+    revisionsThen(each).every((revision) => facts.silent?.includes(revision)),
+  );
   const gateways = revisionKey in labels ? gatewaysIn(name, facts) : [];
   const selecting = losingNamespace(facts.selections ?? [], { before, after });
   const [change, progress] = [

@@ -18,6 +18,8 @@ export interface AdoptionFacts extends CoverageFacts {
   readonly ambientTemplates?: readonly PodTemplate[];
   /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */
   readonly configuration?: readonly Selecting[];
+  /** Revisions whose injector is down. */
+  readonly silent?: readonly string[];
   readonly selections?: readonly NamespaceSelection[];
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];

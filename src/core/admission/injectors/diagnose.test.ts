@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WorkloadFacts } from './aging.ts';
+import type { RuleFacts, WorkloadFacts } from './aging.ts';
 import { type Configuration, injectorsOf } from './configuration.ts';
 import { diagnose, type Snapshot } from './diagnose.ts';
 import type { NativeSidecarSetting } from './native.ts';
 import type { PolicyFacts } from './policy-findings.ts';
-import { proxyFindings } from './proxy-findings.ts';
+import { missingProxyFindings, proxyFindings } from './proxy-findings.ts';
+import { trustFindings } from './trust.ts';
 
 const forPods = { rules: [{ operations: ['CREATE'], resources: ['pods'] }] };
 const service = { service: { path: '/x' }, caBundle: 'good' };
@@ -430,4 +431,47 @@ test("running proxies need an istiod, also while Fairway's injector answers", ()
     (istiods) => proxyFindings({ workload: 'web', revision: 'a-1' }, { ...planes, istiods }).length,
   );
   assert.deepEqual(counts, [1, 0]);
+});
+
+test('a pod without label and proxy is reported only where Krispr should have labelled it', () => {
+  const pods = ['shop', 'other', 'istio-system'].map((namespace) => ({
+    workload: `${namespace}/Job/a`,
+    namespace,
+    hasLabel: false,
+  }));
+  const optedIn = {
+    revisionOf: () => 'a-1',
+    labelsUnlabelled: (name: string) => name !== 'other',
+  } as unknown as RuleFacts;
+  assert.deepEqual(
+    missingProxyFindings(pods, [], () => ({}), optedIn).map(({ path }) => path),
+    ['shop/Job/a'],
+  );
+});
+
+test('an istiod without a ready pod is an error also after take-over', () => {
+  const used = { namespace: 'istio-system', name: 'istiod-a-1' };
+  const metadata = { name: 'istiod', annotations: { 'fairway.dev/selectors-before-take-over': '{}' } };
+  const configuration = { metadata, webhooks: [{ name: 'off', clientConfig: { service: used } }] };
+  const found = trustFindings(
+    [{ kind: 'silent', webhook: 'istiod/off', service: used, isTrusted: false }],
+    [configuration],
+  );
+  assert.deepEqual(
+    found.map(({ code, severity }) => [code, severity]),
+    [['injector-silent', 'error']],
+  );
+});
+
+test('Krispr without a ready pod is an error also without a dry run', () => {
+  const used = { namespace: 'fairway-system', name: 'fairway-admission' };
+  const configuration = {
+    metadata: { name: 'k' },
+    webhooks: [{ name: 'krispr.fairway.dev', clientConfig: { service: used } }],
+  };
+  const found = trustFindings([{ kind: 'silent', webhook: 'k/k', service: used, isTrusted: true }], [configuration]);
+  assert.deepEqual(
+    found.map(({ code }) => code),
+    ['krispr-silent'],
+  );
 });

@@ -69,7 +69,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...assignmentFindings(namespaces, injectors, rules),
     ...snapshot.workloads.flatMap((workload) => templateFindings(workload, injection)),
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
-    ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf),
+    ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf, rules),
     ...[snapshot.unfinishedCalls ?? [], snapshot.services ?? []].flat(),
     ...snapshot.stuck,
     ...snapshot.lost,

@@ -11,7 +11,7 @@ import {
   revisionKey,
 } from '../../workload/index.ts';
 import { classes, findUncovered } from './classes.ts';
-import { type Configuration, type Injector, injectorsOf, matching } from './configuration.ts';
+import { type Configuration, type Injector, injectConfigurationName, injectorsOf, matching } from './configuration.ts';
 import { isSwitchedOff, savedSelectors, selectorsBefore } from './switched-off.ts';
 
 /**
@@ -95,7 +95,9 @@ function doubleInjection(names: readonly string[], description: string): Problem
     severity: 'error',
     path: names.join(' and '),
     message: `two injectors select ${description}`,
-    hint: 'remove one of them: the older default revision, or the tag that both serve',
+    hint: names.some((name) => name.startsWith(injectConfigurationName('')))
+      ? 'switch the injector of istiod off with `fairway admission take-over REVISION`'
+      : 'remove one of them: the older default revision, or the tag that both serve',
   };
 }
 

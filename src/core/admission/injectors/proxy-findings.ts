@@ -2,7 +2,7 @@
 // their workload. Also finds running pods that lack their proxy.
 import type { Problem } from '../../std/errors.ts';
 import { injectKey, type Labels, membershipOf, revisionKey } from '../../workload/index.ts';
-import type { WorkloadFacts } from './aging.ts';
+import type { RuleFacts, WorkloadFacts } from './aging.ts';
 import { type Injector, injectConfigurationName } from './configuration.ts';
 
 /** The pods of one workload whose proxies have the same revision. */
@@ -54,11 +54,13 @@ function withoutIstiod(
   return [{ code: 'proxy-left-behind', severity: 'warning', path, message, hint }];
 }
 
-/** A running pod with a revision label, but without a proxy. */
+/** A running pod without a proxy that has not switched injection off. */
 export interface UninjectedPod {
   /** namespace/Kind/name */
   readonly workload: string;
   readonly namespace: string;
+  /** Whether it has a revision label. */
+  readonly hasLabel: boolean;
 }
 
 /** One for each workload. Only the metadata of pods is read, so the workload's template shows the host's network and Windows. */
@@ -66,17 +68,23 @@ export function missingProxyFindings(
   pods: readonly UninjectedPod[],
   workloads: readonly WorkloadFacts[],
   labelsOf: (namespace: string) => Labels,
+  rules: RuleFacts | undefined,
 ): readonly Problem[] {
+  const isOptedIn = (name: string): boolean =>
+    rules?.labelsUnlabelled(name) === true && rules.revisionOf(name) !== undefined;
   const outside = new Set(workloads.filter(({ isOutside }) => isOutside === true).map(({ key }) => key));
   const inMesh = pods.filter(
-    ({ workload, namespace: name }) =>
-      !outside.has(workload) && membershipOf({ namespace: { name, labels: labelsOf(name) } }).kind !== 'out',
+    ({ workload, namespace: name, hasLabel }) =>
+      (hasLabel || isOptedIn(name)) &&
+      !outside.has(workload) &&
+      membershipOf({ namespace: { name, labels: labelsOf(name) }, ...(!hasLabel && { pod: { labels: {} } }) }).kind !==
+        'out',
   );
-  return Array.from(new Set(inMesh.map(({ workload }) => workload)), (path) => ({
+  return Array.from(new Map(inMesh.map(({ workload, hasLabel }) => [workload, hasLabel])), ([path, hasLabel]) => ({
     code: 'proxy-missing',
     severity: 'warning',
     path,
-    message: `running pods have the label ${revisionKey}, but no proxy: mutual TLS and the mesh's policies do not apply to them`,
+    message: `running pods ${hasLabel ? `have the label ${revisionKey}, but no proxy` : 'got no label from Krispr, and so no proxy'}: mutual TLS and the mesh's policies do not apply to them`,
     hint: `recreate the pods while an injector serves their revision; if they need no proxy, label them ${injectKey}=false`,
   }));
 }

@@ -1,7 +1,8 @@
 // Findings about caBundles: whether API servers trust the certificate that a webhook's server presents, and whether
 // Fairway's own caBundle contains the root in its Secret. Webhooks that could not be checked are reported too.
 import type { Problem } from '../../std/errors.ts';
-import { type Configuration, injectorsOf, type Webhook } from './configuration.ts';
+import { type Configuration, injectorsOf, krisprsOf, type Webhook } from './configuration.ts';
+import { savedSelectorsAnnotation } from './switched-off.ts';
 
 /** The result for one webhook. */
 export type Trust =
@@ -47,13 +48,30 @@ function silentInjectors(
   configurations: readonly Configuration[],
 ): readonly Problem[] {
   return configurations.flatMap((configuration) => {
+    const { metadata, webhooks = [] } = configuration;
     const injectors = injectorsOf([configuration]).map(({ webhook }) => webhook);
-    const found = configuration.webhooks?.find(({ name: webhook, clientConfig }) => {
-      const service = clientConfig?.service;
-      return injectors.includes(webhook) && service?.name === name && service.namespace === namespace;
-    });
-    return found === undefined ? [] : [silentInjector(configuration.metadata.name, found)];
+    const using = webhooks.filter(
+      ({ clientConfig: { service } = {} }) => service?.name === name && service.namespace === namespace,
+    );
+    const found = using.find((each) => injectors.includes(each.name));
+    if (found !== undefined) return [silentInjector(metadata.name, found)];
+    if (using.length > 0 && krisprsOf([configuration]).length > 0) return [silentKrispr(metadata.name)];
+    const isTakenOver = using.length > 0 && metadata.annotations?.[savedSelectorsAnnotation] !== undefined;
+    return isTakenOver ? [silentIstiod(metadata.name, `${namespace}/${name}`)] : [];
   });
+}
+
+function silentKrispr(path: string): Problem {
+  const message =
+    "Krispr's Service has no ready pod, so new pods keep their labels, and those without one may get no sidecar";
+  return { code: 'krispr-silent', severity: 'error', path, message, hint: 'start its pods, and read their log' };
+}
+
+/** After `take-over`, pods are created without istiod, but their proxies need it. */
+function silentIstiod(path: string, service: string): Problem {
+  const message = `the Service ${service} has no ready pod, so new proxies of this revision get no certificate and no configuration`;
+  const hint = 'start istiod, or delete the webhook configuration if the revision is removed';
+  return { code: 'injector-silent', severity: 'error', path, message, hint };
 }
 
 function silentInjector(path: string, { failurePolicy, clientConfig }: Webhook): Problem {

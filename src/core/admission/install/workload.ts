@@ -146,14 +146,29 @@ function container(options: InstallOptions): KubeObject {
       ...(options.mode === 'webhook' ? [{ name: 'webhook', containerPort: ports.webhook }] : []),
       { name: 'metrics', containerPort: ports.metrics },
     ],
-    livenessProbe: { httpGet: { path: '/healthz', port: 'metrics' }, periodSeconds: 10, failureThreshold: 3 },
-    readinessProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 2, failureThreshold: 1 },
-    // The caches of the largest clusters take a minute to fill.
-    startupProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 1, failureThreshold: 120 },
+    ...probes,
     ...containerDefaults,
     ...(volumeMounts.length === 0 ? {} : { volumeMounts }),
   };
 }
+
+/** The timeouts are long, because a server under load must stay in its Service. */
+const probes = {
+  livenessProbe: {
+    httpGet: { path: '/healthz', port: 'metrics' },
+    periodSeconds: 10,
+    timeoutSeconds: 5,
+    failureThreshold: 3,
+  },
+  readinessProbe: {
+    httpGet: { path: '/readyz', port: 'metrics' },
+    periodSeconds: 2,
+    timeoutSeconds: 5,
+    failureThreshold: 1,
+  },
+  // The caches of the largest clusters take a minute to fill.
+  startupProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 1, failureThreshold: 120 },
+};
 
 function serverArguments({ mode, namespace, tlsSecret, clientCa, inject, cluster }: InstallOptions): readonly string[] {
   return [

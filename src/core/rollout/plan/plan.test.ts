@@ -167,6 +167,27 @@ test('plan: a namespace that is now excluded keeps its revision, which is a warn
   assert.match(`${problems[0]?.message}`, /now excludes shop: their workloads keep the label/);
 });
 
+const optedIn = 'admission: {unlabelled: {shop: label}}\n';
+for (const [what, fleet, own, isLost] of [
+  ['another pattern', 'admission: {unlabelled: {shop-.*: label}}\n', {}, true],
+  ['an excluded namespace', `${optedIn}exclude: [shop]\n`, {}, true],
+  ['no change', optedIn, {}, false],
+  ["the workload's own label", 'salt: ""\n', { revision: '1-24-5' }, false],
+  ["the namespace's label", 'salt: ""\n', { injected: '1-24-5' }, false],
+] as const)
+  test(`plan: with ${what}, pods that Krispr has labelled ${isLost ? 'lose' : 'keep'} their sidecar`, () => {
+    const [from, to] = [optedIn, fleet].map((text) => side('production: {1-24-5: 100}\n', undefined, text)) as [
+      Side,
+      Side,
+    ];
+    const workload = { namespace: 'shop', kind: 'Deployment', name: 'op', ...own };
+    const { problems } = plan({ from, to, inventory: ofShop(workload), nowMs: 0 });
+    assert.equal(
+      problems.some(({ code }) => code === 'sidecar-lost'),
+      isLost,
+    );
+  });
+
 test('plan: a grace period counts for at most a day', () => {
   const some = ofShop({ ...web, graceSeconds: 9e12 });
   assert.equal(plan({ from: oldSide, to: newSide, inventory: some, nowMs: 0 }).bound.drainMs, 86_400_000);

@@ -10,6 +10,7 @@ import { type Assignment, createResolver, type Resolver, slots } from '../spec/i
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, lateWorkloads } from './late.ts';
+import { lostSidecars } from './lost-sidecars.ts';
 import { type Move, movesOf } from './moves.ts';
 import { movingSettings } from './moving-settings.ts';
 import { getsNativeSidecars } from './native.ts';
@@ -124,6 +125,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       relabels,
       nextSteps,
       unassigned: unassignedIn(inventory, after),
+      lost: from && before && lostSidecars(inventory, { from: { ...from, ...before }, to: { ...to, ...after } }),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : { count: slotsMovedNeedlessly, of: 'slot' },
     }),
     somethingMoves: inventory.namespaces.length > 0 ? moves.length > 0 : buckets.some(({ moved }) => moved.length > 0),

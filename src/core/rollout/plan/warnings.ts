@@ -29,6 +29,8 @@ interface Findings {
   readonly nextSteps: ReadonlyMap<string, string> | undefined;
   /** Workloads of the mesh whose namespace has no revision. */
   readonly unassigned: readonly string[];
+  /** From `lostSidecars`; undefined without earlier files. */
+  readonly lost: readonly Problem[] | undefined;
   /** Moves that the shares did not require. Without an inventory they are counted in slots. */
   readonly needless: { readonly count: number; readonly of: 'namespace' | 'slot' };
 }
@@ -44,6 +46,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...(file === undefined ? ofTheFile : ofTheFile.map((problem) => ({ ...problem, file }))),
     ...shadowedProblems(findings.shadowed, findings.to.fleet, findings.nextSteps, findings.following),
     ...keptByLabel(findings),
+    ...(findings.lost ?? []),
     ...newlyExcluded(findings.moves),
     ...unserved(findings),
     ...retiredInUse(findings),

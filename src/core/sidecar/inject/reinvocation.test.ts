@@ -82,3 +82,16 @@ test('a reinvocation keeps an init container that a webhook put before a native 
   ]);
   assert.equal(patchOf(pod), '[]');
 });
+
+test("a reinvocation restores the pod's own resources that istiod has reset, and keeps those of another webhook", () => {
+  const own = { name: 'istio-proxy', image: 'auto', resources: { limits: { memory: '8Gi' } } };
+  const overrides = JSON.stringify({ initContainers: [own] });
+  const plain = { metadata: { name: 'web', namespace: 'shop' }, spec: { containers: [{ name: 'app', image: 'app' }] } };
+  const [reset, changed] = [changedPod(), changedPod()];
+  const { resources } =
+    findProxy(inject({ ...context, pod: plain, namespace: 'shop', owner: ownerOf(plain) }).pod) ?? {};
+  Object.assign(findProxy(reset) ?? {}, { resources });
+  for (const pod of [reset, changed]) annotationsOf(pod)['proxy.istio.io/overrides'] = overrides;
+  assert.match(patchOf(reset), /resources\/limits\/memory","value":"8Gi"/);
+  assert.doesNotMatch(patchOf(changed), /\/resources/);
+});

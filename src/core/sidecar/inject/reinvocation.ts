@@ -1,7 +1,7 @@
 // The API server calls the injector again if a later webhook has changed the pod, but most webhooks are called only once. So the second
 // injection must keep their changes to the injected containers, such as the image of a registry mirror or the credentials of a cloud.
-import { asObject, type JsonObject, nameOf, objectAt, objectsAt, sameJson, valueAt } from '../../std/json.ts';
-import { injectionStatusKey } from '../../workload/index.ts';
+import { asObject, clone, type JsonObject, nameOf, objectAt, objectsAt, sameJson, valueAt } from '../../std/json.ts';
+import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
 import { containersOf, findContainer, findProxy, moveTo, proxyName } from './container.ts';
 import type { Injected } from './params.ts';
 import { annotationsOf, previousStatus } from './previous-injection.ts';
@@ -15,20 +15,39 @@ const replaced = {
 /** The annotations by which other webhooks can set volumes. */
 const volumeSettings = /^(?:inject\.istio\.io\/templates|sidecar\.istio\.io\/(?:userVolume|bootstrapOverride))$/;
 
-/** Changes `pod` if the same revision has injected `before` during this request. A proxy from a manifest or a backup may be outdated. */
-export function keepWebhookChanges({ before, pod }: Injected, managedFields: readonly JsonObject[]): void {
+/**
+ * Changes `pod` if the same revision has injected `before` during this request. A proxy from a manifest or a backup may be outdated.
+ * @param inject injects another pod in the same way
+ */
+export function keepWebhookChanges(
+  { before, pod }: Injected,
+  managedFields: readonly JsonObject[],
+  inject: (pod: JsonObject) => Injected,
+): void {
   const status = previousStatus(before);
   if (status === undefined || status.revision !== previousStatus(pod)?.revision) return;
   const added = addedAnnotations(before, managedFields);
   if (!added.includes(injectionStatusKey)) return;
   const injected = [...status.containers, ...status.initContainers];
+  const reset = overridesKey in annotationsOf(before) ? inject(withoutOverrides(before)).pod : {};
   for (const list of ['containers', 'initContainers'] as const)
     for (const container of containersOf(pod, list).filter((each) => injected.includes(nameOf(each)))) {
       const changed = findContainer(before, list, nameOf(container)) ?? proxyOfOtherKind(before, nameOf(container));
-      Object.assign(container, withAdditions({ container, changed }), replacedFields(changed, added));
+      Object.assign(
+        container,
+        withAdditions({ container, changed }),
+        replacedFields({ changed, reset: findContainer(reset, list, nameOf(container)) ?? {} }, added),
+      );
     }
   if (!added.some((key) => volumeSettings.test(key))) keepVolumes({ before, pod });
   keepFirst({ before, pod });
+}
+
+/** istiod injects the pod again if both injectors are on, and resets what the pod itself has set for its proxy. That change must not be kept. */
+function withoutOverrides(pod: JsonObject): JsonObject {
+  const copy = clone(pod);
+  delete annotationsOf(copy)[overridesKey];
+  return copy;
 }
 
 /** A webhook has chosen another kind of sidecar, so the fields that depend on the kind are left out. */
@@ -73,9 +92,17 @@ function withAdditions({ container, changed }: Readonly<Record<'container' | 'ch
   return command === undefined || sameJson(command, container['command']) ? merged : { ...merged, command, args };
 }
 
-function replacedFields(changed: JsonObject, annotations: readonly string[]): JsonObject {
+function replacedFields(
+  { changed, reset }: Readonly<Record<'changed' | 'reset', JsonObject>>,
+  annotations: readonly string[],
+): JsonObject {
   const fields: JsonObject = {};
   for (const [field, setting] of Object.entries(replaced))
-    if (changed[field] !== undefined && !annotations.some((key) => setting.test(key))) fields[field] = changed[field];
+    if (
+      changed[field] !== undefined &&
+      !sameJson(changed[field], reset[field]) &&
+      !annotations.some((key) => setting.test(key))
+    )
+      fields[field] = changed[field];
   return fields;
 }

@@ -55,8 +55,9 @@ function injectPod(object: JsonObject, requested: string, context: ReviewContext
   if (!decision.inject) return { kind: 'skipped', because: decision.because, warnings: decision.warnings };
   if (context.openshift === true) dropAssignedUser(pod);
   const layers = podLayers(context.proxyConfigs, pod, context);
-  const result = inject({ ...context, pod, namespace, owner: ownerOf(pod), layers });
-  keepWebhookChanges(result, managedFields);
+  const injectOne = (one: JsonObject) => inject({ ...context, pod: one, namespace, owner: ownerOf(pod), layers });
+  const result = injectOne(pod);
+  keepWebhookChanges(result, managedFields, injectOne);
   const patch = diff(result.before, result.pod);
   return { kind: 'injected', patch, warnings: [...decision.warnings, ...result.warnings] };
 }

@@ -390,12 +390,14 @@ spec:
               path: /healthz
               port: metrics
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 3
           readinessProbe:
             httpGet:
               path: /readyz
               port: metrics
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 1
           startupProbe:
             httpGet:

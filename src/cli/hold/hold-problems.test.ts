@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { readLostByHold } from './lost-by-hold.ts';
+import { readHoldProblems } from './hold-problems.ts';
 
 const policy = { metadata: { name: 'deny', namespace: 'shop', labels: { 'istio.io/rev': 'b-2' } } };
 const lists = { 'shop/authorizationpolicies': [policy], 'shop/pods': [injectedPod('b-2'), injectedPod('b-2')] };
@@ -18,9 +18,32 @@ for (const [revision, expected] of [
   ['b-2', []],
 ] as const)
   test(`a hold on ${revision} loses ${expected.length} objects`, async () => {
-    const lost = await readLostByHold({ send } as Cluster, { namespace: 'shop', revision, untilMs: 1, because: '' });
+    const lost = await readHoldProblems({ send } as Cluster, { namespace: 'shop', revision, untilMs: 1, because: '' });
     assert.deepEqual(
       lost.map(({ path }) => path),
       expected,
     );
   });
+
+test('a hold names the workloads whose new pods get another revision without a label', async () => {
+  const pod = injectedPod('b-2');
+  const unlabelled = { ...pod, metadata: { ...pod.metadata, labels: { 'sidecar.istio.io/inject': 'true' } } };
+  const cluster: Pick<Cluster, 'send'> = {
+    send: ({ method, path }) =>
+      Promise.resolve(
+        method === 'POST'
+          ? { status: 201, body: unlabelled }
+          : { status: 200, body: { items: path.includes('/pods') ? [unlabelled] : [] } },
+      ),
+  };
+  const problems = await readHoldProblems(cluster as Cluster, {
+    namespace: 'shop',
+    revision: 'a-1',
+    untilMs: 1,
+    because: '',
+  });
+  assert.deepEqual(
+    problems.map(({ code }) => code),
+    ['hold-ignored'],
+  );
+});

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FairQueue } from './fair-queue.ts';
+
+/** Each review is `ADDRESS NAMESPACE MILLISECONDS`. Returns the positions of the reviews in the order in which they ran. */
+function orderOf(reviews: readonly string[], cancelled?: number): readonly number[] {
+  const [order, timers] = [[] as number[], [] as (() => void)[]];
+  let nowMs = 0;
+  const queue = new FairQueue({ nowMs: () => nowMs, after: (_, run) => void timers.push(run) });
+  for (const [i, review] of reviews.entries()) {
+    const [address = '', namespace = '', ms] = review.split(' ');
+    const cancel = queue.add({ address, namespace }, () => {
+      nowMs += Number(ms);
+      order.push(i);
+    });
+    if (i === cancelled) cancel();
+  }
+  for (const run of timers) run();
+  return order;
+}
+
+for (const [what, reviews, expected] of [
+  ['a client that sends large reviews', ['pod a 100', 'pod b 100', 'api c 1', 'api c 1', 'api c 1'], [0, 2, 3, 4, 1]],
+  ['a tenant that creates large pods', ['api a 100', 'api a 100', 'api b 1', 'api b 1'], [0, 2, 3, 1]],
+  ['a client that names the namespace of another', ['pod a 100', 'api a 1', 'api b 1', 'pod a 1'], [0, 1, 2, 3]],
+] as const)
+  test(`other reviews do not wait for ${what}`, () => assert.deepEqual(orderOf(reviews), expected));
+
+test('a cancelled review does not run', () => assert.deepEqual(orderOf(['a a 1', 'a a 1', 'a a 1'], 1), [0, 2]));

@@ -1,0 +1,46 @@
+// What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
+import { lostObjects } from '../../apps/mover/lost-objects.ts';
+import type { Hold } from '../../core/rollout/hold/index.ts';
+import type { Pod } from '../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
+import { controllerKey, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { selectPods } from '../move/select-pods.ts';
+import { dryRunPod } from '../shared/dry-run-pod.ts';
+import { inBatches } from '../shared/in-batches.ts';
+import { readReadableFor } from '../shared/selecting-objects.ts';
+
+/** It sees only the objects that the account may list. */
+export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<readonly Problem[]> {
+  const { namespace, revision } = hold;
+  const all = await selectPods(cluster, { namespace, workloads: [], selector: undefined, allNamespaces: true });
+  const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
+  const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
+  const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
+  return [...new Map(lost.map((each) => [each.path, each])).values(), ...(await readUnlabelled(cluster, pods, hold))];
+}
+
+/** Krispr leaves a pod without the label alone, unless its namespace has opted in. The default revision can still inject it. */
+async function readUnlabelled(
+  cluster: Cluster,
+  pods: readonly Pod[],
+  { namespace, revision }: Hold,
+): Promise<readonly Problem[]> {
+  const unlabelled = pods
+    .map(({ metadata }) => metadata)
+    .filter(({ labels = {} }) => labels[revisionKey] === undefined);
+  const labelsByOwner = new Map(
+    unlabelled.map((each) => [controllerKey(each) ?? `Pod/${each.name}`, each.labels ?? {}]),
+  );
+  const found = await inBatches([...labelsByOwner], async ([owner, labels]) => {
+    const pod = await dryRunPod(cluster, namespace, labels);
+    return pod.kind === 'created' && pod.injected !== undefined && revisionName(pod.injected) !== revision
+      ? [owner]
+      : [];
+  });
+  if (found.flat().length === 0) return [];
+  const message = `new pods of ${listNames(found.flat())} do not follow the hold, because they lack the label ${revisionKey}`;
+  const hint = `deploy them with the label ${revisionKey}=${revision}`;
+  return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
+}
