@@ -30,7 +30,9 @@
 {{- /* A revision whose istiod no longer injects needs Fairway's injector. `helm template` has no cluster to look at. */}}
 {{- range (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
 {{- $revision := dig "labels" "istio.io/rev" "" .metadata }}
-{{- if dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata }}
+{{- $saved := dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata }}
+{{- /* A revision tag has a copy of the annotations, but is never switched off. */}}
+{{- if and $saved (not (dig "labels" "istio.io/tag" "" .metadata)) }}
 {{- $own := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" (printf "fairway-2-inject-%s" $revision) }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $own) $.Release.Name }}
 {{- if not (has $revision $.Values.inject) }}
@@ -38,7 +40,8 @@
 {{- end }}
 {{- range $own.webhooks }}
 {{- $value := get (dict "namespace.inject.fairway.dev" "defaultRevision" "auto.inject.fairway.dev" "everyNamespace") .name }}
-{{- if and $value (not (get $.Values $value)) }}
+{{- $ofIstiod := replace "inject.fairway.dev" "sidecar-injector.istio.io" .name | quote }}
+{{- if and $value (not (get $.Values $value)) (contains $ofIstiod $saved) }}
 {{- fail (printf "without %s, some new pods would start without a sidecar: run `fairway admission give-back %s` first" $value $revision) }}
 {{- end }}
 {{- end }}

@@ -2,17 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FairQueue } from './fair-queue.ts';
 
-/** Each review is `ADDRESS NAMESPACE MILLISECONDS`. Returns the positions of the reviews in the order in which they ran. */
+/** Each review is `ADDRESS NAMESPACE MILLISECONDS`. It needs as many bytes. Returns the positions of the reviews in the order in which they ran; negative if they were cut. */
 function orderOf(reviews: readonly string[], cancelled?: number): readonly number[] {
   const [order, timers] = [[] as number[], [] as (() => void)[]];
   let nowMs = 0;
-  const queue = new FairQueue({ nowMs: () => nowMs, after: (_, run) => void timers.push(run) });
+  const queue = new FairQueue(300, { nowMs: () => nowMs, after: (_, run) => void timers.push(run) });
   for (const [i, review] of reviews.entries()) {
     const [address = '', namespace = '', ms] = review.split(' ');
-    const cancel = queue.add({ address, namespace }, () => {
+    const run = (): void => {
       nowMs += Number(ms);
       order.push(i);
-    });
+    };
+    const cancel = queue.add({ address, namespace }, { bytes: Number(ms), run, cut: () => order.push(-i) });
     if (i === cancelled) cancel();
   }
   for (const run of timers) run();
@@ -27,3 +28,6 @@ for (const [what, reviews, expected] of [
   test(`other reviews do not wait for ${what}`, () => assert.deepEqual(orderOf(reviews), expected));
 
 test('a cancelled review does not run', () => assert.deepEqual(orderOf(['a a 1', 'a a 1', 'a a 1'], 1), [0, 2]));
+
+test('the client that needs the most memory loses a review, also if another one is older or larger', () =>
+  assert.deepEqual(orderOf(['api a 120', 'pod a 100', 'pod a 90']), [-1, 0, 2]));

@@ -13,10 +13,20 @@ export interface Time {
   readonly after: (ms: number, run: () => void) => void;
 }
 
+export interface Task {
+  /** The memory that it keeps while it waits. */
+  readonly bytes: number;
+  /** Must not throw. */
+  readonly run: () => void;
+  /** Called instead of `run` if the waiting tasks need too much memory. */
+  readonly cut: () => void;
+}
+
 interface Waiting {
   readonly keys: readonly [address: string, tenant: string];
+  readonly bytes: number;
   /** Removed afterwards, so that it does not keep its body; see `memoryBudget`. */
-  run: (() => void) | undefined;
+  task: Task | undefined;
 }
 
 const realTime: Time = {
@@ -34,17 +44,22 @@ export class FairQueue {
   readonly #time: Time;
   readonly #waiting = new Set<Waiting>();
   readonly #usedMs = new Map<string, number>();
+  readonly #limitBytes: number;
+  #bytes = 0;
   #halvedMs = 0;
   #isRunning = false;
 
-  constructor(time = realTime) {
+  constructor(limitBytes: number, time = realTime) {
+    this.#limitBytes = limitBytes;
     this.#time = time;
   }
 
-  /** Returns a function that cancels it. `run` must not throw. */
-  add({ address, namespace }: Client, run: () => void): () => void {
-    const waiting: Waiting = { keys: [address, `${address} ${namespace}`], run };
+  /** Returns a function that cancels it. */
+  add({ address, namespace }: Client, task: Task): () => void {
+    const waiting: Waiting = { keys: [address, `${address} ${namespace}`], bytes: task.bytes, task };
     this.#waiting.add(waiting);
+    this.#bytes += task.bytes;
+    while (this.#bytes > this.#limitBytes) this.#cutLargest();
     if (!this.#isRunning) this.#time.after(0, () => this.#runNext());
     this.#isRunning = true;
     return () => this.#remove(waiting);
@@ -55,7 +70,7 @@ export class FairQueue {
     const [next, beganMs] = [this.#findNext(), nowMs()];
     this.#isRunning = next !== undefined;
     if (next === undefined) return;
-    next.run?.();
+    next.task?.run();
     this.#remove(next);
     const tookMs = nowMs() - beganMs;
     for (const key of next.keys) this.#usedMs.set(key, (this.#usedMs.get(key) ?? 0) + tookMs);
@@ -63,7 +78,7 @@ export class FairQueue {
     after(tookMs > slowMs ? pauseMs : 0, () => this.#runNext());
   }
 
-  /** Each connection has at most one review here, so the list is short. */
+  /** Only open connections have reviews here, so the list is short. */
   #findNext(): Waiting | undefined {
     const usedMs = ({ keys }: Waiting, level: 0 | 1): number => this.#usedMs.get(keys[level]) ?? 0;
     let next: Waiting | undefined;
@@ -74,8 +89,22 @@ export class FairQueue {
   }
 
   #remove(waiting: Waiting): void {
-    this.#waiting.delete(waiting);
-    waiting.run = undefined;
+    if (this.#waiting.delete(waiting)) this.#bytes -= waiting.bytes;
+    waiting.task = undefined;
+  }
+
+  /** The largest task of the address that needs the most memory. */
+  #cutLargest(): void {
+    const sum = (some: readonly Waiting[]): number => some.reduce((total, { bytes }) => total + bytes, 0);
+    const groups = Array.from(Map.groupBy(this.#waiting, ({ keys }) => keys[0]).values(), (some) => ({
+      some,
+      bytes: sum(some),
+    }));
+    const larger = <T extends { readonly bytes: number }>(a: T, b: T): T => (b.bytes >= a.bytes ? b : a);
+    const largest = groups.reduce(larger).some.reduce(larger);
+    const { task } = largest;
+    this.#remove(largest);
+    task?.cut();
   }
 
   #halve(nowMs: number): void {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { Agent, request as httpsRequest } from 'node:https';
 import { after, before, test } from 'node:test';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { promisify } from 'node:util';
 import type { RuleFiles } from '../../core/admission/review/index.ts';
 import type { Log } from '../../ports/log.ts';
 import { issue, newAuthority } from './authority.ts';
@@ -463,4 +465,19 @@ test('a new certificate is used for new connections, open ones continue, and an 
     await until('the error', () => errors() > errorsBefore);
     assert.equal(await serial(), second);
   }
+});
+
+test('a client that sends each review right after the last answer keeps its connection', async () => {
+  const { server } = await start();
+  // Another process, so that it can answer before this one has handled the end of its write.
+  const client = `const https = require('node:https');
+    const agent = new https.Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false });
+    const options = { port: ${server.port}, host: '127.0.0.1', path: '/krispr', method: 'POST', agent, headers: { 'content-type': 'application/json' } };
+    const send = (left) => left === 0 ? agent.destroy() : https.request(options, (r) => r.resume().on('end', () => setImmediate(send, left - 1))).end(process.argv[1]);
+    send(500);`;
+  await promisify(execFile)(process.execPath, [
+    '-e',
+    client,
+    JSON.stringify(review({ labels: { 'istio.io/rev': 'b-2' } })),
+  ]);
 });

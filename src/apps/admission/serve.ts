@@ -111,7 +111,7 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
       routes,
       metrics,
       memory,
-      queue: new FairQueue(),
+      queue: new FairQueue(maxUnfinishedBytes),
       isDraining: () => phase === 'draining',
       onError,
     };

@@ -35,6 +35,12 @@ for (const [what, old, fresh, expected] of [
     /certificate for a.test,/,
   ],
   ['the new one does not need a secret', { active_secrets: named, certs: host }, {}, /^none$/],
+  [
+    'the new one does not need a secret, and has rejected another',
+    { active_secrets: named, certs: host },
+    { dynamic_listeners: '  "a.test"\n' },
+    /certificate for a.test,/,
+  ],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
   test(`findDefect if ${what}: ${expected.source}`, async () =>

@@ -108,8 +108,11 @@ async function findUnusableSecret({ old, fresh }: Proxies): Promise<string | und
   for (const own of ['default', 'ROOTCA']) secrets.delete(own);
   const missing = await without(secrets, fresh, queries.secret);
   const unused = await without(missing, fresh, dumped('dynamic_warming_secrets', 'name'));
-  if (secrets.size === 0 || missing.size > 0) return describe('secret', missing.difference(unused));
-  return describe('certificate for', await without(await namesOf(old, queries.host), fresh, queries.host));
+  if (secrets.size === 0 || missing.size > unused.size) return describe('secret', missing.difference(unused));
+  const hosts = await without(await namesOf(old, queries.host), fresh, queries.host);
+  // The hosts of a secret that the new proxy does not need are missing too. Its listeners do not name these.
+  const dropped = unused.size === 0 ? unused : await without(hosts, fresh, [listeners, /^ *"(.{1,256})",?$/gm]);
+  return describe('certificate for', hosts.difference(dropped));
 }
 
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {

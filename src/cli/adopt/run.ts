@@ -16,6 +16,7 @@ import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rule
 import { readCluster } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
+import { noneIfForbidden } from '../shared/list-objects.ts';
 import { printData, writeProblems } from '../shared/print.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
@@ -59,7 +60,7 @@ async function readFacts(cluster: ApiServer, read: ReadRules | undefined, nowMs:
   ]);
   const objects = await readWorkloads(cluster, read?.fleet.kinds ?? [], replicaSets);
   const workloads = objects.map((each) => workloadFacts(each));
-  const holds = activeHolds(await holdConfigMapsOf(cluster), nowMs);
+  const holds = activeHolds(await holdConfigMapsOf(cluster).catch(noneIfForbidden), nowMs);
   const rules = ruleFacts(read, { holds, served: servedByAll(configurations.map(servedBy)) });
   return adoptionFacts({ configurations, namespaces, workloads, rules }, hasPolicy);
 }

@@ -18,7 +18,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
-  return [...new Map(lost.map((each) => [each.path, each])).values(), ...(await readUnlabelled(cluster, pods, hold))];
+  return [...new Map(lost.map((each) => [each.path, each])).values(), ...(await readUnlabelled(cluster, all, hold))];
 }
 
 /** Krispr leaves a pod without the label alone, unless its namespace has opted in. The default revision can still inject it. */

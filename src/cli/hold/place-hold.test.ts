@@ -52,7 +52,7 @@ const stored = (day: string) => ({
 });
 const krispr = ['b-2', 'a-1'] as const;
 const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[] = [
-  ['its injector is down', { krispr, down: 'a-1' }, /^UsageError: with a hold on a-1, no new pod/],
+  ['its injector is down', { krispr, down: 'a-1' }, /^UsageError: with a hold on a-1, no new pod could start/],
   ['the injector of the present revision is down', { krispr, down: 'b-2' }, /^POST held$/],
   ['is created', { krispr }, /^POST held$/],
   ['is renewed without a gap', { krispr, stored: stored('1969-12-31') }, /^PUT held$/],

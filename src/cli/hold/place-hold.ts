@@ -23,6 +23,7 @@ import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
 import { sendRequest } from '../shared/send-request.ts';
+import { readSilentRevisions } from '../shared/silent-revisions.ts';
 
 interface Clock {
   readonly nowMs: number;
@@ -41,6 +42,8 @@ export async function placeHold(cluster: ApiServer, hold: Hold, clock: Clock): P
   if (active !== undefined && active.revision !== revision)
     throw new UsageError(describeHold(active), { hint: `end that hold first: ${releaseCommand(namespace)}` });
   await checkInjection(cluster, hold);
+  if ((await readSilentRevisions(cluster)).includes(revision))
+    throw notRunning(revision, 'its control plane has no ready pod');
   await writeHold(cluster, hold, stored[0]);
   const pod = await waitForEffect(cluster, hold, clock);
   if (pod.kind === 'rejected') return `the hold is not checked, because a dry-run pod was rejected: ${pod.message}`;
@@ -88,8 +91,12 @@ async function requireInjector(cluster: ApiServer, target: Target): Promise<void
     !/webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)"/.test(pod.message)
   )
     return;
-  throw new UsageError(`with a hold on ${target.revision}, no new pod could be created: ${pod.message}`, {
-    hint: `ask the operators of the mesh to start the control plane of ${target.revision}`,
+  throw notRunning(target.revision, pod.message);
+}
+
+function notRunning(revision: string, because: string): UsageError {
+  return new UsageError(`with a hold on ${revision}, no new pod could start: ${because}`, {
+    hint: `ask the operators of the mesh to start the control plane of ${revision}`,
   });
 }
 

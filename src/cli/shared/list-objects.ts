@@ -106,6 +106,11 @@ export function isForbidden(error: unknown): error is TransientError {
   return error instanceof TransientError && error.httpStatus === 403;
 }
 
+export function noneIfForbidden(error: unknown): readonly never[] {
+  if (isForbidden(error)) return [];
+  throw error;
+}
+
 export function failedRead(path: string, status: number, body: unknown): TransientError {
   const message = textAt(asObject(body), 'message');
   const hint =

@@ -1,5 +1,4 @@
 // The next safe step for the label of each namespace, for `adopt` and `doctor`.
-import { readEndpoints, type Service } from '../../apps/shared/service-endpoints.ts';
 import {
   type Adoption,
   type AdoptionFacts,
@@ -12,9 +11,9 @@ import {
 import { injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
 import { dataplaneModeKey, isConfiguration } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { configurationsOf } from './cluster-objects.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { readSelecting } from './selecting-objects.ts';
+import { readSilentRevisions } from './silent-revisions.ts';
 
 /** A dry run can take two seconds while Krispr is down. */
 const atOnce = 16;
@@ -27,20 +26,8 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
   for (let i = 0; i < open.length; i += atOnce) await Promise.all(open.slice(i, i + atOnce).map(tryIn));
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [selecting, silent] = await Promise.all([readSelecting(cluster), readSilent(cluster, facts)]);
+  const [selecting, silent] = await Promise.all([readSelecting(cluster), readSilentRevisions(cluster)]);
   return adopt({ ...facts, dryRuns, silent, configuration: selecting.filter(isConfiguration) });
-}
-
-/** The revisions whose injector has no ready pod. A dry run does not reach it while the label of the namespace decides. */
-async function readSilent(cluster: ApiServer, { injectors }: AdoptionFacts): Promise<readonly string[]> {
-  const found = (await configurationsOf(cluster)).map(async ({ metadata, webhooks = [] }) => {
-    const revision = injectors.find(({ configuration }) => configuration === metadata.name)?.revision;
-    const service = webhooks[0]?.clientConfig?.service as Service | undefined;
-    return revision !== undefined && service !== undefined && (await readEndpoints(cluster, service)).isSilent
-      ? [revision]
-      : [];
-  });
-  return (await Promise.all(found)).flat();
 }
 
 /** The facts before any dry run. */

@@ -16,7 +16,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { boundKinds } from './bound-kinds.ts';
 import { configurationsOf } from './cluster-objects.ts';
 import { leanMetadata } from './lean-metadata.ts';
-import { isForbidden, listIfServed } from './list-objects.ts';
+import { isForbidden, listIfServed, noneIfForbidden } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
 const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
@@ -128,11 +128,6 @@ function withRoots(objects: readonly Selecting[], roots: readonly string[]): rea
 function unique(objects: readonly Selecting[]): readonly Selecting[] {
   const keyOf = ({ namespace, kind, name, path }: Selecting): string => JSON.stringify([namespace, kind, name, path]);
   return [...new Map(objects.map((object) => [keyOf(object), object])).values()];
-}
-
-function noneIfForbidden(error: unknown): readonly never[] {
-  if (isForbidden(error)) return [];
-  throw error;
 }
 
 interface ListOptions {

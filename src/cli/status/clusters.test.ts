@@ -83,9 +83,11 @@ test('an upgrade is not finished if a cluster did not answer', async () => {
 
 test('status --watch ends when the reader of its output is gone', { timeout: 20_000 }, async () => {
   requests = 0;
+  await run('status --config fleet --context other');
+  const once = requests;
   const output = { write: () => {}, readerGone: Promise.resolve() };
   await run('status --config fleet --context other --watch', { output });
-  assert.ok(requests < 50, String(requests));
+  assert.equal(requests, 2 * once);
 });
 
 test('a cluster with its own rollouts file has the promised date of that file', async () => {

@@ -12,6 +12,7 @@ import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
+import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters } from './read-clusters.ts';
@@ -64,7 +65,7 @@ async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const states = await readClusterStates(flags, io, {
-    readMore: readSelections,
+    readMore: (cluster) => readSelections(cluster, flags),
     findsLost: true,
   });
   const { clusters, unreachable } = states;
@@ -102,8 +103,10 @@ function parseTime(text: string): number {
   });
 }
 
-async function readSelections(cluster: ApiServer) {
+async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
   const namespaces = await namespacesOf(cluster);
   const users = await readLabelUsers(cluster, namespaces);
-  return { ...users, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };
+  // Files have no endpoints.
+  const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
+  return { ...users, silent, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };
 }

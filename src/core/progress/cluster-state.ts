@@ -32,6 +32,8 @@ export interface ClusterState {
   readonly unlabelledGateways?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
+  /** Installed revisions whose control plane is down. */
+  readonly silent?: readonly string[];
   /** The active holds, by namespace. Absent: unknown. */
   readonly holds?: ReadonlyMap<string, Hold>;
   /** Absent if no mover has written its state. */

@@ -160,6 +160,7 @@ function held(
 function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {
   const { inventory, selections = [], namespaceLabels, unlabelledGateways = [] } = cluster;
   if (!inventory.revisions.has(to)) return overridingLabelHint;
+  if (cluster.silent?.includes(to) === true) return `first start the control plane of ${to}: it has no ready pod`;
   const before = namespaceLabels?.get(namespace) ?? {};
   const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
   if (selecting.length > 0) return reselectHint(selecting);

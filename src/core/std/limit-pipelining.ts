@@ -6,18 +6,22 @@ interface Request {
 }
 
 interface Response {
+  readonly writableEnded: boolean;
   readonly once: (event: 'close', listener: () => void) => unknown;
 }
 
+/** With TLS, a client can have read an answer and sent the next request before Node reports the end of that answer. */
 export function limitPipelining<Q extends Request, R extends Response>(
   answer: (request: Q, response: R) => void,
 ): (request: Q, response: R) => void {
-  const busy = new WeakSet<Request['socket']>();
+  const unclosed = new WeakMap<Request['socket'], R[]>();
   return (request, response) => {
     const { socket } = request;
-    if (busy.has(socket)) return void socket.destroy();
-    busy.add(socket);
-    response.once('close', () => busy.delete(socket));
+    const earlier = unclosed.get(socket) ?? [];
+    if (earlier.length > 1 || earlier[0]?.writableEnded === false) return void socket.destroy();
+    earlier.push(response);
+    unclosed.set(socket, earlier);
+    response.once('close', () => void earlier.shift());
     answer(request, response);
   };
 }

@@ -1,6 +1,7 @@
 // Configuration that applies to one revision: istiod ignores each object of Istio whose own label istio.io/rev is another revision (istio/istio
 // pkg/config/model.go, LabelsInRevision). So such a label selects pods by their revision, as a selector does.
 import { asList, asObject, type JsonObject, textAt } from '../std/json.ts';
+import { gatewayNameKey } from './gateway-api.ts';
 import { revisionKey, textMap } from './labels.ts';
 import { type PodSelector, workloadSelector } from './selector.ts';
 
@@ -11,6 +12,9 @@ const gatewayApi = /^(?:gateway|inference)\.networking\.(?:x-)?k8s\.io\//;
 
 /** These configure the proxies of their own namespace, or in the root namespace those of the mesh. Others also apply to clients elsewhere. */
 const local = /^(?:Sidecar|EnvoyFilter|ProxyConfig|Telemetry|WasmPlugin|TrafficExtension|.*(?:Policy|Authentication))$/;
+
+/** These apply only to Gateways of the Gateway API. */
+const ofGateways = /^(?:X?ListenerSet|ReferenceGrant|InferencePool)$/;
 
 export const boundPath = ['metadata', 'labels'] as const;
 
@@ -31,7 +35,11 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
   const { selector, workloadSelector: ofWorkloads } = asObject(object['spec']);
   const hasPods = isLocal || kind === 'Gateway';
   const { matchLabels, matchExpressions = [] } = workloadSelector(hasPods ? (selector ?? labelsOf(ofWorkloads)) : {});
-  const own = { matchLabels: { ...matchLabels, [revisionKey]: revision }, matchExpressions };
+  const gateways = ofGateways.test(kind) ? [{ key: gatewayNameKey, operator: 'Exists' }] : [];
+  const own = {
+    matchLabels: { ...matchLabels, [revisionKey]: revision },
+    matchExpressions: [...matchExpressions, ...gateways],
+  };
   return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal }];
 }
 

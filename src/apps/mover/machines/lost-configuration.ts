@@ -59,10 +59,10 @@ export function withLost(
 
 type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
 
-/** Undefined if the machine keeps its revision, or has none. A machine keeps its proxy if its tag is removed. */
+/** Undefined if the machine keeps its revision. A machine keeps its proxy if its tag is removed; `from` is empty if mxagent does not name it. */
 function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefined {
-  const [namespace, from] = [namespaceOf(machine), revisionOf(machine) || machine.report?.serving];
-  if (namespace === undefined || from === undefined) return undefined;
+  const [namespace, from] = [namespaceOf(machine), revisionOf(machine) || (machine.report?.serving ?? '')];
+  if (namespace === undefined) return undefined;
   const target = targetOf(namespace) ?? from;
   return target === from ? undefined : { namespace, from, target };
 }
@@ -71,7 +71,7 @@ function changeOf(entry: WorkloadEntry | undefined, { namespace, from, target }:
   const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
   return {
     namespace,
-    before: { ...labels, [revisionKey]: from },
+    before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
     after: { ...labels, [revisionKey]: target },
   };
 }

@@ -7,7 +7,7 @@ import { mayHaveSidecars, revisionKey, selectableLabels } from '../../../core/wo
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { namespacesOf } from '../../shared/cluster-objects.ts';
 import { dryRunPod } from '../../shared/dry-run-pod.ts';
-import { isForbidden } from '../../shared/list-objects.ts';
+import { noneIfForbidden } from '../../shared/list-objects.ts';
 
 /**
  * Creates a pod as a dry run, in a namespace whose labels let it reach that injector. The annotation keeps Krispr from changing its label.
@@ -23,9 +23,7 @@ export async function requireAnswer(
     injectorsOf(all.filter(({ metadata }) => metadata.name === name)),
     { [revisionKey]: revision },
   ];
-  const namespaces = await namespacesOf(cluster).catch((error: unknown) =>
-    isForbidden(error) ? [] : Promise.reject(error),
-  );
+  const namespaces = await namespacesOf(cluster).catch(noneIfForbidden);
   const served = namespaces.filter(
     (each) => mayHaveSidecars(each) && matching(own, selectableLabels(each), labels).length > 0,
   );

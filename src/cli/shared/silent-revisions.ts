@@ -1,0 +1,19 @@
+// Finds the revisions that are installed, but whose new pods are rejected or get a proxy without a control plane.
+import { readEndpoints, type Service } from '../../apps/shared/service-endpoints.ts';
+import { injectorsOf, savedSelectorsAnnotation } from '../../core/admission/injectors/index.ts';
+import { revisionKey } from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { configurationsOf } from './cluster-objects.ts';
+import { noneIfForbidden } from './list-objects.ts';
+
+/** Those whose injector has no ready pod, or after `take-over` their istiod. Empty if the account may not read that. */
+export async function readSilentRevisions(cluster: ApiServer): Promise<readonly string[]> {
+  const found = (await configurationsOf(cluster).catch(noneIfForbidden)).map(async (configuration) => {
+    const { metadata, webhooks = [] } = configuration;
+    const takenOver = metadata.annotations?.[savedSelectorsAnnotation] && metadata.labels?.[revisionKey];
+    const revision = injectorsOf([configuration])[0]?.revision ?? takenOver;
+    const service = webhooks[0]?.clientConfig?.service as Service | undefined;
+    return revision && service && (await readEndpoints(cluster, service)).isSilent ? [revision] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
