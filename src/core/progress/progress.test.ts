@@ -199,3 +199,10 @@ test('a later edit of one cluster does not hide that another one is late', () =>
   const [fresh, old] = [editedAt('test', dayMs), editedAt('prod', -200 * dayMs)];
   assert.deepEqual([progress(fresh).state, progress(fresh, old).state], ['on-time', 'late']);
 });
+
+test('the label of a namespace does not change to a revision whose control plane is down', () => {
+  const remedyWith = (silent: readonly string[]) =>
+    progress({ workload: arrived, inventory: oldLabel, cluster: { silent } }).stragglers[0]?.remedy ?? '';
+  assert.match(remedyWith([]), /^kubectl label namespace/);
+  assert.match(remedyWith([to]), /^first start the control plane of 1-26-0/);
+});
