@@ -29,3 +29,11 @@ test("the tests of the host's gRPC pass on Bun", () => {
   assert.equal(status, 0, stderr);
   assert.match(stderr, /\b1[3-9] pass/);
 });
+
+test("the tests of the host's DNS sockets pass on Bun", () => {
+  const { status, stderr } = spawnSync(bunBinary(), ['test', './src/adapters/node/messages.test.ts'], {
+    encoding: 'utf8',
+  });
+  assert.equal(status, 0, stderr);
+  assert.match(stderr, /\b1[2-9] pass/);
+});

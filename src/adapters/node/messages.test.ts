@@ -1,5 +1,7 @@
 // Uses real sockets on ports that the kernel chooses.
 import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { MessageHandler, MessageResult, Transport } from '../../ports/messages.ts';
@@ -115,4 +117,31 @@ test('tcp: replies are sent as soon as they are ready', async (t) => {
     return Promise.resolve(message);
   });
   assert.equal((await exchange(port, [Buffer.from('\0\x01a\0\x01b', 'latin1')])).length, 6);
+});
+
+test('udp: a client that has left does not cost another one its answer', async (t) => {
+  const [asked, left] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const port = await serving(t, 'udp', async (message) => {
+    if (message.length === 1) asked.resolve();
+    else left.resolve();
+    await left.promise;
+    return message;
+  });
+  const leaving = createSocket('udp4');
+  leaving.send('x', port, loopback);
+  await asked.promise;
+  await new Promise<void>((resolve) => leaving.close(resolve));
+  const replied = await nodeMessages.ask(
+    'udp',
+    { host: loopback, port },
+    { message: hello, timeoutMs: 3000, isAnswer: any },
+  );
+  assert.equal(text(replied), 'hello');
+});
+
+test('tcp: a client that has closed its side still gets its answer', async (t) => {
+  const port = await serving(t, 'tcp', (message) => new Promise((resolve) => setTimeout(resolve, 20, message)));
+  const socket = connect(port, loopback).end(Buffer.from([0, 1, 7]));
+  const [first] = (await Promise.race([once(socket, 'data'), once(socket, 'close')])) as readonly unknown[];
+  assert.deepEqual(first, Buffer.from([0, 1, 7]));
 });

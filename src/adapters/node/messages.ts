@@ -17,6 +17,7 @@ const idleMs = 8000;
 const maxMessages = 128;
 /** Open connections. The only clients are processes of the pod. */
 const maxConnections = 256;
+const sendAttempts = 4;
 
 export const nodeMessages: HostMessages = {
   serve: (transport, at, reply) => (transport === 'udp' ? serveUdp(at, reply) : serveTcp(at, reply)),
@@ -30,9 +31,12 @@ function udpSocket(host: string, reusePort = false): UdpSocket {
 async function serveUdp({ host, port, isShared = false }: ListenAddress, reply: MessageHandler): Promise<Listener> {
   const socket = udpSocket(host, isShared);
   socket.on('message', (message, { address, port: from }) => {
-    void reply(message).then((bytes) => {
-      if (bytes !== undefined && isOpen) socket.send(bytes, from, address, () => undefined);
-    });
+    // With Bun, a client that has closed its socket makes the next send fail, also one to another client.
+    const send = (bytes: Uint8Array | undefined, attempts: number): void => {
+      if (bytes !== undefined && isOpen && attempts > 0)
+        socket.send(bytes, from, address, (error) => error && send(bytes, attempts - 1));
+    };
+    void reply(message).then((bytes) => send(bytes, sendAttempts));
   });
   let isOpen = true;
   const end = (): void => {
@@ -58,7 +62,7 @@ function started(what: UdpSocket | ReturnType<typeof createServer>, event: strin
 
 async function serveTcp({ host, port, isShared = false }: ListenAddress, reply: MessageHandler): Promise<Listener> {
   const sockets = new Set<Socket>();
-  const server = createServer((socket) => {
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
     answerAll(socket, reply);

@@ -6,6 +6,7 @@ import { warnOfInvalidNames } from '../shared/namespace-list.ts';
 import { printData, table, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles } from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
+import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 import { explanationRows } from './print.ts';
 
 export interface ExplainFlags extends RolloutFlags {
@@ -15,7 +16,7 @@ export interface ExplainFlags extends RolloutFlags {
 export async function explainNamespace(name: string, flags: ExplainFlags, io: Io): Promise<void> {
   const namespace = namespaceNameIn(name);
   const files = await loadRolloutFiles(flags, io);
-  writeProblems(files.warnings, io);
+  writeProblems([...files.warnings, ...unnamedCluster(flags.cluster, files.fleet)], io);
   warnOfInvalidNames([namespace], io);
   const explanation = explain(createResolver(files), files.rollouts, namespace);
   if (explanation.assignment.kind === 'tie') io.exitCode = 2;

@@ -386,3 +386,34 @@ test('plan: one cluster with its own rules', async () => {
   assert.match(listed.stdout, /shop +- +1-25-2/);
   assert.match(listed.stderr, /^note: the cluster eu has its own rules: `--cluster eu` plans them$/m);
 });
+
+const twoClusters = 'clusters: {eu: {}, test: {rollouts: test.yml}}\n';
+for (const [what, before, after, args, expected] of [
+  ['fairway.yml no longer lists clusters', twoClusters, '{}\n', [], /moves? in 1 of 2 clusters/],
+  ['its only cluster is removed', 'clusters: {test: {rollouts: test.yml}}\n', '{}\n', [], /shop +1-26-0 +1-25-2/],
+  ['one of its clusters is removed', twoClusters, 'clusters: {eu: {}}\n', [], /no longer lists test/],
+  [
+    "a cluster's own file is named",
+    twoClusters,
+    twoClusters,
+    ['--to', 'test.yml', '--from', 'old/test.yml'],
+    /^Nothing moves: 1 namespace stays/,
+  ],
+] as const)
+  test(`plan: ${what}`, async () => {
+    const cwd = mkdtempSync(join(top, 'removed-cluster-'));
+    mkdirSync(join(cwd, 'old'));
+    for (const [folder, fleet] of [
+      ['old', before],
+      ['.', after],
+    ] as const) {
+      writeFileSync(join(cwd, folder, 'fairway.yml'), fleet);
+      writeFileSync(join(cwd, folder, 'rollouts.yml'), 'production: {1-25-2: 100}\n');
+      writeFileSync(join(cwd, folder, 'test.yml'), 'production: {1-26-0: 100}\n');
+    }
+    const { stdout, stderr } = await capture(['plan', '--from', 'old/rollouts.yml', '--namespaces', '-', ...args], {
+      cwd,
+      stdin: 'shop\n',
+    });
+    assert.match(`${stdout}${stderr}`, expected);
+  });

@@ -2,20 +2,41 @@
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
+import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { Io } from '../shared/io.ts';
 import { clustersDiffer } from '../shared/unnamed-cluster.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
-/** The clusters that need a plan of their own: those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */
-export function clustersToPlan({ from, to: { fleet } }: Sides, { clusters }: ReadInventory): readonly string[] {
-  const listed = [...(fleet.clusters ?? [])];
-  if (listed.some(([name]) => clusters.has(name)))
-    return [...new Set([...clusters.keys(), ...listed.map(([name]) => name)])];
+/** The clusters that need a plan of their own. If the new version is the own file of some, only these. */
+export function clustersToPlan(sides: Sides, read: ReadInventory): readonly string[] {
+  const { fleet, paths } = sides.to;
+  const all = allClusters(sides, read);
+  const isReader = (name: string): boolean => {
+    const own = fleet.clusters?.get(name)?.rollouts;
+    return own !== undefined && siblingPath(paths.fleet, own) === paths.rollouts;
+  };
+  const isShared = paths.rollouts === siblingPath(paths.fleet, 'rollouts.yml');
+  return !isShared && all.some(isReader) ? all.filter(isReader) : all;
+}
+
+/** Those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */
+function allClusters({ from, to: { fleet } }: Sides, { clusters }: ReadInventory): readonly string[] {
+  const listed = [...((fleet.clusters ?? from?.fleet.clusters)?.keys() ?? [])];
+  if (listed.some((name) => clusters.has(name))) return [...new Set([...clusters.keys(), ...listed])];
   if (clusters.size > 0) return [...clusters.keys()];
   const differ = clustersDiffer(fleet) || (from !== undefined && clustersDiffer(from.fleet));
-  return differ ? listed.map(([name]) => name) : [];
+  return differ ? listed : [];
+}
+
+/** A name is valid if fairway.yml lists it, or lists no cluster. */
+export function removedClusters({ from, to }: Sides): readonly Problem[] {
+  const names = [...(from?.fleet.clusters?.keys() ?? [])].filter((name) => to.fleet.clusters?.has(name) === false);
+  if (names.length === 0) return [];
+  const message = `fairway.yml no longer lists ${listNames(names)}, so the rules are invalid for servers and commands with such a --cluster`;
+  return [{ code: 'cluster-unknown', severity: 'warning', message, hint: 'remove a name only after its cluster' }];
 }
 
 interface Target {

@@ -4,7 +4,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
-import { clustersToPlan, planClusters } from './fleet.ts';
+import { clustersToPlan, planClusters, removedClusters } from './fleet.ts';
 import { inventoryFor, readInventory } from './inventory.ts';
 import { printPlan } from './print.ts';
 import { printClusters, problemsOf } from './print-clusters.ts';
@@ -17,19 +17,20 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   if (clusters.length > 1) {
     const plans = await planClusters(clusters, read, flags, io);
     await printClusters(plans, flags.output, io);
-    return finish([...plans.values()], problemsOf(plans), flags, io);
+    return finish([...plans.values()], [...problemsOf(plans), ...removedClusters(fleetSides)], flags, io);
   }
   const [only] = clusters;
   const inventory = inventoryFor(flags.cluster ?? only, read);
-  const hasRules = only !== undefined && fleetSides.to.fleet.clusters?.has(only) === true;
-  const isFromSnapshot = read.clusters.size > 0;
-  const sides = hasRules && isFromSnapshot ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
-  if (hasRules && !isFromSnapshot)
+  const hasRules =
+    only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
+  const isOwn = read.clusters.size > 0 || fleetSides.to.fleet.clusters === undefined;
+  const sides = hasRules && isOwn ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
+  if (hasRules && !isOwn)
     writeLine(io.stderr, `note: the cluster ${only} has its own rules: \`--cluster ${only}\` plans them`);
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
   const result = await compare({ ...sides, to, inventory, sources: read.sources }, flags, io);
   await printPlan(result, flags.output, io);
-  finish([result], result.problems, flags, io);
+  finish([result], [...result.problems, ...removedClusters(fleetSides)], flags, io);
 }
 
 function finish(plans: readonly Plan[], problems: readonly Problem[], { strict = false }: PlanFlags, io: Io): void {

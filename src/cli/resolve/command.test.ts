@@ -91,7 +91,8 @@ for (const [args, code, stdout, stderr] of rows) {
     const found = await capture(args.split(' '), { cwd });
     assert.equal(found.code, code, found.stderr);
     assert.match(found.stdout, stdout);
-    assert.match(found.stderr, stderr);
+    // The last tests check this warning.
+    assert.match(found.stderr.replace(/^warning: .*only the shared rules.*\n.*\n/m, ''), stderr);
   });
 }
 
@@ -99,3 +100,9 @@ test('fairway resolve reads names from stdin', async () => {
   const { code, stdout } = await capture(['resolve', '-'], { cwd, stdin: 'namespace/web\nnamespace/api\n' });
   assert.deepEqual([code, stdout.split('\n').length], [0, 4]);
 });
+
+for (const command of ['resolve', 'explain'])
+  test(`${command} warns if clusters have their own rules and none is named`, async () => {
+    assert.match((await capture([command, 'web'], { cwd })).stderr, /cluster-unknown/);
+    assert.doesNotMatch((await capture([command, 'web', '--cluster', 'us'], { cwd })).stderr, /cluster-unknown/);
+  });

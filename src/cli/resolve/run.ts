@@ -19,6 +19,7 @@ import { loadNamespaces, warnOfInvalidNames } from '../shared/namespace-list.ts'
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles } from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
+import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 
 export interface ResolveFlags extends RolloutFlags {
   readonly namespaces?: string;
@@ -29,7 +30,7 @@ export async function resolve(args: readonly string[], flags: ResolveFlags, io: 
   const names = [...new Set(args.map(namespaceNameIn))];
   const files = await loadRolloutFiles(flags, io);
   const namespaces = await readNames(names, flags, io);
-  writeProblems(files.warnings, io);
+  writeProblems([...files.warnings, ...unnamedCluster(flags.cluster, files.fleet)], io);
   warnOfInvalidNames(
     names.filter((name) => name !== '-'),
     io,
