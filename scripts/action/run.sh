@@ -177,7 +177,7 @@ read -r -a manifests <<<"${paths//[$'\r\n']/ }"
 place=("--rollouts=$ROLLOUTS")
 [ -z "${CONFIG:-}" ] || place=("--config=$CONFIG")
 folder=$(dirname -- "$ROLLOUTS")
-check_links "$ROLLOUTS" "$folder/fairway.yml" "$folder/rollouts.lock" ${manifests[@]+"${manifests[@]}"}
+check_links "$ROLLOUTS" "$folder/fairway.yml" "${ROLLOUTS%.y*ml}.lock" ${manifests[@]+"${manifests[@]}"}
 [ -z "${CONFIG:-}" ] || check_links "$CONFIG"
 # fairway.yml names the files of clusters, which can be anywhere below its folder. In YAML, only a backslash can hide the word.
 if [ -n "${CLUSTER:-}" ] || grep -qs 'clusters\|\\' "$folder/fairway.yml"; then check_links "$folder"; fi

@@ -406,6 +406,14 @@ test("the server's account may change only the caBundle of its configurations", 
   const added = { name: 'a.test.dev', clientConfig: { url }, sideEffects: 'None', admissionReviewVersions: ['v1'] };
   assert.match(await patch(added), refused);
   assert.match(await patch({}, { labels: { 'istio.io/rev': 'a-1' } }), refused);
+  const metadata = { name: 'token', annotations: { 'kubernetes.io/service-account.name': 'default' } };
+  const body = { metadata, type: 'kubernetes.io/service-account-token' };
+  const created = await account.send({
+    method: 'POST',
+    path: '/api/v1/namespaces/fairway-system/secrets?dryRun=All',
+    body,
+  });
+  assert.match(JSON.stringify(created.body), /must have the type Opaque/);
   account.close();
 });
 

@@ -1,22 +1,28 @@
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { test } from 'node:test';
 import { delayFloods } from './delay-floods.ts';
 
-test('only the requests of another pod with very many connections wait', (t) => {
+test('only the requests beyond the limit of another pod wait', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const [server, answered] = [new EventEmitter() as Server, [] as unknown[]];
-  const handle = delayFloods(server, ({ socket }) => void answered.push(socket.remoteAddress));
-  for (const [remoteAddress, count] of [
-    ['10.0.0.2', 200],
-    ['::ffff:127.0.0.1', 200],
-    ['10.0.0.1', 100],
-  ] as const) {
-    const sockets = Array.from({ length: count }, () => Object.assign(new EventEmitter(), { remoteAddress }));
-    for (const socket of sockets) server.emit('connection', socket);
-    handle({ socket: sockets[0] } as IncomingMessage, new EventEmitter() as ServerResponse);
-  }
+  let [answers, nowMs] = [0, 0];
+  const handle = delayFloods(
+    () => void answers++,
+    () => nowMs,
+  );
+  const answeredAtOnce = (remoteAddress: string, count: number): number => {
+    answers = 0;
+    for (let i = 0; i < count; i++)
+      handle({ socket: { remoteAddress } } as IncomingMessage, new EventEmitter() as ServerResponse);
+    return answers;
+  };
+  assert.deepEqual(
+    [answeredAtOnce('10.0.0.2', 300), answeredAtOnce('10.0.0.1', 1), answeredAtOnce('::ffff:127.0.0.1', 300)],
+    [200, 1, 300],
+  );
+  nowMs = 1000;
+  assert.equal(answeredAtOnce('10.0.0.2', 1), 1);
   t.mock.timers.tick(5000);
-  assert.deepEqual(answered, ['::ffff:127.0.0.1', '10.0.0.1', '10.0.0.2']);
+  assert.equal(answers, 101);
 });

@@ -39,8 +39,7 @@ export async function serve(
   answer: RequestHandler,
   { isShared = false, mostConnections = maxConnections } = {},
 ): Promise<Server> {
-  const server = createServer(limits);
-  server.on('request', limitPipelining(delayFloods(server, handlerOf(answer, isShared))));
+  const server = createServer(limits, limitPipelining(delayFloods(handlerOf(answer, isShared))));
   // Leaves half of the file descriptors for the responses.
   limitConnections(server, Math.min(mostConnections, Math.floor(processUsage().maxOpenFiles / 2)));
   server.on('clientError', (_, socket) => rejectMalformed(socket));

@@ -1,4 +1,4 @@
-// Limits what the server's account may write into its webhook configurations, because RBAC cannot limit fields. With the
+// Limits what the server's account may write into its webhook configurations and Secrets, because RBAC cannot limit fields. With the
 // whole configurations, the account could read and change every object of the cluster.
 import { accountPolicy, isMetadataSame, isSame, minAccountPolicyMinor } from '../../std/account-policy.ts';
 import { namespaceNameKey, uninjectedNamespaces } from '../../workload/index.ts';
@@ -14,16 +14,19 @@ export function caBundlePolicy({ mode, namespace, tlsSecret, kubernetesMinor }: 
     labels: ownLabels,
     user: `system:serviceaccount:${namespace}:${appName}`,
     resources: {
-      apiGroups: ['admissionregistration.k8s.io'],
-      operations: ['UPDATE'],
-      resources: ['mutatingwebhookconfigurations'],
+      apiGroups: ['', 'admissionregistration.k8s.io'],
+      operations: ['CREATE', 'UPDATE'],
+      resources: ['mutatingwebhookconfigurations', 'secrets'],
     },
     rules: {
-      [`only the caBundle of webhooks may change, and webhooks that ${declaredWebhooksKey} declares`]:
-        onlyCaBundles(namespace),
+      [`only the caBundle of webhooks may change, and webhooks that ${declaredWebhooksKey} declares`]: `${isSecret} || ${onlyCaBundles(namespace)}`,
+      'a Secret must have the type Opaque': `!(${isSecret}) || variables.after.type == "Opaque"`,
     },
   });
 }
+
+/** Kubernetes writes the token of any account of the namespace into a Secret that requests it by its type. */
+const isSecret = 'request.resource.resource == "secrets"';
 
 const webhooks = (configuration: string): string => `variables.${configuration}.?webhooks.orValue([])`;
 const isSameWebhook = [
