@@ -31,8 +31,8 @@
 {{- range (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
 {{- $revision := dig "labels" "istio.io/rev" "" .metadata }}
 {{- $saved := dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata }}
-{{- /* A revision tag has a copy of the annotations, but is never switched off. */}}
-{{- if and $saved (not (dig "labels" "istio.io/tag" "" .metadata)) }}
+{{- /* A revision tag has a copy of the annotations, but is switched off only if it has the name of its revision. */}}
+{{- if and $saved (eq (dig "labels" "istio.io/tag" $revision .metadata) $revision) }}
 {{- $own := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" (printf "fairway-2-inject-%s" $revision) }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $own) $.Release.Name }}
 {{- if not (has $revision $.Values.inject) }}
@@ -41,7 +41,8 @@
 {{- range $own.webhooks }}
 {{- $value := get (dict "namespace.inject.fairway.dev" "defaultRevision" "auto.inject.fairway.dev" "everyNamespace") .name }}
 {{- $ofIstiod := replace "inject.fairway.dev" "sidecar-injector.istio.io" .name | quote }}
-{{- if and $value (not (get $.Values $value)) (contains $ofIstiod $saved) }}
+{{- $isOnly := and (eq $value "defaultRevision") (not (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "istio-revision-tag-default")) }}
+{{- if and $value (not (get $.Values $value)) (or $isOnly (contains $ofIstiod $saved)) }}
 {{- fail (printf "without %s, some new pods would start without a sidecar: run `fairway admission give-back %s` first" $value $revision) }}
 {{- end }}
 {{- end }}

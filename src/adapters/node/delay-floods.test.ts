@@ -23,6 +23,6 @@ test('only the requests beyond the limit of another pod wait', (t) => {
   );
   nowMs = 1000;
   assert.equal(answeredAtOnce('10.0.0.2', 1), 1);
-  t.mock.timers.tick(5000);
-  assert.equal(answers, 101);
+  t.mock.timers.tick(250);
+  assert.equal(answers, 51);
 });

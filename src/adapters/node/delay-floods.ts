@@ -2,22 +2,22 @@
 // would time out. Closing them instead would make the client connect again, which costs more.
 import type { RequestListener } from 'node:http';
 
-const mostPerSecond = 200;
-const delayMs = 5000;
+/** An address gets 200 answers per second, and may save up those of one second. */
+const spacingMs = 5;
+const savedMs = 1000;
 /** Envoy forwards the kubelet's health checks from here. */
 const loopback = /^(?:::ffff:)?127\.0\.0\.1$|^::1$/;
 
 export function delayFloods(answer: RequestListener, nowMs = () => performance.now()): RequestListener {
-  const counts = new Map<string, number>();
-  let beganMs = 0;
+  /** The turn of the last request, by address. */
+  const turns = new Map<string, number>();
   return (request, response) => {
-    if (nowMs() - beganMs >= 1000) counts.clear();
-    if (counts.size === 0) beganMs = nowMs();
-    const { remoteAddress = '' } = request.socket;
-    const count = (counts.get(remoteAddress) ?? 0) + 1;
-    counts.set(remoteAddress, count);
-    if (count <= mostPerSecond || loopback.test(remoteAddress)) return answer(request, response);
-    const timer = setTimeout(answer, delayMs, request, response).unref();
+    const [{ remoteAddress = '' }, earliestMs] = [request.socket, nowMs() - savedMs];
+    const turnMs = Math.max(turns.get(remoteAddress) ?? earliestMs, earliestMs) + spacingMs;
+    for (const [address, lastMs] of turns) if (lastMs < earliestMs) turns.delete(address);
+    if (!loopback.test(remoteAddress)) turns.set(remoteAddress, turnMs);
+    if (turnMs <= nowMs()) return answer(request, response);
+    const timer = setTimeout(answer, turnMs - nowMs(), request, response).unref();
     response.once('close', () => clearTimeout(timer));
   };
 }

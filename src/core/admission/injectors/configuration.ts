@@ -94,6 +94,11 @@ export function matching(injectors: readonly Injector[], namespace: Labels, pod:
   );
 }
 
+/** Fairway's injector with `--default-revision` selects the pods of the tag `default`, but does not have its label. */
+export function servedTag({ tag, webhook, revision }: Injector): string | undefined {
+  return webhook === 'namespace.inject.fairway.dev' && revision !== 'default' ? 'default' : tag;
+}
+
 /** The revision that a label `istio.io/rev` stands for: that of the tag's injector, or the label itself. */
 export function revisionBehind(injectors: readonly Injector[], label: string): string {
   return injectors.find(({ tag }) => tag === label)?.revision ?? label;

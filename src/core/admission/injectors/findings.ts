@@ -95,10 +95,17 @@ function doubleInjection(names: readonly string[], description: string): Problem
     severity: 'error',
     path: names.join(' and '),
     message: `two injectors select ${description}`,
-    hint: names.some((name) => name.startsWith(injectConfigurationName('')))
-      ? 'switch the injector of istiod off with `fairway admission take-over REVISION`'
-      : 'remove one of them: the older default revision, or the tag that both serve',
+    hint: doubleInjectionHint(names),
   };
+}
+
+function doubleInjectionHint(names: readonly string[]): string {
+  const has = (prefix: string): boolean => names.some((name) => name.startsWith(prefix));
+  if (!has(injectConfigurationName('')))
+    return 'remove one of them: the older default revision, or the tag that both serve';
+  return has('istio-revision-tag-')
+    ? 'install Fairway without a default revision. If the tag stands for the revision `default`, run `fairway admission take-over default` instead'
+    : 'switch the injector of istiod off with `fairway admission take-over REVISION`';
 }
 
 /** Only a warning: Istio's `enableNamespacesByDefault` selects such pods, and the pods of istiod switch injection off. */

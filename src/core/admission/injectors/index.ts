@@ -10,6 +10,7 @@ export {
   krisprsOf,
   matching,
   namedRevisions,
+  servedTag,
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';
