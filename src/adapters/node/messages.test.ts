@@ -145,3 +145,13 @@ test('tcp: a client that has closed its side still gets its answer', async (t) =
   const [first] = (await Promise.race([once(socket, 'data'), once(socket, 'close')])) as readonly unknown[];
   assert.deepEqual(first, Buffer.from([0, 1, 7]));
 });
+
+test('udp: a server to which the socket cannot connect is reported at once', async () => {
+  // A socket needs a further option to connect to the broadcast address.
+  const replied = await nodeMessages.ask(
+    'udp',
+    { host: '255.255.255.255', port: 53 },
+    { message: hello, timeoutMs: 3000, isAnswer: any },
+  );
+  assert.match(text(replied), /connect/);
+});

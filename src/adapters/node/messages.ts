@@ -131,7 +131,9 @@ function askUdp(
     if (isAnswer(received)) settle({ kind: 'answer', message: received });
   });
   socket.on('error', (error) => settle(failed(error)));
-  socket.connect(port, host, () => {
+  // With a callback, `connect` would pass its error there instead of emitting it.
+  socket.connect(port, host);
+  socket.once('connect', () => {
     socket.send(message, (error) => {
       if (error !== null) settle(failed(error));
     });
