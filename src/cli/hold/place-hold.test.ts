@@ -15,11 +15,14 @@ interface Scene {
   readonly isQuotaFull?: true;
   /** The revision whose injector does not answer. */
   readonly down?: string;
+  /** The revision whose pods a policy forbids. */
+  readonly banned?: string;
 }
 
 const injectors: Readonly<Record<string, string>> = { 'a-1': 'a-1', 'b-2': 'b-2', stable: 'a-1' };
 
-function created(label: string, { namespaceLabel, isQuotaFull, down }: Scene): ClusterResponse {
+function created(label: string, { namespaceLabel, isQuotaFull, down, banned }: Scene): ClusterResponse {
+  if (label === banned) return { status: 403, body: { message: 'old image' } };
   if (label === down)
     return { status: 500, body: { message: 'failed calling webhook "rev.object.sidecar-injector.istio.io"' } };
   if (isQuotaFull) return { status: 403, body: { message: 'exceeded quota' } };
@@ -52,6 +55,7 @@ const stored = (day: string) => ({
 });
 const krispr = ['b-2', 'a-1'] as const;
 const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[] = [
+  ['a policy forbids only its pods', { krispr, banned: 'a-1' }, /^UsageError: .*old image/],
   ['its injector is down', { krispr, down: 'a-1' }, /^UsageError: with a hold on a-1, no new pod could start/],
   ['the injector of the present revision is down', { krispr, down: 'b-2' }, /^POST held$/],
   ['is created', { krispr }, /^POST held$/],

@@ -83,20 +83,19 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
 
 type Target = Pick<Hold, 'namespace' | 'revision'>;
 
-/** An owner cannot list the injectors, so this recognizes them by the names of their webhooks. */
+/** A rejection is due to the revision if its injector is the cause, or if pods can be created now. An owner cannot list the injectors. */
 async function requireInjector(cluster: ApiServer, target: Target): Promise<void> {
   const pod = await tryWithoutKrispr(cluster, target);
-  if (
-    pod.kind !== 'rejected' ||
-    !/webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)"/.test(pod.message)
-  )
-    return;
-  throw notRunning(target.revision, pod.message);
+  if (pod.kind !== 'rejected') return;
+  const isOfInjector = /webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)"/.test(pod.message);
+  const present = await tryPod(cluster, target.namespace, unserved);
+  if (isOfInjector || (present.kind === 'created' && present.injected !== undefined))
+    throw notRunning(target.revision, pod.message);
 }
 
 function notRunning(revision: string, because: string): UsageError {
   return new UsageError(`with a hold on ${revision}, no new pod could start: ${because}`, {
-    hint: `ask the operators of the mesh to start the control plane of ${revision}`,
+    hint: `ask the operators of the mesh to repair the control plane of ${revision}`,
   });
 }
 

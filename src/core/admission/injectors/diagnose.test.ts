@@ -475,3 +475,16 @@ test('Krispr without a ready pod is an error also without a dry run', () => {
     ['krispr-silent'],
   );
 });
+
+test('a dry-run pod that a webhook has made invalid is an error', () => {
+  const probe = {
+    kind: 'rejected',
+    requested: 'x',
+    message: 'Pod "fairway-doctor-a" is invalid: spec.initContainers[1]',
+  } as const;
+  const found = diagnose({ ...healthy, probes: [probe] });
+  assert.deepEqual(
+    found.map(({ code, severity }) => [code, severity]),
+    [['order-broken', 'error']],
+  );
+});

@@ -45,6 +45,14 @@ function rejected(
 ): Problem {
   const webhook = failedWebhook(reason, injectors);
   const message = `a dry-run pod with ${requested} was rejected: ${reason}`;
+  // The pod that doctor sends is valid.
+  if (/^Pod "[^"]*" is invalid: /.test(reason))
+    return {
+      code: 'order-broken',
+      severity: 'error',
+      message,
+      hint: "correct the injector's template and values, or `lifecycle` in fairway.yml",
+    };
   if (webhook === undefined)
     return { code: 'order-broken', severity: 'warning', message, hint: 'choose another namespace with --namespace' };
   const hint =

@@ -74,15 +74,37 @@ const duration = z
   .string()
   .regex(/^(?:\d+(?:\.\d*)?(?:ms|s|m|h))+$/, 'expected a duration such as 5s or 1m30s')
   .meta({ examples: ['5s', '1m30s'] });
-const connection = z.record(z.string(), z.unknown()).optional();
+/** API servers reject every pod with an invalid hook. */
+const httpGet = z.strictObject({
+  host: z.string().optional(),
+  port: z.union([
+    z.int().min(1).max(65_535),
+    z
+      .string()
+      .regex(
+        /^(?=.{1,15}$)(?=.*[a-z])[a-z\d]+(?:-[a-z\d]+)*$/,
+        'expected a number without quotes, or the name of a port',
+      ),
+  ]),
+  path: z.string().optional(),
+  scheme: z.enum(['HTTP', 'HTTPS']).optional(),
+  httpHeaders: z
+    .array(
+      z.strictObject({ name: z.string().regex(/^[-A-Za-z\d]+$/, 'expected the name of a header'), value: z.string() }),
+    )
+    .optional(),
+});
+/** The kubelet cannot run `tcpSocket` as a hook. */
 const handler = z
   .strictObject({
     exec: z.strictObject({ command: z.array(z.string()).min(1) }).optional(),
-    httpGet: connection,
+    httpGet: httpGet.optional(),
     sleep: z.strictObject({ seconds: z.int().min(0) }).optional(),
-    tcpSocket: connection,
   })
-  .refine((hook) => Object.keys(hook).length <= 1, 'expected only one of exec, httpGet, sleep and tcpSocket')
+  .refine((hook) => Object.keys(hook).length === 1, {
+    message: 'expected one of exec, httpGet and sleep',
+    when: ({ issues }) => issues.length === 0,
+  })
   .describe('A lifecycle handler of Kubernetes.');
 
 const lifecycle = z.strictObject({

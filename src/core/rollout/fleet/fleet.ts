@@ -56,7 +56,7 @@ export interface FleetLifecycle {
   readonly minimumDrainDurationMs?: number;
 }
 
-/** A lifecycle handler of Kubernetes: `exec`, `httpGet`, `sleep` or `tcpSocket`. */
+/** A lifecycle handler of Kubernetes: `exec`, `httpGet` or `sleep`. */
 export type FleetHook = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
 /** The workloads whose application gets a preStop hook that waits until clients have removed its endpoint. */
