@@ -388,7 +388,7 @@ test('plan: one cluster with its own rules', async () => {
 });
 
 const twoClusters = 'clusters: {eu: {}, test: {rollouts: test.yml}}\n';
-for (const [what, before, after, args, expected] of [
+for (const [what, old, edited, args, expected] of [
   ['fairway.yml no longer lists clusters', twoClusters, '{}\n', [], /moves? in 1 of 2 clusters/],
   ['its only cluster is removed', 'clusters: {test: {rollouts: test.yml}}\n', '{}\n', [], /shop +1-26-0 +1-25-2/],
   ['one of its clusters is removed', twoClusters, 'clusters: {eu: {}}\n', [], /no longer lists test/],
@@ -404,8 +404,8 @@ for (const [what, before, after, args, expected] of [
     const cwd = mkdtempSync(join(top, 'removed-cluster-'));
     mkdirSync(join(cwd, 'old'));
     for (const [folder, fleet] of [
-      ['old', before],
-      ['.', after],
+      ['old', old],
+      ['.', edited],
     ] as const) {
       writeFileSync(join(cwd, folder, 'fairway.yml'), fleet);
       writeFileSync(join(cwd, folder, 'rollouts.yml'), 'production: {1-25-2: 100}\n');

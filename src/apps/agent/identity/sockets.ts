@@ -23,13 +23,13 @@ export async function findSockets(workloadSocketFile: string, host: Host): Promi
 /** A socket file that no program listens on was left by an agent that was killed. It is removed. */
 async function isServed(host: Host, path: string): Promise<boolean> {
   if (!host.files.exists(path)) return false;
-  const target = { at: { kind: 'unix', path }, tls: undefined, connectTimeoutMs: probeTimeoutMs } as const;
+  const target = { at: { kind: 'unix', path }, tls: undefined, connectTimeoutMs: 2 * probeTimeoutMs } as const;
   const channel = host.grpc.connect(target);
   const limits = { timeoutMs: probeTimeoutMs, maxBytes: 1024 };
   const answer = await channel.unary('/grpc.health.v1.Health/Check', new Uint8Array(0), limits);
   channel.close();
-  // Any other status was sent by a server, whether or not it has this service.
-  if (answer.kind === 'answer' || !['UNAVAILABLE', 'DEADLINE_EXCEEDED'].includes(answer.status.code)) return true;
+  // Without a server, the connection fails at once. A busy one exceeds the deadline, and any other status was sent by one.
+  if (answer.kind === 'answer' || answer.status.code !== 'UNAVAILABLE') return true;
   host.files.remove(path);
   return false;
 }
