@@ -41,7 +41,8 @@
 {{- range $own.webhooks }}
 {{- $value := get (dict "namespace.inject.fairway.dev" "defaultRevision" "auto.inject.fairway.dev" "everyNamespace") .name }}
 {{- $ofIstiod := replace "inject.fairway.dev" "sidecar-injector.istio.io" .name | quote }}
-{{- $isOnly := and (eq $value "defaultRevision") (not (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "istio-revision-tag-default")) }}
+{{- $tag := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "istio-revision-tag-default" }}
+{{- $isOnly := and (eq $value "defaultRevision") (or (not $tag) (contains "fairway.dev/taken-over" (toJson $tag.webhooks))) }}
 {{- if and $value (not (get $.Values $value)) (or $isOnly (contains $ofIstiod $saved)) }}
 {{- fail (printf "without %s, some new pods would start without a sidecar: run `fairway admission give-back %s` first" $value $revision) }}
 {{- end }}

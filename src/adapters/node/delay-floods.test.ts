@@ -26,3 +26,21 @@ test('only the requests beyond the limit of another pod wait', (t) => {
   t.mock.timers.tick(250);
   assert.equal(answers, 51);
 });
+
+test('requests that were given up delay no later one', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  let [answers, nowMs] = [0, 0];
+  const handle = delayFloods(
+    () => void answers++,
+    () => nowMs,
+  );
+  const send = (): boolean => {
+    const response = new EventEmitter();
+    handle({ socket: { remoteAddress: '10.0.0.1' } } as IncomingMessage, response as ServerResponse);
+    return response.emit('close');
+  };
+  for (let i = 0; i < 2000; i++) send();
+  nowMs = 10;
+  send();
+  assert.equal(answers, 201);
+});

@@ -18,6 +18,10 @@ export function delayFloods(answer: RequestListener, nowMs = () => performance.n
     if (!loopback.test(remoteAddress)) turns.set(remoteAddress, turnMs);
     if (turnMs <= nowMs()) return answer(request, response);
     const timer = setTimeout(answer, turnMs - nowMs(), request, response).unref();
-    response.once('close', () => clearTimeout(timer));
+    // Otherwise the delay would outlast a flood whose client does not wait for its answers.
+    response.once('close', () => {
+      clearTimeout(timer);
+      if (turnMs > nowMs()) turns.set(remoteAddress, (turns.get(remoteAddress) ?? 0) - spacingMs);
+    });
   };
 }

@@ -85,6 +85,8 @@ type Target = Pick<Hold, 'namespace' | 'revision'>;
 
 /** A rejection is due to the revision if its injector is the cause, or if pods can be created now. An owner cannot list the injectors. */
 async function requireInjector(cluster: ApiServer, target: Target): Promise<void> {
+  // A single rejection can be a time-out.
+  if ((await tryWithoutKrispr(cluster, target)).kind !== 'rejected') return;
   const pod = await tryWithoutKrispr(cluster, target);
   if (pod.kind !== 'rejected') return;
   const isOfInjector = /webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)"/.test(pod.message);
@@ -95,7 +97,7 @@ async function requireInjector(cluster: ApiServer, target: Target): Promise<void
 
 function notRunning(revision: string, because: string): UsageError {
   return new UsageError(`with a hold on ${revision}, no new pod could start: ${because}`, {
-    hint: `ask the operators of the mesh to repair the control plane of ${revision}`,
+    hint: `ask the operators of the mesh why pods of ${revision} cannot start`,
   });
 }
 

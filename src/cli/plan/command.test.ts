@@ -396,7 +396,7 @@ for (const [what, old, edited, args, expected] of [
     "a cluster's own file is named",
     twoClusters,
     twoClusters,
-    ['--to', 'test.yml', '--from', 'old/test.yml'],
+    ['--to', './test.yml', '--fleet', 'fairway.yml', '--from', 'old/test.yml'],
     /^Nothing moves: 1 namespace stays/,
   ],
 ] as const)

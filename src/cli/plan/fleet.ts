@@ -1,9 +1,9 @@
 // Plans an edit for all clusters of a fleet: each has its own inventory, and may have its own rollouts file and excluded namespaces.
+import { dirname, join, normalize } from 'node:path';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { Io } from '../shared/io.ts';
 import { clustersDiffer } from '../shared/unnamed-cluster.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
@@ -12,14 +12,15 @@ import { loadSides, type Sides } from './sides.ts';
 
 /** The clusters that need a plan of their own. If the new version is the own file of some, only these. */
 export function clustersToPlan(sides: Sides, read: ReadInventory): readonly string[] {
-  const { fleet, paths } = sides.to;
   const all = allClusters(sides, read);
-  const isReader = (name: string): boolean => {
-    const own = fleet.clusters?.get(name)?.rollouts;
-    return own !== undefined && siblingPath(paths.fleet, own) === paths.rollouts;
-  };
-  const isShared = paths.rollouts === siblingPath(paths.fleet, 'rollouts.yml');
-  return !isShared && all.some(isReader) ? all.filter(isReader) : all;
+  const readers = all.filter((name) => isOwnFile(sides.to, name));
+  return readers.length > 0 ? readers : all;
+}
+
+/** Whether this version is the cluster's own file, and not the shared one. */
+export function isOwnFile({ fleet, paths }: Sides['to'], cluster: string): boolean {
+  const isAt = (name: string): boolean => join(dirname(paths.fleet), name) === normalize(paths.rollouts);
+  return isAt(fleet.clusters?.get(cluster)?.rollouts ?? 'rollouts.yml') && !isAt('rollouts.yml');
 }
 
 /** Those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */

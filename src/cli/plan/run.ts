@@ -4,7 +4,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
-import { clustersToPlan, planClusters, removedClusters } from './fleet.ts';
+import { clustersToPlan, isOwnFile, planClusters, removedClusters } from './fleet.ts';
 import { inventoryFor, readInventory } from './inventory.ts';
 import { printPlan } from './print.ts';
 import { printClusters, problemsOf } from './print-clusters.ts';
@@ -23,7 +23,8 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const inventory = inventoryFor(flags.cluster ?? only, read);
   const hasRules =
     only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
-  const isOwn = read.clusters.size > 0 || fleetSides.to.fleet.clusters === undefined;
+  const isOwn =
+    read.clusters.size > 0 || fleetSides.to.fleet.clusters === undefined || isOwnFile(fleetSides.to, only ?? '');
   const sides = hasRules && isOwn ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
   if (hasRules && !isOwn)
     writeLine(io.stderr, `note: the cluster ${only} has its own rules: \`--cluster ${only}\` plans them`);

@@ -344,11 +344,11 @@ test('revision check suggests adopt for an ambient namespace with sidecars', asy
   assert.match(stdout, /^namespace mist .* next safe step/m);
 });
 
-test("revision check finds a namespace that gets the revision as the default of Fairway's injector", async () => {
+test("revision check finds the default revision of Fairway's injector", async () => {
   const [injector, tag] = injectors as readonly [object, { readonly webhooks: readonly object[] }];
   const metadata = { name: 'fairway-2-inject-1-25-2', labels: { 'fairway.dev/revision': '1-25-2' } };
   const own = { ...tag, metadata, webhooks: [{ ...tag.webhooks[0], name: 'namespace.inject.fairway.dev' }] };
   const others = [namespace('cart', { 'istio-injection': 'enabled' }), pod('shop/a', 'Job/a', '1-26-0')];
   const { code, stdout } = await check('1-25-2', injector, own, ...others);
-  assert.deepEqual([code, /^namespace cart +istio-injection=enabled/m.test(stdout)], [1, true]);
+  assert.deepEqual([code, /^Fairway's injector +gives it to pods/m.test(stdout)], [1, true]);
 });

@@ -1,4 +1,5 @@
 // Shows what still uses a revision.
+import { ownDefaultRevision } from '../../core/admission/injectors/index.ts';
 import { type ClusterState, type Use, usesOf } from '../../core/progress/index.ts';
 import { resolveTag } from '../../core/rollout/inventory/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -93,7 +94,9 @@ export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStat
   return await readClusterStates(flags, io, { readMore });
 }
 
-async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'webhooks' | 'configurations'>> {
+async function readWebhooks(
+  cluster: ApiServer,
+): Promise<Pick<ClusterState, 'webhooks' | 'configurations' | 'ownDefault'>> {
   const [mutating, validating] = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
   const calls = [...mutating, ...validating].flatMap(({ metadata, webhooks = [] }) =>
     webhooks.flatMap(({ clientConfig }) => {
@@ -101,7 +104,11 @@ async function readWebhooks(cluster: ApiServer): Promise<Pick<ClusterState, 'web
       return service === undefined ? [] : { configuration: metadata.name, service, namespace };
     }),
   );
-  return { webhooks: calls, configurations: mutating.map(({ metadata }) => metadata) };
+  return {
+    webhooks: calls,
+    configurations: mutating.map(({ metadata }) => metadata),
+    ownDefault: ownDefaultRevision(mutating),
+  };
 }
 
 function rowsOf(uses: readonly Use[]): readonly (readonly string[])[] {

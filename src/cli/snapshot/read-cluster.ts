@@ -5,7 +5,6 @@ import {
   injectorsOf,
   type LabelledNamespace,
   matching,
-  servedTag,
   type WorkloadFacts,
 } from '../../core/admission/injectors/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
@@ -171,7 +170,7 @@ function revisionsOf(configurations: readonly Configuration[]): ReadonlyMap<stri
   const byRevision = Map.groupBy(injectorsOf(configurations), ({ revision }) => revision);
   return new Map(
     Array.from(byRevision, ([revision, injectors]) => {
-      const tags = [...new Set(injectors.flatMap((each) => servedTag(each) ?? []))].sort();
+      const tags = [...new Set(injectors.flatMap(({ tag }) => tag ?? []))].sort();
       const names = new Set(injectors.map(({ configuration }) => configuration));
       const services = configurations
         .filter(({ metadata }) => names.has(metadata.name))

@@ -234,3 +234,16 @@ test('--label-commands quotes names, which no API server has validated in a file
   const { stdout } = await status(objects, 1, '--label-commands');
   assert.equal(stdout, "kubectl label -n cart gateways.gateway.networking.k8s.io 'a;id' istio.io/rev=1-24-5\n");
 });
+
+test('--label-commands says why a namespace has no command', async () => {
+  const selector = { namespaceSelector: { matchLabels: { 'istio.io/rev': '1-24-5' } } };
+  const policy = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { namespace: 'cart', name: 'mesh' },
+    spec: { ingress: [{ from: [selector] }] },
+  };
+  const objects = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/a', 'Job/a', '1-24-5'), policy];
+  const { stdout, stderr } = await status(objects, 1, '--label-commands');
+  assert.deepEqual([stdout, /no command for the namespace cart: first select/.test(stderr)], ['', true]);
+});

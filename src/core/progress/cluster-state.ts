@@ -25,6 +25,8 @@ export interface ClusterState {
   readonly webhooks?: readonly Readonly<Record<'configuration' | 'service' | 'namespace', string>>[];
   /** The metadata of each MutatingWebhookConfiguration. */
   readonly configurations?: readonly { readonly labels?: Labels; readonly annotations?: Labels }[];
+  /** The `--default-revision` of Fairway's injector. */
+  readonly ownDefault?: string | undefined;
   /** The value `revisionTags` of each Helm release of istiod that records its values. */
   readonly releaseTags?: readonly Readonly<Record<'namespace' | 'name' | 'tag', string>>[];
   readonly selections?: readonly NamespaceSelection[];

@@ -160,7 +160,8 @@ function held(
 function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {
   const { inventory, selections = [], namespaceLabels, unlabelledGateways = [] } = cluster;
   if (!inventory.revisions.has(to)) return overridingLabelHint;
-  if (cluster.silent?.includes(to) === true) return `first start the control plane of ${to}: it has no ready pod`;
+  if (cluster.silent?.includes(to) === true)
+    return `first start the control plane of ${to}, or its injector: \`fairway doctor\` shows which one is down`;
   const before = namespaceLabels?.get(namespace) ?? {};
   const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
   if (selecting.length > 0) return reselectHint(selecting);

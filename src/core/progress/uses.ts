@@ -39,6 +39,12 @@ function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['ro
   });
 }
 
+const ownDefaultUse = {
+  by: "Fairway's injector",
+  how: 'gives it to pods that name no revision',
+  remedy: 'install Fairway with another default revision, or with none',
+};
+
 function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   const { name, inventory } = cluster;
   const place = name === '' ? {} : { cluster: name };
@@ -55,7 +61,7 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   });
   const uses = [
     ...holdUses(revision, cluster),
-    ...tags,
+    ...(cluster.ownDefault === revision ? [...tags, ownDefaultUse] : tags),
     ...movedTagUses(revision, cluster),
     ...webhookUses(revision, cluster),
     ...labelsOf(revision, inventory),

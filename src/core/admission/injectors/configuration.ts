@@ -94,9 +94,9 @@ export function matching(injectors: readonly Injector[], namespace: Labels, pod:
   );
 }
 
-/** Fairway's injector with `--default-revision` selects the pods of the tag `default`, but does not have its label. */
-export function servedTag({ tag, webhook, revision }: Injector): string | undefined {
-  return webhook === 'namespace.inject.fairway.dev' && revision !== 'default' ? 'default' : tag;
+/** The revision that Fairway's injector gives to pods that request a sidecar without naming one (`--default-revision`). */
+export function ownDefaultRevision(configurations: readonly Configuration[]): string | undefined {
+  return injectorsOf(configurations).find(({ webhook }) => webhook === 'namespace.inject.fairway.dev')?.revision;
 }
 
 /** The revision that a label `istio.io/rev` stands for: that of the tag's injector, or the label itself. */

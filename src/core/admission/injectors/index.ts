@@ -10,7 +10,7 @@ export {
   krisprsOf,
   matching,
   namedRevisions,
-  servedTag,
+  ownDefaultRevision,
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';

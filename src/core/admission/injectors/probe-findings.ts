@@ -45,8 +45,8 @@ function rejected(
 ): Problem {
   const webhook = failedWebhook(reason, injectors);
   const message = `a dry-run pod with ${requested} was rejected: ${reason}`;
-  // The pod that doctor sends is valid.
-  if (/^Pod "[^"]*" is invalid: /.test(reason))
+  // The pod that doctor sends is valid. Its own container is the first, which only other webhooks change.
+  if (/^Pod "[^"]*" is invalid: (?!\[?spec\.containers\[0\])/.test(reason))
     return {
       code: 'order-broken',
       severity: 'error',

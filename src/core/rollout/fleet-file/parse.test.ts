@@ -111,6 +111,7 @@ const rows: readonly (readonly [text: string, ...problems: (readonly [at: string
   ['lifecycle: {preStop: {exec: {command: sleep 30}}}\n', ['1:39', /array/]],
   ['lifecycle: {preStop: {sleep: 30}}\n', ['1:30', /object/]],
   ['lifecycle: {preStop: {sleep: {seconds: 3}, exec: {command: [ls]}}}\n', ['1:22', /expected one of/]],
+  ['lifecycle: {preStop: {sleep: {seconds: 0}}}\n', ['1:40', /seconds/]],
   ['lifecycle: {preStop: {}}\n', ['1:22', /expected one of/]],
   ['lifecycle: {preStop: {httpGet: {port: "15020"}}}\n', ['1:39', /port/]],
   ['lifecycle: {preStop: {httpGet: {port: 70000}}}\n', ['1:39', /port/]],

@@ -94,12 +94,12 @@ const httpGet = z.strictObject({
     )
     .optional(),
 });
-/** The kubelet cannot run `tcpSocket` as a hook. */
+/** The kubelet cannot run `tcpSocket` as a hook. Before 1.33, Kubernetes rejects a sleep of 0 seconds. */
 const handler = z
   .strictObject({
     exec: z.strictObject({ command: z.array(z.string()).min(1) }).optional(),
     httpGet: httpGet.optional(),
-    sleep: z.strictObject({ seconds: z.int().min(0) }).optional(),
+    sleep: z.strictObject({ seconds: z.int().min(1) }).optional(),
   })
   .refine((hook) => Object.keys(hook).length === 1, {
     message: 'expected one of exec, httpGet and sleep',
