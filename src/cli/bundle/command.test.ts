@@ -14,7 +14,7 @@ const fleet = join(top, 'fleet/prod');
 const files = {
   'rollouts.yml': 'everything: {1-24-5: 50, 1-25-2: 50}\n',
   'rollouts.lock': 'fairway-lock 1\n\nbucket "everything"\n  slots 1-25-2*5000 1-24-5*5000\n',
-  'fairway.yml': 'defaultBucket: everything\nclusters: {eu: {rollouts: clusters/eu.yml}}\n',
+  'fairway.yml': 'defaultBucket: everything\nclusters: {eu: {rollouts: clusters/eu.yml}, us: {}}\n',
   'clusters/eu.yml': 'everything: {1-26-0: 100}\n',
   'web.yaml': 'apiVersion: v1\nkind: Pod\nmetadata: {name: web, namespace: web}\n',
 };
@@ -38,7 +38,7 @@ const newHome = () => join(top, `home-${runs++}`);
 const run = (args: readonly string[], home = newHome(), nowMs = Date.now()) =>
   capture(args, { cwd: top, env: { PATH: process.env['PATH'] ?? '', XDG_CACHE_HOME: home }, nowMs });
 const resolveWeb = (config: string, home?: string, nowMs?: number) =>
-  run(['resolve', 'web', '--config', config], home, nowMs);
+  run(['resolve', 'web', '--config', config, '--cluster', 'us'], home, nowMs);
 
 async function serveBundle(): Promise<string> {
   const { code, stdout, stderr } = await run(['bundle', '--config', fleet]);
