@@ -1,5 +1,5 @@
 // Delays the requests of an address that sends very many. Each turn of the event loop serves all connections, so the kubelet's probes
-// would time out. Closing them instead would make the client connect again, which costs more.
+// would time out. Closing these connections instead would make the client connect again, which costs more.
 import type { RequestListener } from 'node:http';
 
 /** An address gets 200 answers per second, and may save up those of one second. */

@@ -1,7 +1,7 @@
 // Shares the processor among clients. Reviews run one after the other, so a client with many large ones would otherwise delay all others
 // beyond the API servers' timeouts, and the probes of the server too.
 
-/** Its address, and the namespace of its review: API servers send the reviews of all tenants. */
+/** The namespace is part of it, because an API server sends the reviews of all tenants from one address. */
 export interface Client {
   readonly address: string;
   readonly namespace: string;

@@ -20,7 +20,7 @@ export function inTurn<T>(
   if (socket.destroyed) return Promise.resolve(undefined);
   const run = (): void => {
     socket.off('close', leave);
-    resolve(new Promise<T>((give) => give(work())));
+    resolve(new Promise<T>((resolveWork) => resolveWork(work())));
   };
   const leave = (): void => {
     cancel();

@@ -28,8 +28,8 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const options = { cluster, namespace: flags.namespace, read, nowMs: io.nowMs() };
     const skipped = missing === undefined ? [] : [withoutRules(missing)];
     const snapshot = await readSnapshot(options);
-    const found = [...diagnose(snapshot, await readNextSteps(cluster, snapshot))];
-    found.push(...(await readTemplateProblems(cluster, snapshot)));
+    const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
+    const found = [...diagnosed, ...(await readTemplateProblems(cluster, snapshot))];
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;

@@ -83,7 +83,10 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
 
 type Target = Pick<Hold, 'namespace' | 'revision'>;
 
-/** A rejection is due to the revision if its injector is the cause, or if pods can be created now. An owner cannot list the injectors. */
+/**
+ * Throws if the cluster rejects pods because of the revision: its injector rejects them, or pods of the present revision pass.
+ * An owner cannot list the injectors, so their webhooks are recognized by name.
+ */
 async function requireInjector(cluster: ApiServer, target: Target): Promise<void> {
   // A single rejection can be a time-out.
   if ((await tryWithoutKrispr(cluster, target)).kind !== 'rejected') return;

@@ -10,7 +10,7 @@ import { compare, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
-/** The clusters that need a plan of their own. If the new version is the own file of some, only these. */
+/** The clusters that need a plan of their own. If `--to` names the rollouts file of some clusters, only these need one. */
 export function clustersToPlan(sides: Sides, read: ReadInventory): readonly string[] {
   const all = allClusters(sides, read);
   const readers = all.filter((name) => isOwnFile(sides.to, name));
@@ -37,7 +37,14 @@ export function removedClusters({ from, to }: Sides): readonly Problem[] {
   const names = [...(from?.fleet.clusters?.keys() ?? [])].filter((name) => to.fleet.clusters?.has(name) === false);
   if (names.length === 0) return [];
   const message = `fairway.yml no longer lists ${listNames(names)}, so the rules are invalid for servers and commands with such a --cluster`;
-  return [{ code: 'cluster-unknown', severity: 'warning', message, hint: 'remove a name only after its cluster' }];
+  return [
+    {
+      code: 'cluster-unknown',
+      severity: 'warning',
+      message,
+      hint: 'keep the name in fairway.yml while the cluster exists',
+    },
+  ];
 }
 
 interface Target {

@@ -23,10 +23,10 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const inventory = inventoryFor(flags.cluster ?? only, read);
   const hasRules =
     only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
-  const isOwn =
+  const usesOwnRules =
     read.clusters.size > 0 || fleetSides.to.fleet.clusters === undefined || isOwnFile(fleetSides.to, only ?? '');
-  const sides = hasRules && isOwn ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
-  if (hasRules && !isOwn)
+  const sides = hasRules && usesOwnRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
+  if (hasRules && !usesOwnRules)
     writeLine(io.stderr, `note: the cluster ${only} has its own rules: \`--cluster ${only}\` plans them`);
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
   const result = await compare({ ...sides, to, inventory, sources: read.sources }, flags, io);

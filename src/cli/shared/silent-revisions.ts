@@ -6,7 +6,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf } from './cluster-objects.ts';
 import { noneIfForbidden } from './list-objects.ts';
 
-/** Those whose injector has no ready pod, or after `take-over` their istiod. Empty if the account may not read that. */
+/** Checks each injector for a ready pod, and after `take-over` also istiod. Empty if the account may not read that. */
 export async function readSilentRevisions(cluster: ApiServer): Promise<readonly string[]> {
   const found = (await configurationsOf(cluster).catch(noneIfForbidden)).map(async (configuration) => {
     const { metadata, webhooks = [] } = configuration;

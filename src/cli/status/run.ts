@@ -61,9 +61,8 @@ async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
   for (const command of labelCommands(stragglers))
     writeLine(io.stdout, command + shellFlag('kubeconfig', flags.kubeconfig));
   const others = stragglers.filter((each) => each.because === 'namespace-label' && labelCommands([each]).length === 0);
-  for (const { namespace, remedy } of new Map(
-    others.map((each) => [`${each.cluster} ${each.namespace}`, each]),
-  ).values())
+  const byNamespace = new Map(others.map((each) => [`${each.cluster} ${each.namespace}`, each]));
+  for (const { namespace, remedy } of byNamespace.values())
     writeLine(io.stderr, `warning: there is no command for the namespace ${namespace}: ${remedy}`);
   if (unreachable.length > 0) io.exitCode = exitCodes.unknown;
 }

@@ -28,7 +28,7 @@ async function isServed(host: Host, path: string): Promise<boolean> {
   const limits = { timeoutMs: probeTimeoutMs, maxBytes: 1024 };
   const answer = await channel.unary('/grpc.health.v1.Health/Check', new Uint8Array(0), limits);
   channel.close();
-  // Without a server, the connection fails at once. A busy one exceeds the deadline, and any other status was sent by one.
+  // Without a server, the connection fails at once. Any other result, also a time-out, means that a server listens.
   if (answer.kind === 'answer' || answer.status.code !== 'UNAVAILABLE') return true;
   host.files.remove(path);
   return false;

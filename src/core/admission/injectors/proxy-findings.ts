@@ -54,7 +54,7 @@ function withoutIstiod(
   return [{ code: 'proxy-left-behind', severity: 'warning', path, message, hint }];
 }
 
-/** A running pod without a proxy that has not switched injection off. */
+/** A running pod that has no proxy, although it has not switched injection off. */
 export interface UninjectedPod {
   /** namespace/Kind/name */
   readonly workload: string;

@@ -25,7 +25,7 @@ export function caBundlePolicy({ mode, namespace, tlsSecret, kubernetesMinor }: 
   });
 }
 
-/** Kubernetes writes the token of any account of the namespace into a Secret that requests it by its type. */
+/** Kubernetes fills a Secret of the type service-account-token with the token of any account of the namespace. */
 const isSecret = 'request.resource.resource == "secrets"';
 
 const webhooks = (configuration: string): string => `variables.${configuration}.?webhooks.orValue([])`;

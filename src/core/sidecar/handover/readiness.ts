@@ -48,7 +48,7 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
 }
 
 /**
- * A pod with a bridge may only be unready because its proxy restarts. One that stays unready keeps the `call` of its move.
+ * A pod with a running bridge does not count, because its proxy may be restarting. A pod that ended its move unready counts, and still has its `call`.
  * A pod that has returned to its first revision has no record, but it still lists its bridges.
  */
 function hasMovedTo(pod: Pod, revision: string): boolean {
