@@ -1,6 +1,7 @@
 // Turns a tree into plain values that a schema can check, and the schema's issues into problems with positions.
 import { closest } from '../../std/closest.ts';
 import type { Problem } from '../../std/errors.ts';
+import { asObject, type JsonObject, objectAt, objectsAt, valueAt } from '../../std/json.ts';
 import { isNull, type ListNode, type MapNode, type Place, type SpecNode, shortened } from './node.ts';
 import { type Named, problemAt } from './parsed.ts';
 
@@ -18,8 +19,8 @@ export interface Issue {
 
 export interface Located extends Named {
   readonly code: string;
-  /** The valid keys at a path, for "did you mean". */
-  readonly keysAt: (path: readonly PropertyKey[]) => readonly string[];
+  /** JSON Schema without references. It has the valid keys, for "did you mean". */
+  readonly schema: object;
 }
 
 /**
@@ -75,7 +76,7 @@ function missing(root: SpecNode, { path }: Issue, located: Located): Problem {
 
 function unknownKeys(root: SpecNode, { path, keys = [] }: Issue, located: Located): Problem[] {
   const map = find(root, path);
-  const legal = located.keysAt(path);
+  const legal = validKeys(asObject(located.schema), path);
   return keys.map((key) => {
     const place: Place =
       (map?.kind === 'map' ? map.entries.find((entry) => entry.key.text === key)?.key.at : undefined) ?? root.at;
@@ -87,6 +88,14 @@ function unknownKeys(root: SpecNode, { path, keys = [] }: Issue, located: Locate
       located,
     );
   });
+}
+
+function validKeys(schema: JsonObject, path: readonly PropertyKey[]): readonly string[] {
+  const [alternatives, properties] = [objectsAt(schema, 'anyOf'), objectAt(schema, 'properties')];
+  if (alternatives.length > 0) return alternatives.flatMap((each) => validKeys(each, path));
+  if (path.length === 0) return Object.keys(properties);
+  const inner = valueAt(properties, [String(path[0])]) ?? schema['items'] ?? schema['additionalProperties'];
+  return validKeys(asObject(inner), path.slice(1));
 }
 
 function find(root: SpecNode, path: readonly PropertyKey[]): SpecNode | undefined {

@@ -106,7 +106,11 @@ const rows: readonly (readonly [text: string, ...problems: (readonly [at: string
   ['kinds: [{apiVersion: a/v1}]\n', ['1:9', /kind is missing/], ['1:9', /template is missing/]],
   ['salt:\n', ['1:6', /missing/]],
   ['lifecycle: {hould: true}\n', ['1:13', /did you mean hold/]],
-  ['lifecycle: {preStop: {run: {}}}\n', ['1:23', /run/]],
+  ['lifecycle: {preStop: {run: {}}}\n', ['1:23', /valid keys are exec, httpGet, sleep/]],
+  [
+    'lifecycle: {preStop: {httpGet: {port: 1, httpHeaders: [{name: a, value: b, vale: c}]}}}\n',
+    ['1:76', /did you mean value/],
+  ],
   ['lifecycle: {preStop: {exec: {command: [sleep, 30]}}}\n', ['1:47', /string/]],
   ['lifecycle: {preStop: {exec: {command: sleep 30}}}\n', ['1:39', /array/]],
   ['lifecycle: {preStop: {sleep: 30}}\n', ['1:30', /object/]],

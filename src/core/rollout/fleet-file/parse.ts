@@ -27,9 +27,9 @@ import {
   type FleetShutdownGuard,
   type UnlabelledRule,
 } from '../fleet/index.ts';
-import { moverOf, moverSchema } from './mover.ts';
+import { moverOf } from './mover.ts';
 import { bucketReferences, entryOf, keysOf } from './nodes.ts';
-import { type FleetFile, fleetSchema } from './schema.ts';
+import { type FleetFile, fleetJsonSchema, fleetSchema } from './schema.ts';
 import { spanMs } from './span.ts';
 
 /** Parses the text of a fairway.yml. */
@@ -45,7 +45,7 @@ export function parseFleet(text: string, named: Named = {}): Parsed<Fleet> {
   }
   const checked = fleetSchema.safeParse(plainValue(root));
   if (!checked.success) {
-    const located = { code: 'fleet-invalid', keysAt, ...named };
+    const located = { code: 'fleet-invalid', schema: fleetJsonSchema(), ...named };
     return parsed<Fleet>(undefined, [...problems, ...issueProblems(root, checked.error.issues, located)]);
   }
   const found = [...namedProblems(root, named), ...duplicateProblems(root, named), ...sleepProblems(root, named)];
@@ -55,22 +55,6 @@ export function parseFleet(text: string, named: Named = {}): Parsed<Fleet> {
 }
 
 const example = 'for example `revisions: {1-25-2: {discoveryAddress: "istiod-1-25-2.istio-system.svc:15012"}}`';
-
-const keysBySection: ReadonlyMap<string, readonly string[]> = new Map([
-  ['', Object.keys(fleetSchema.shape)],
-  ['revisions', ['proxyImage', 'discoveryAddress', 'since', 'retired', 'remutateAfter']],
-  ['buckets', ['mode', 'remutateAfter']],
-  ['clusters', ['rollouts', 'exclude']],
-  ['kinds', ['apiVersion', 'kind', 'template']],
-  ['admission', ['unlabelled']],
-  ['lifecycle', Object.keys(fleetSchema.shape.lifecycle.unwrap().shape)],
-  ['mover', Object.keys(moverSchema.shape)],
-  ['mutators', ['shutdown-guard']],
-]);
-
-function keysAt([section = '']: readonly PropertyKey[]): readonly string[] {
-  return keysBySection.get(String(section)) ?? [];
-}
 
 /** Problems of patterns and of revision names. */
 function namedProblems(root: SpecNode, named: Named): Problem[] {

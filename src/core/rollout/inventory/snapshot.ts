@@ -167,13 +167,8 @@ function locate(
   named: Named,
 ): ReturnType<typeof issueProblems> {
   const { root } = readSpecFile(text, named);
-  const keysAt = (path: readonly PropertyKey[]): readonly string[] => {
-    const [section] = path[0] === 'clusters' ? path.slice(2) : path;
-    if (section === undefined) return ['version', 'clusters', ...Object.keys(clusterShape)];
-    const rows = clusterShape[section === 'namespaces' || section === 'machines' ? section : 'workloads'];
-    return Object.keys(rows.unwrap().element.shape);
-  };
-  return root === undefined ? [] : issueProblems(root, issues, { code: 'snapshot-invalid', keysAt, ...named });
+  const located = { code: 'snapshot-invalid', schema: snapshotJsonSchema(), ...named };
+  return root === undefined ? [] : issueProblems(root, issues, located);
 }
 
 /** The format as JSON Schema (2020-12), for schemas/snapshot.json. */
