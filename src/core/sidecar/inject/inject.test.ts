@@ -699,7 +699,7 @@ for (const [grace, requested, seconds] of graces)
     );
   });
 
-for (const hook of ['{}', '1', '{"foo": {}}', '{"sleep": {"seconds": 1}, "exec": {"command": ["x"]}}'])
+for (const hook of ['{}', '1', '{"tcpSocket": {"port": 1}}', '{"sleep": {"seconds": 1}, "exec": {"command": ["x"]}}'])
   test(`the hook ${hook} in the annotation is an error`, () =>
     assert.throws(
       () => run(podOf({ annotations: { 'fairway.dev/proxy-lifecycle': `{"preStop": ${hook}}` } })),

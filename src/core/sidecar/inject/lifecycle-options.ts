@@ -38,7 +38,8 @@ export function annotatedHooks(text: string): Hooks {
   return { ...hooksOf(data), ...modeOf(data['lifecycleMode']) };
 }
 
-const handlers: ReadonlySet<string> = new Set(['exec', 'httpGet', 'sleep', 'tcpSocket']);
+/** The API server also accepts `tcpSocket`, but the kubelet cannot run it. */
+const handlers: ReadonlySet<string> = new Set(['exec', 'httpGet', 'sleep']);
 
 /** A hook must have exactly one handler, as the API server requires. */
 function checkHook(name: string, hook: unknown): void {
