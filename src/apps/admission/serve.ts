@@ -119,7 +119,7 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
       address: settings.listen,
       certificate: ports.certificate,
       onRequest: (request, response) => answerRequest(request, response, context),
-      onCut: () => metrics.cut.inc({ because: 'connections' }),
+      onCut: (because) => metrics.cut.inc({ because }),
       pollMs,
       metrics,
       log,

@@ -31,8 +31,8 @@ export interface ListenOptions {
   readonly address: Address;
   readonly certificate: Certificate;
   readonly onRequest: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
-  /** Called when a connection closes because there are too many. */
-  readonly onCut?: () => void;
+  /** Called when a connection closes because of a limit. */
+  readonly onCut?: (because: 'connections' | 'pipelining') => void;
   readonly timeLimits?: Partial<typeof defaultTimeLimits>;
 }
 
@@ -54,18 +54,15 @@ const maxConnections = 1000;
 export async function listen(options: ListenOptions): Promise<Listener> {
   const { address, certificate, onRequest, onCut, timeLimits } = options;
   requireValid(certificate);
+  const requestCert = certificate.clientCa !== undefined;
+  const answer = (request: IncomingMessage, response: ServerResponse): void => void onRequest(request, response);
   const server = createServer(
-    {
-      ...tlsOptions(certificate),
-      ...defaultTimeLimits,
-      ...timeLimits,
-      requestCert: certificate.clientCa !== undefined,
-    },
-    limitPipelining((request: IncomingMessage, response: ServerResponse) => void onRequest(request, response)),
+    { ...tlsOptions(certificate), ...defaultTimeLimits, ...timeLimits, requestCert },
+    limitPipelining(answer, () => onCut?.('pipelining')),
   );
   // An answer could otherwise wait up to 40 ms for an acknowledgement of the handshake.
   server.on('connection', (socket: Socket) => void socket.setNoDelay());
-  limitConnections(server, maxConnections, onCut);
+  limitConnections(server, maxConnections, () => onCut?.('connections'));
   const unused = trackUnused(server);
   return {
     port: await open(server, address),

@@ -5,17 +5,22 @@ import { limitPipelining } from './limit-pipelining.ts';
 
 for (const [answers, isCut] of [
   [['open'], true],
+  [['open', 'open'], true],
   [['written'], false],
   [['closed', 'closed', 'written'], false],
   [['written', 'written'], true],
 ] as const)
   test(`a request after answers that are ${answers.join(', ')} ${isCut ? 'closes' : 'keeps'} the connection`, () => {
     let cuts = 0;
-    const [request, handle] = [{ socket: { destroy: () => cuts++ } }, limitPipelining(() => {})];
+    const socket = { destroyed: false, destroy: () => Object.assign(socket, { destroyed: true }) as unknown };
+    const handle = limitPipelining(
+      () => {},
+      () => cuts++,
+    );
     for (const state of [...answers, 'open']) {
       const response = Object.assign(new EventEmitter(), { writableEnded: state !== 'open' });
-      handle(request, response);
+      handle({ socket }, response);
       if (state === 'closed') response.emit('close');
     }
-    assert.equal(cuts, Number(isCut));
+    assert.deepEqual([socket.destroyed, cuts], [isCut, Number(isCut)]);
   });

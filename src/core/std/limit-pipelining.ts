@@ -2,7 +2,7 @@
 // that. Node would work on all of these requests at once, so a few kilobytes could block a server for seconds.
 
 interface Request {
-  readonly socket: { readonly destroy: () => unknown };
+  readonly socket: { readonly destroyed: boolean; readonly destroy: () => unknown };
 }
 
 interface Response {
@@ -13,12 +13,16 @@ interface Response {
 /** With TLS, a client can have read an answer and sent the next request before Node reports the end of that answer. */
 export function limitPipelining<Q extends Request, R extends Response>(
   answer: (request: Q, response: R) => void,
+  onCut: () => void = () => {},
 ): (request: Q, response: R) => void {
   const unclosed = new WeakMap<Request['socket'], R[]>();
   return (request, response) => {
     const { socket } = request;
     const earlier = unclosed.get(socket) ?? [];
-    if (earlier.length > 1 || earlier[0]?.writableEnded === false) return void socket.destroy();
+    if (earlier.length > 1 || earlier[0]?.writableEnded === false) {
+      if (!socket.destroyed) onCut();
+      return void socket.destroy();
+    }
     earlier.push(response);
     unclosed.set(socket, earlier);
     response.once('close', () => void earlier.shift());
