@@ -1,5 +1,6 @@
 // Writes a hold and checks that it takes effect. An owner cannot read webhook configurations or Krispr's rules, so the
 // checks create pods by dry run.
+import { namesInjector } from '../../core/admission/injectors/index.ts';
 import {
   activeHolds,
   describeHold,
@@ -83,18 +84,14 @@ async function checkInjection(cluster: ApiServer, { namespace, revision }: Hold)
 
 type Target = Pick<Hold, 'namespace' | 'revision'>;
 
-/**
- * Throws if the cluster rejects pods because of the revision: its injector rejects them, or pods of the present revision pass.
- * An owner cannot list the injectors, so their webhooks are recognized by name.
- */
+/** Throws if the cluster rejects pods because of the revision: its injector rejects them, or pods of the present revision pass. */
 async function requireInjector(cluster: ApiServer, target: Target): Promise<void> {
   // A single rejection can be a time-out.
   if ((await tryWithoutKrispr(cluster, target)).kind !== 'rejected') return;
   const pod = await tryWithoutKrispr(cluster, target);
   if (pod.kind !== 'rejected') return;
-  const isOfInjector = /webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)"/.test(pod.message);
   const present = await tryPod(cluster, target.namespace, unserved);
-  if (isOfInjector || (present.kind === 'created' && present.injected !== undefined))
+  if (namesInjector(pod.message) || (present.kind === 'created' && present.injected !== undefined))
     throw notRunning(target.revision, pod.message);
 }
 

@@ -1,5 +1,5 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
-import { leanSelectingOf } from '../../core/admission/injectors/index.ts';
+import { isIstioWebhook, leanSelectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import {
@@ -107,7 +107,7 @@ export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecti
 async function readRoots(cluster: ApiServer): Promise<readonly string[]> {
   const namespaces = (await configurationsOf(cluster).catch(noneIfForbidden))
     .flatMap(({ webhooks = [] }) => webhooks)
-    .filter(({ name }) => name.endsWith('sidecar-injector.istio.io'))
+    .filter(({ name }) => isIstioWebhook(name))
     .flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []);
   const controlPlanes = [...new Set([controlPlaneNamespace, ...namespaces])];
   const configured = await Promise.all(controlPlanes.map((namespace) => readConfiguredRoots(cluster, namespace)));

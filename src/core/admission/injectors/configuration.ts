@@ -119,7 +119,11 @@ export function namedRevisions(injectors: readonly (Injector | Webhook)[]): read
 
 /** For configurations without a revision label. Webhooks of other programs may select by the mesh's labels, too. */
 function isOfRevision(webhook: Webhook): boolean {
-  return namedRevisions([webhook]).length > 0 || webhook.name.endsWith('sidecar-injector.istio.io');
+  return namedRevisions([webhook]).length > 0 || isIstioWebhook(webhook.name);
+}
+
+export function isIstioWebhook(name: string): boolean {
+  return name.endsWith('sidecar-injector.istio.io');
 }
 
 function isInjector(webhook: Webhook): boolean {

@@ -7,6 +7,7 @@ export {
   injectConfigurationName,
   injectorsOf,
   isAlias,
+  isIstioWebhook,
   krisprsOf,
   matching,
   namedRevisions,
@@ -17,7 +18,7 @@ export { classFindings } from './findings.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
 export { differsFromAuto, type NativeSidecarSetting, type NodeFacts, nativeSidecarMode } from './native.ts';
 export type { PolicyFacts } from './policy-findings.ts';
-export { failedWebhook, type Probe } from './probe-findings.ts';
+export { failedWebhook, namesInjector, type Probe } from './probe-findings.ts';
 export type { RunningProxies } from './proxy-findings.ts';
 export {
   leanSelectingOf,

@@ -1,7 +1,7 @@
 // Findings from pods that were created by server-side dry run.
 import type { Problem } from '../../std/errors.ts';
 import { revisionKey } from '../../workload/index.ts';
-import { type Injector, matching } from './configuration.ts';
+import { type Injector, isIstioWebhook, matching } from './configuration.ts';
 import type { Injection } from './template-findings.ts';
 
 /** The result of creating a pod with a revision label by server-side dry run. `requested` is that label. */
@@ -66,6 +66,12 @@ export function failedWebhook(message: string, injectors: readonly Injector[]): 
   return injectors.some(({ webhook }) => webhook === denying)
     ? denying
     : /failed calling webhook "([^"]+)"/.exec(message)?.[1];
+}
+
+/** For accounts that may not list the injectors: their webhooks are recognized by name. */
+export function namesInjector(message: string): boolean {
+  const [, name = ''] = /webhook "([^"]+)"/.exec(message) ?? [];
+  return isIstioWebhook(name) || name.endsWith('.inject.fairway.dev');
 }
 
 function uncorrected({ namespace, expected }: Extract<Probe, { kind: 'uncorrected' }>): Problem {
