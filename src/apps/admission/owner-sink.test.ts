@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ownerIndex } from '../../core/admission/review/index.ts';
+import { type OwnerRecord, ownerIndex } from '../../core/admission/review/index.ts';
 import { ownerSink } from './owner-sink.ts';
 
 const type = { group: 'apps', version: 'v1', plural: 'replicasets', kind: 'ReplicaSet', what: 'metadata' } as const;
@@ -19,4 +19,32 @@ for (const [name, owner, isRead] of rows)
     const metadata = { name: 'web-1', uid: 'u', creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences };
     ownerSink(type, { index, standalone, changed: () => {} }).put({ metadata });
     assert.deepEqual([read.length, index.size], isRead ? [1, 0] : [0, 1]);
+  });
+
+const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'o', controller: true }];
+const deployment = { metadata: { name: 'web', uid: 'o', creationTimestamp: '2026-01-02T00:00:00Z' } };
+const replicaSetOf = (day: number) => ({
+  metadata: { name: `web-${day}`, uid: `u${day}`, creationTimestamp: `2026-01-0${day}T00:00:00Z`, ownerReferences },
+});
+
+for (const order of [
+  ['Deployment', 'ReplicaSet'],
+  ['ReplicaSet', 'Deployment'],
+])
+  test(`the selector of an adopted ReplicaSet is read once and kept, if the ${order[0]} arrives first`, () => {
+    const index = ownerIndex([]);
+    const read: OwnerRecord[] = [];
+    const standalone = { add: (listed: OwnerRecord) => void read.push(listed), remove: () => {}, stop: async () => {} };
+    const putAll = () => {
+      for (const kind of order)
+        for (const object of kind === 'Deployment' ? [deployment] : [1, 2, 3].map(replicaSetOf))
+          ownerSink({ ...type, kind }, { index, standalone, changed: () => {} }).put(object);
+    };
+    putAll();
+    for (const record of read) index.put({ ...record, selectsRevision: true });
+    putAll();
+    assert.deepEqual(
+      [read, [...index.selecting()]].map((all) => all.map(({ name }) => name)),
+      [['web-1'], ['web-1']],
+    );
   });

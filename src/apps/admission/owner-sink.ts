@@ -16,8 +16,11 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
       const record = ownerRecord({ group, kind }, object);
       if (record === undefined) return;
       if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
+      // Its metadata does not show the selector, which cannot change.
+      const selects = kind === 'ReplicaSet' && index.get(record.uid)?.selectsRevision === true;
+      if (!index.put(selects ? { ...record, selectsRevision: true } : record)) return;
       standalone.remove(record.uid);
-      index.put(record);
+      for (const adopted of adoptedReplicaSets(index, record)) standalone.add(adopted);
       changed();
     },
     remove: (uid) => {
@@ -26,6 +29,12 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
       changed();
     },
   };
+}
+
+/** After `kubectl delete --cascade=orphan`, a new Deployment adopts ReplicaSets with the old selector. Either can arrive first. */
+function adoptedReplicaSets(index: OwnerIndex, { kind, uid, controller }: OwnerRecord): readonly OwnerRecord[] {
+  if (kind === 'ReplicaSet') return index.adoptedBy(controller?.uid ?? '').filter((each) => each.uid === uid);
+  return kind === 'Deployment' ? index.adoptedBy(uid).filter((each) => each.kind === 'ReplicaSet') : [];
 }
 
 /** The selector of a Deployment is watched. With other controllers, such as Argo Rollouts, only the ReplicaSet shows it. */

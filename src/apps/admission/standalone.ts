@@ -1,5 +1,5 @@
-// Reads ReplicaSets without a Deployment. They have selectors of their own, but the watch delivers only metadata of
-// ReplicaSets. So each of them is read before it is added to the index of owners.
+// Reads ReplicaSets that have no Deployment, or that a Deployment has adopted. They have selectors of their own, but the
+// watch delivers only metadata of ReplicaSets.
 import { type OwnerIndex, type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';

@@ -12,8 +12,11 @@ export interface OwnerKind {
 export interface OwnerIndex {
   /** Marks a kind as watched: an unknown owner of this kind is then `missing` instead of `unwatched`. */
   watch(kind: OwnerKind): void;
-  /** Adds or replaces by uid. */
-  put(record: OwnerRecord): void;
+  /** Adds or replaces by uid. Returns false if the index has this record already. */
+  put(record: OwnerRecord): boolean;
+  get(uid: string): OwnerRecord | undefined;
+  /** The ReplicaSets or ControllerRevisions that are older than this owner of theirs. Their selectors can differ from its own. */
+  adoptedBy(uid: string): readonly OwnerRecord[];
   remove(uid: string): void;
   /** `firstSeenMs` is called only for an owner whose kind is not watched. */
   ownersOf(controller: OwnerReference | undefined, firstSeenMs: (reference: OwnerReference) => number): OwnerFacts;
@@ -41,27 +44,34 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
   const selecting = new Map<string, OwnerRecord>();
   const rollouts = new Map<string, Rollouts>();
 
-  const remove = (uid: string): void => {
+  const get = (uid: string): OwnerRecord | undefined => {
     const packed = byUid.get(uid);
-    if (packed === undefined) return;
+    return packed === undefined ? undefined : unpackOwner(uid, packed);
+  };
+  const remove = (uid: string): void => {
+    const record = get(uid);
+    if (record === undefined) return;
     byUid.delete(uid);
     selecting.delete(uid);
-    forgetRollout(rollouts, unpackOwner(uid, packed));
+    forgetRollout(rollouts, record);
   };
   return {
     watch: (kind) => void kinds.add(kindKey(kind)),
     put: (record) => {
       const packed = packOwner(record);
       // Most updates of an object do not change its record.
-      if (byUid.get(record.uid) === packed) return;
+      if (byUid.get(record.uid) === packed) return false;
       remove(record.uid);
       byUid.set(record.uid, packed);
       if (record.selectsRevision === true) selecting.set(record.uid, record);
       noteRollout(rollouts, record);
+      return true;
     },
+    get,
+    adoptedBy: (uid) => olderThan(get(uid), rollouts.get(uid)).flatMap((each) => get(each) ?? []),
     remove,
     ownersOf: (controller, firstSeenMs) => {
-      const { chain, last } = climb(byUid, controller);
+      const { chain, last } = climb(get, controller);
       const newest = newestRollout(rollouts.get(chain.at(-1)?.uid ?? ''));
       const end = chainEnd(last, kinds, firstSeenMs);
       return newest === undefined ? { chain, end } : { chain, newestRolloutMs: newest, end };
@@ -74,15 +84,14 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
 }
 
 function climb(
-  byUid: ReadonlyMap<string, PackedOwner>,
+  get: OwnerIndex['get'],
   from: OwnerReference | undefined,
 ): { chain: OwnerRecord[]; last: OwnerReference | undefined } {
   const chain: OwnerRecord[] = [];
   let last = from;
   while (last !== undefined && chain.length < longestChain) {
-    const packed = byUid.get(last.uid);
-    if (packed === undefined) break;
-    const record = unpackOwner(last.uid, packed);
+    const record = get(last.uid);
+    if (record === undefined) break;
     chain.push(record);
     last = record.controller;
   }
@@ -114,6 +123,11 @@ function forgetRollout(rollouts: Map<string, Rollouts>, { uid, controller }: Own
   siblings.uids.splice(at, 1);
   siblings.createdMs.splice(at, 1);
   if (siblings.uids.length === 0) rollouts.delete(controller.uid);
+}
+
+function olderThan(owner: OwnerRecord | undefined, siblings: Rollouts | undefined): readonly string[] {
+  if (owner === undefined || siblings === undefined) return [];
+  return siblings.uids.filter((_, at) => (siblings.createdMs[at] ?? owner.createdMs) < owner.createdMs);
 }
 
 function newestRollout(siblings: Rollouts | undefined): number | undefined {
