@@ -278,6 +278,12 @@ test('Krispr as a policy: missing parts and unsupported features are findings', 
   await until('only unsupported features', async () => (await found()).join() === 'policy-no-age,policy-no-guard');
   assert.deepEqual(await find('krispr-silent', 'order-broken'), []);
   await stopReplicas();
+  const stale = async () => (await find('policy-stale')).map(({ message }) => message).join();
+  const labels = { app: 'late', 'istio.io/rev': 'a-1' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'a', image: 'a' }] } };
+  const spec = { replicas: 0, selector: { matchLabels: labels }, template };
+  apply({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'late', namespace: 'shop' }, spec });
+  assert.match(await stale(), /^the policy's tables lack the selector of shop\/Deployment\/late;/);
   writeFileSync(path('rollouts.yml'), 'production: {a-1: 100}\n');
-  assert.ok((await found()).includes('policy-stale'));
+  assert.match(await stale(), /tables are outdated/);
 });

@@ -2,14 +2,14 @@
 
 import type { PolicyFacts } from '../../core/admission/injectors/index.ts';
 import { policyName, tableResource } from '../../core/admission/install/index.ts';
-import { type ClusterFacts, policyTable } from '../../core/admission/policy-table/index.ts';
-import type { ReadRules } from '../../core/admission/review/index.ts';
+import { type ClusterFacts, type PolicyTable, policyTable } from '../../core/admission/policy-table/index.ts';
+import { type OwnerRecord, type ReadRules, selectingKeys } from '../../core/admission/review/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { isPolicyBound } from '../shared/cluster-objects.ts';
 import { listIfServed, type Named } from '../shared/list-objects.ts';
 
 interface Table extends Named {
-  readonly spec?: { readonly revisions?: Readonly<Record<string, string>> };
+  readonly spec?: Partial<PolicyTable>;
 }
 
 interface Known {
@@ -19,6 +19,7 @@ interface Known {
 }
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
+const tablesPath = `/apis/${tableResource.group}/${tableResource.version}/${tableResource.plural}`;
 
 /** Undefined if the policy is not installed, as in clusters before 1.36. */
 export async function readPolicy(
@@ -27,24 +28,32 @@ export async function readPolicy(
 ): Promise<PolicyFacts | undefined> {
   const policies = await listIfServed(cluster, `${admission}/mutatingadmissionpolicies`);
   if (!(policies as readonly Named[] | undefined)?.some(isKrispr)) return undefined;
-  const { group, version, plural } = tableResource;
-  const tables = ((await listIfServed(cluster, `/apis/${group}/${version}/${plural}`)) ?? []) as Table[];
+  const tables = ((await listIfServed(cluster, tablesPath)) ?? []) as Table[];
   const revisions = new Map(tables.flatMap(({ spec }) => Object.entries(spec?.revisions ?? {})));
+  const desired = read && policyTable({ ...facts, rules: read.rules });
   return {
     name: policyName,
     isBound: await isPolicyBound(cluster),
     hasWebhook,
     tables: tables.length,
-    stale:
-      read === undefined || tables.length === 0
-        ? []
-        : staleEntries(revisions, policyTable({ ...facts, rules: read.rules }).revisions),
+    stale: desired === undefined || tables.length === 0 ? [] : staleEntries(revisions, desired.revisions),
+    unknownSelectors: unknownSelectors(
+      tables,
+      [...facts.selecting].filter(({ namespace }) => revisions.has(namespace)),
+    ),
     isGuardEnabled: read?.fleet.shutdownGuard !== undefined,
   };
 }
 
 function isKrispr({ metadata }: Named): boolean {
   return metadata.name === policyName;
+}
+
+function unknownSelectors(tables: readonly Table[], owners: readonly OwnerRecord[]): readonly string[] {
+  const known = new Set(tables.flatMap(({ spec }) => Object.keys(spec?.selecting ?? {})));
+  return owners
+    .filter((owner) => !selectingKeys(owner).every((key) => known.has(key)))
+    .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
 }
 
 function staleEntries(

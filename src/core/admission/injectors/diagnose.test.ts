@@ -98,6 +98,7 @@ const policy: PolicyFacts = {
   hasWebhook: false,
   tables: 1,
   stale: [],
+  unknownSelectors: [],
   isGuardEnabled: false,
 };
 const underPolicy = (changes: Partial<PolicyFacts>): Partial<Snapshot> => ({

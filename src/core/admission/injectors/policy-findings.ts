@@ -1,6 +1,7 @@
 // Findings about Krispr as a policy of the API server: what this mode does not support, missing parts, and tables that
 // differ from rollouts.yml.
 import type { Problem } from '../../std/errors.ts';
+import { listNames } from '../../std/list-names.ts';
 
 export interface PolicyFacts {
   readonly name: string;
@@ -13,12 +14,14 @@ export interface PolicyFacts {
     readonly stored: string | undefined;
     readonly desired: string | undefined;
   }[];
+  /** The workloads that select their pods by the label, and are missing in the tables: namespace/Kind/name. */
+  readonly unknownSelectors: readonly string[];
   /** fairway.yml switches the shutdown guard on. */
   readonly isGuardEnabled: boolean;
 }
 
 export function policyFindings(facts: PolicyFacts): readonly Problem[] {
-  return [noAgeRule(facts), ...noGuard(facts), ...incomplete(facts), ...policyAndWebhook(facts), ...stale(facts)];
+  return [noAgeRule, noGuard, incomplete, policyAndWebhook, stale, unknownSelectors].flatMap((find) => find(facts));
 }
 
 function noAgeRule({ name: path }: PolicyFacts): Problem {
@@ -57,5 +60,12 @@ function stale({ name: path, stale: entries }: PolicyFacts): readonly Problem[] 
   const count = entries.length === 1 ? '1 namespace' : `${entries.length} namespaces`;
   const message = `the policy's tables are outdated for ${count}: ${namespace} has ${stored}, and should have ${desired}`;
   const hint = 'read the log of fairway-admission; it may use other files than --config';
+  return [{ code: 'policy-stale', severity: 'error', path, message, hint }];
+}
+
+function unknownSelectors({ name: path, unknownSelectors: keys }: PolicyFacts): readonly Problem[] {
+  if (keys.length === 0) return [];
+  const message = `the policy's tables lack the selector of ${listNames(keys)}; if the policy relabels their pods, their owners create pods without end`;
+  const hint = `if fairway-admission is down, stop the policy: kubectl delete mutatingadmissionpolicybinding ${path}`;
   return [{ code: 'policy-stale', severity: 'error', path, message, hint }];
 }
