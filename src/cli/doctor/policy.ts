@@ -1,16 +1,12 @@
 // Reads Krispr's policy: whether it is installed and bound, and whether its tables are current.
 
 import type { PolicyFacts } from '../../core/admission/injectors/index.ts';
-import { policyName, tableResource } from '../../core/admission/install/index.ts';
+import { policyName } from '../../core/admission/install/index.ts';
 import { type ClusterFacts, type PolicyTable, policyTable } from '../../core/admission/policy-table/index.ts';
 import { type OwnerRecord, type ReadRules, selectingKeys } from '../../core/admission/review/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { isPolicyBound } from '../shared/cluster-objects.ts';
+import { isPolicyBound, policyTablesOf } from '../shared/cluster-objects.ts';
 import { listIfServed, type Named } from '../shared/list-objects.ts';
-
-interface Table extends Named {
-  readonly spec?: Partial<PolicyTable>;
-}
 
 interface Known {
   readonly read: ReadRules | undefined;
@@ -19,7 +15,6 @@ interface Known {
 }
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
-const tablesPath = `/apis/${tableResource.group}/${tableResource.version}/${tableResource.plural}`;
 
 /** Undefined if the policy is not installed, as in clusters before 1.36. */
 export async function readPolicy(
@@ -28,8 +23,8 @@ export async function readPolicy(
 ): Promise<PolicyFacts | undefined> {
   const policies = await listIfServed(cluster, `${admission}/mutatingadmissionpolicies`);
   if (!(policies as readonly Named[] | undefined)?.some(isKrispr)) return undefined;
-  const tables = ((await listIfServed(cluster, tablesPath)) ?? []) as Table[];
-  const revisions = new Map(tables.flatMap(({ spec }) => Object.entries(spec?.revisions ?? {})));
+  const tables = await policyTablesOf(cluster);
+  const revisions = new Map(tables.flatMap((table) => Object.entries(table.revisions ?? {})));
   const desired = read && policyTable({ ...facts, rules: read.rules });
   return {
     name: policyName,
@@ -49,8 +44,8 @@ function isKrispr({ metadata }: Named): boolean {
   return metadata.name === policyName;
 }
 
-function unknownSelectors(tables: readonly Table[], owners: readonly OwnerRecord[]): readonly string[] {
-  const known = new Set(tables.flatMap(({ spec }) => Object.keys(spec?.selecting ?? {})));
+function unknownSelectors(tables: readonly Partial<PolicyTable>[], owners: readonly OwnerRecord[]): readonly string[] {
+  const known = new Set(tables.flatMap((table) => Object.keys(table.selecting ?? {})));
   return owners
     .filter((owner) => !selectingKeys(owner).every((key) => known.has(key)))
     .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);

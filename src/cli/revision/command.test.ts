@@ -352,3 +352,20 @@ test("revision check finds the default revision of Fairway's injector", async ()
   const { code, stdout } = await check('1-25-2', injector, own, ...others);
   assert.deepEqual([code, /^Fairway's injector +gives it to pods/m.test(stdout)], [1, true]);
 });
+
+test('revision check: outdated tables of the policy use a revision while the policy is bound', async () => {
+  const metadata = { name: 'fairway-1-krispr' };
+  const binding = { apiVersion: 'admissionregistration.k8s.io/v1', kind: 'MutatingAdmissionPolicyBinding', metadata };
+  const table = {
+    apiVersion: 'fairway.dev/v1alpha1',
+    kind: 'RevisionTable',
+    metadata,
+    spec: { revisions: { shop: '1-25-2' } },
+  };
+  const objects = [injectors[0] ?? {}, namespace('shop'), pod('shop/web-0', 'StatefulSet/web', '1-26-0'), table];
+  assert.match(
+    (await check('1-25-2', ...objects, binding)).stdout,
+    /^Krispr's policy +its tables give it to new pods/m,
+  );
+  assert.equal((await check('1-25-2', ...objects)).code, 0);
+});

@@ -6,8 +6,14 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { defaultRevision, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-objects.ts';
+import {
+  configurationsOf,
+  isPolicyBound,
+  policyTablesOf,
+  validatingConfigurationsOf,
+} from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
+import { noneIfForbidden } from '../shared/list-objects.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { withAccess } from '../shared/with-access.ts';
@@ -89,9 +95,15 @@ function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision
 export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
-    return { ...(await readWebhooks(cluster)), releaseTags: await readReleaseTags(cluster) };
+    const policyRevisions = await readPolicyRevisions(cluster).catch(noneIfForbidden);
+    return { ...(await readWebhooks(cluster)), policyRevisions, releaseTags: await readReleaseTags(cluster) };
   };
   return await readClusterStates(flags, io, { readMore });
+}
+
+async function readPolicyRevisions(cluster: ApiServer): Promise<readonly string[]> {
+  const tables = (await isPolicyBound(cluster)) ? await policyTablesOf(cluster) : [];
+  return tables.flatMap(({ revisions = {} }) => Object.values(revisions));
 }
 
 async function readWebhooks(

@@ -1,7 +1,8 @@
 // Lists of objects that several commands read from a cluster.
 
 import type { Configuration, LabelledNamespace } from '../../core/admission/injectors/index.ts';
-import { policyName } from '../../core/admission/install/index.ts';
+import { policyName, tableResource } from '../../core/admission/install/index.ts';
+import type { PolicyTable } from '../../core/admission/policy-table/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import { ownerOf } from '../../core/workload/index.ts';
@@ -69,6 +70,12 @@ export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[
 export async function isPolicyBound(cluster: ApiServer): Promise<boolean> {
   const bindings = await listIfServed(cluster, `${registration}/mutatingadmissionpolicybindings`);
   return ((bindings ?? []) as readonly Named[]).some(({ metadata }) => metadata.name === policyName);
+}
+
+export async function policyTablesOf(cluster: ApiServer): Promise<readonly Partial<PolicyTable>[]> {
+  const { group, version, plural } = tableResource;
+  const keep = (object: unknown) => objectAt(asObject(object), 'spec') as Partial<PolicyTable>;
+  return (await listIfServed(cluster, `/apis/${group}/${version}/${plural}`, undefined, keep)) ?? [];
 }
 
 /** The ConfigMaps of holds in one namespace, or in all. */

@@ -45,14 +45,15 @@ const ownDefaultUse = {
   remedy: 'install Fairway with another default revision, or with none',
 };
 
+const policyUse = {
+  by: "Krispr's policy",
+  how: 'its tables give it to new pods',
+  remedy: 'deploy the current rules; if `fairway doctor` still reports policy-stale, read the log of fairway-admission',
+};
+
 function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   const { name, inventory } = cluster;
   const place = name === '' ? {} : { cluster: name };
-  const tags = (inventory.revisions.get(revision)?.tags ?? []).map((tag) => ({
-    by: `revision tag ${tag}`,
-    how: 'stands for it',
-    remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
-  }));
   const holds = effectiveHolds(cluster);
   const workloads = inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
@@ -61,13 +62,30 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   });
   const uses = [
     ...holdUses(revision, cluster),
-    ...(cluster.ownDefault === revision ? [...tags, ownDefaultUse] : tags),
+    ...admissionUses(revision, cluster),
     ...movedTagUses(revision, cluster),
     ...webhookUses(revision, cluster),
     ...labelsOf(revision, inventory),
     ...workloads,
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
+}
+
+/** What gives the revision to new pods that do not name it. */
+function admissionUses(
+  revision: string,
+  { inventory, ownDefault, policyRevisions = [] }: ClusterState,
+): readonly Use[] {
+  const tags = (inventory.revisions.get(revision)?.tags ?? []).map((tag) => ({
+    by: `revision tag ${tag}`,
+    how: 'stands for it',
+    remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
+  }));
+  return [
+    ...tags,
+    ...(ownDefault === revision ? [ownDefaultUse] : []),
+    ...(policyRevisions.includes(revision) ? [policyUse] : []),
+  ];
 }
 
 /** A virtual machine may use the revision unless it is connected to another one that is installed. */
