@@ -178,6 +178,14 @@ test('validation works in a pod with IPv6 only', (t) => {
   assert.equal(asProxy('--probe-timeout=20s'), 0);
 });
 
+test('a pod with IPv6 only gets its rules before its interface has a carrier', (t) => {
+  const ns = namespace(t);
+  ns.run('ip', '-4', 'addr', 'flush', 'dev', 'pod0');
+  ns.run('ip', 'link', 'set', 'out0', 'down');
+  assert.equal(ns.iptables(...interceptFlags).status, 0);
+  assert.match(ns.run('ip6tables-save').output, /-A PREROUTING -p tcp -j ISTIO_INBOUND/);
+});
+
 /** Runs the validation as the user of the proxy. */
 function proxyIn(ns: Namespace): (...flags: readonly string[]) => number | null {
   const user = ['setpriv', `--reuid=${proxyUser}`, `--regid=${proxyUser}`, '--clear-groups', ...validator()];

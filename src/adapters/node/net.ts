@@ -3,7 +3,6 @@
 import { lookup as lookupAll } from 'node:dns/promises';
 import * as http from 'node:http';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { pipeline } from 'node:stream';
 import type {
   DialResult,
@@ -15,6 +14,7 @@ import type {
   Server,
   StreamResult,
 } from '../../ports/host.ts';
+import { addresses } from './addresses.ts';
 import { grpcHealth } from './grpc-health.ts';
 import { serve } from './serve.ts';
 import { openTls } from './tls-request.ts';
@@ -141,14 +141,6 @@ function send({ host, port, timeoutMs, localAddress }: DialTarget, text: string)
     clearTimeout(timer);
     socket.destroy();
   });
-}
-
-function addresses(except: readonly string[] = []): readonly string[] {
-  return Object.entries(networkInterfaces())
-    .filter(([name]) => !except.includes(name))
-    .flatMap(([, interfaces = []]) => interfaces.filter(({ internal }) => !internal).map(({ address }) => address))
-    .filter((address) => !/^(?:fe[89ab][0-9a-f]:|169\.254\.|127\.|::1$|::$|0\.0\.0\.0$)/i.test(address))
-    .map((address) => address.replace(/^::ffff:(?=\d+\.)/i, ''));
 }
 
 async function lookup(name: string): Promise<readonly string[]> {
