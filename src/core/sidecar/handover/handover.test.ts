@@ -246,7 +246,6 @@ test('a pod is published if clients can choose it among the pods of its Service,
   const cases: readonly (readonly [Pod, Service, string])[] = [
     [labelled('version'), service, 'publish'],
     [labelled('version'), forOther, 'alone'],
-    [labelled('apps.kubernetes.io/pod-index'), service, 'now'],
     [{ ...old, spec: { ...old.spec, subdomain: 'web' } }, service, 'publish'],
     [{ ...old, spec: { ...old.spec, nodeName: 'other' } }, local, 'publish'],
     [old, local, 'now'],

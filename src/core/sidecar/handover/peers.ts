@@ -34,15 +34,8 @@ export function peersOf({ metadata }: Pod, { pods, restarting, nowMs }: PodsStat
   }));
 }
 
-/** Labels that differ between the replicas of a workload. */
-const replicaKeys = [
-  revisionKey,
-  'statefulset.kubernetes.io/pod-name',
-  'apps.kubernetes.io/pod-index',
-  'batch.kubernetes.io/job-completion-index',
-  'topology.kubernetes.io/region',
-  'topology.kubernetes.io/zone',
-];
+/** Labels that differ between replicas that are interchangeable. Those of a StatefulSet are not: subsets select them by name or index. */
+const replicaKeys = [revisionKey, 'topology.kubernetes.io/region', 'topology.kubernetes.io/zone'];
 
 /** A proxy needs less time than this to start. */
 const restartMs = 60_000;

@@ -32,3 +32,15 @@ for (const [services, entries, expected] of [
     });
     assert.equal(permission.kind, expected);
   });
+
+for (const [key, expected] of [
+  ['statefulset.kubernetes.io/pod-name', 'publish'],
+  ['apps.kubernetes.io/pod-index', 'publish'],
+  ['batch.kubernetes.io/job-completion-index', 'publish'],
+  ['topology.kubernetes.io/zone', 'now'],
+] as const)
+  test(`a pod whose replica differs in ${key} may restart: ${expected}`, () => {
+    const replica = (name: string): Pod => ({ ...pod, metadata: { name, labels: { ...labels, [key]: name } } });
+    const namespace = { ...state, pods: [replica('1')], services: servicesFor(1) };
+    assert.equal(restartPermission(replica('0'), namespace).kind, expected);
+  });
