@@ -71,6 +71,16 @@ test('without an answer, the copy is used, and the warning names its age and dig
   assert.match(stderr, new RegExp(`HTTP 503; the copy of 2h(0m\\ds)? ago is used, sha256:${digest} \\[config-copy\\]`));
 });
 
+test('the mover does not use a copy, which could undo a rollback', async () => {
+  await serveBundle();
+  const home = newHome();
+  await resolveWeb(address, home);
+  answer = refuse;
+  const { code, stderr } = await run(['mover', 'serve', '--config', address, '--cluster', 'us'], home);
+  assert.equal(code, 69);
+  assert.match(stderr, /^error: cannot read http:\S+: HTTP 503\n/);
+});
+
 test('without an answer and a copy, the exit code is 69', async () => {
   answer = refuse;
   const { code, stderr } = await resolveWeb(address);
@@ -131,9 +141,10 @@ test('a Git address names a folder and a ref; a whole commit id needs no server 
   git('add', '.');
   git('commit', '--quiet', '-m', 'one');
   git('tag', 'v1');
+  git('tag', 'v1+b');
   const commit = git('rev-parse', 'HEAD').trim();
   const home = newHome();
-  for (const ref of ['', '?ref=main', '?ref=v1', `?ref=${commit}`])
+  for (const ref of ['', '?ref=main', '?ref=v1', '?ref=v1+b', `?ref=${commit}`])
     assert.match((await resolveWeb(`git::file://${repository}//prod${ref}`, home)).stdout, /web +1-25-2/, ref);
   assert.match(
     (await resolveWeb(`git::file://${repository}//prod?ref=v2`)).stderr,

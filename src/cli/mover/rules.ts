@@ -14,8 +14,14 @@ import type { Io } from '../shared/io.ts';
 type Read = Required<ReadRules> & { readonly problems: readonly Problem[] };
 export type MoverRules = Omit<MoveRules, 'isPaused'> & { readonly files: RolloutRules };
 
+/** For `--config`. */
+export function folderSource(flags: ClusterRulesFlags, io: Io): FilesSource {
+  const own: Io = { ...io, needsCurrentConfig: true };
+  return { read: () => readFiles(flags, own) };
+}
+
 /** @throws UsageError if there are no files, SpecError with their problems */
-export async function readFiles(flags: ClusterRulesFlags, io: Io): Promise<Read> {
+async function readFiles(flags: ClusterRulesFlags, io: Io): Promise<Read> {
   const { read, missing, problems } = await readClusterRules(flags, io);
   if (read?.files !== undefined) return { ...read, files: read.files, problems };
   throw new UsageError(`there is no ${missing}`, { hint: 'name the folder of rollouts.yml with --config' });

@@ -24,7 +24,7 @@ import { writeProblems } from '../shared/print.ts';
 import { openClouds } from './clouds.ts';
 import { printForecast } from './print.ts';
 import { printPods } from './print-pods.ts';
-import { configMapSource, type FilesSource, followFiles, readFiles, withHolds } from './rules.ts';
+import { configMapSource, folderSource, followFiles, withHolds } from './rules.ts';
 import { type Inputs, machineSources, podSources } from './sources.ts';
 
 export interface MoverFlags extends ClusterAccess, ClusterRulesFlags {
@@ -50,11 +50,11 @@ const watchFailed = 'a watch has failed';
 export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
   const cloud = flags.machines && (await openClouds(flags.machines, io, flags.cluster));
   const [configMap, isOnce] = [flags.configMap, flags.dryRun === true && flags.watch !== true];
-  const local = configMap === undefined ? await readFiles(flags, io) : undefined;
+  let source = folderSource(flags, io);
+  const local = configMap === undefined ? await source.read() : undefined;
   const [log, metrics] = [pino({ base: null }, io.stderr), createMoverMetrics()];
   const cluster = await connectCluster(flags, io, (what, at) => what === 'failed' && log.warn(at, watchFailed));
   const caches = startCaches(cluster);
-  let source: FilesSource = { read: () => readFiles(flags, io) };
   try {
     if (configMap !== undefined) source = await configMapSource({ ...flags, configMap }, { cluster, log, isOnce });
     const first = local ?? (await source.read());

@@ -90,12 +90,13 @@ async function remoteFiles(place: RemotePlace, io: Io): Promise<RemoteFiles> {
 /** The files of the copy, with a warning. @throws TransientError without a copy */
 function insteadOf(place: RemotePlace, cause: TransientError, copy: Copy | undefined, io: Io): BundleFiles {
   const message = `cannot read ${place.shown}: ${cause.message}`;
+  const hint = cause.hint ?? 'check the address, the login and the network';
+  if (io.needsCurrentConfig === true) throw new TransientError(message, { cause, hint });
   if (copy === undefined) {
-    const hint = 'check the address, the login and the network; there is no earlier copy that could be used instead';
-    throw new TransientError(message, { cause, hint: cause.hint ?? hint });
+    const noCopy = `${hint}; there is no earlier copy that could be used instead`;
+    throw new TransientError(message, { cause, hint: cause.hint ?? noCopy });
   }
   const used = `the copy of ${formatDuration(Math.trunc(copy.ageMs / 1000) * 1000)} ago is used, sha256:${copy.digest}`;
-  const hint = cause.hint ?? 'check the address, the login and the network';
   writeProblems([{ code: 'config-copy', severity: 'warning', message: `${message}; ${used}`, hint }], io);
   return copy.files;
 }

@@ -74,7 +74,7 @@ function gitPlace(text: string): GitPlace {
   const end = address.indexOf('//', start < 0 ? 0 : start + 3);
   const repository = end < 0 ? address : address.slice(0, end);
   const folder = end < 0 ? '' : address.slice(end).replace(/^\/+|\/+$/g, '');
-  const { ref = 'HEAD', ...unknown } = Object.fromEntries(new URLSearchParams(query));
+  const { ref = 'HEAD', ...unknown } = Object.fromEntries(new URLSearchParams(query.replaceAll('+', '%2B')));
   const shown = withoutCredentials(address).replace(/\/+$/, '');
   requireGitAddress(repository, shown);
   const [other] = Object.keys(unknown);

@@ -17,7 +17,7 @@ const maxBytes = 64 * 2 ** 20;
 /** Calls `use` with a reader of the files in the folder. @throws TransientError if the commit cannot be fetched, UsageError without git */
 export async function withGitFiles<T>(place: GitPlace, io: Io, use: (read: ReadFile) => Promise<T>): Promise<T> {
   const copy = mkdtempSync(join(tmpdir(), 'fairway-git-'));
-  const git = gitIn(io, `--git-dir=${copy}`);
+  const git = gitIn({ ...io, env: { ...io.env, GIT_WORK_TREE: undefined } }, `--git-dir=${copy}`);
   try {
     await git(['init', '--quiet', '--bare']);
     await git(['fetch', '--quiet', '--depth=1', '--no-tags', '--', place.repository, place.ref]);

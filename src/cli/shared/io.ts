@@ -14,6 +14,8 @@ export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly nowMs: () => number;
+  /** Set by servers: no copy replaces a `--config` that cannot be read. It could be older than the rules in their memory. */
+  readonly needsCurrentConfig?: true;
   /** An ExitCode. Only `agent` sets another number: the status of its child. */
   exitCode: number;
 }

@@ -104,7 +104,9 @@ async function filesOf(flags: ServeFlags, { connection, io, log }: Connected): P
       isRequired: flags.inject.length === 0,
     });
   const name = cluster === false ? undefined : cluster;
-  return { ruleFiles: () => requireRuleFiles(config, name, io), stop: () => {} };
+  // A server that injects must also start while the place is down.
+  const [atStart, later] = [[io], { ...io, needsCurrentConfig: true } as const];
+  return { ruleFiles: () => requireRuleFiles(config, name, atStart.pop() ?? later), stop: () => {} };
 }
 
 interface Wiring<T extends Connection | undefined> {
