@@ -11,6 +11,7 @@ import { unreachedHint } from '../rollout/reach/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
+import { admissionUses } from './admission-uses.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { replaceHint } from './replace-hint.ts';
@@ -39,18 +40,6 @@ function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['ro
   });
 }
 
-const ownDefaultUse = {
-  by: "Fairway's injector",
-  how: 'gives it to pods that name no revision',
-  remedy: 'install Fairway with another default revision, or with none',
-};
-
-const policyUse = {
-  by: "Krispr's policy",
-  how: 'its tables give it to new pods',
-  remedy: 'deploy the current rules; if `fairway doctor` still reports policy-stale, read the log of fairway-admission',
-};
-
 function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   const { name, inventory } = cluster;
   const place = name === '' ? {} : { cluster: name };
@@ -69,23 +58,6 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     ...workloads,
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
-}
-
-/** What gives the revision to new pods that do not name it. */
-function admissionUses(
-  revision: string,
-  { inventory, ownDefault, policyRevisions = [] }: ClusterState,
-): readonly Use[] {
-  const tags = (inventory.revisions.get(revision)?.tags ?? []).map((tag) => ({
-    by: `revision tag ${tag}`,
-    how: 'stands for it',
-    remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
-  }));
-  return [
-    ...tags,
-    ...(ownDefault === revision ? [ownDefaultUse] : []),
-    ...(policyRevisions.includes(revision) ? [policyUse] : []),
-  ];
 }
 
 /** A virtual machine may use the revision unless it is connected to another one that is installed. */

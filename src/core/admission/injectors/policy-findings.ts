@@ -27,7 +27,8 @@ export function policyFindings(facts: PolicyFacts): readonly Problem[] {
 function noAgeRule({ name: path }: PolicyFacts): Problem {
   const message =
     'Krispr runs as a policy of the API server, which has no age rule and no warnings: every new pod follows rollouts.yml at once, also after a rollback to an old build; pods in namespaces without an entry keep their labels';
-  const hint = 'if you need the age rule, install the webhook: fairway admission manifests --mode webhook';
+  const hint =
+    'if you need the age rule, apply `fairway admission manifests --mode webhook`, and delete the policy and its binding';
   return { code: 'policy-no-age', severity: 'warning', path, message, hint };
 }
 
@@ -50,7 +51,8 @@ function incomplete({ name: path, isBound, tables }: PolicyFacts): readonly Prob
 function policyAndWebhook({ name: path, hasWebhook }: PolicyFacts): readonly Problem[] {
   if (!hasWebhook) return [];
   const message = "API servers run the policy before Krispr's webhook, so the webhook's age rule has no effect";
-  return [{ code: 'policy-and-webhook', severity: 'warning', path, message, hint: 'delete one of the two' }];
+  const hint = 'keep the one that fits --mode of the Deployment fairway-admission, and delete the other';
+  return [{ code: 'policy-and-webhook', severity: 'warning', path, message, hint }];
 }
 
 function stale({ name: path, stale: entries }: PolicyFacts): readonly Problem[] {
