@@ -11,8 +11,10 @@ export class FakeNode {
   readonly #path: string;
   /** Admin ports of the proxies that accept no connections. */
   readonly #closed = new Set<number>();
-  /** Status ports of the bridges that have ended. */
-  readonly #ended = new Set<number>();
+  /** Status ports that were asked to end since the last update. A later bridge can have the same one. */
+  readonly #ending = new Set<number>();
+  /** Names of bridges. */
+  readonly #ended = new Set<string>();
   #ownImage: string | undefined;
   #nowMs = Date.now();
 
@@ -31,7 +33,7 @@ export class FakeNode {
 
   readonly podHttp: PodHttp = async ({ port, path }) => {
     if (path === '/drain_listeners') this.#closed.add(port);
-    if (path === '/quitquitquit') this.#ended.add(port);
+    if (path === '/quitquitquit') this.#ending.add(port);
     if (path === '/server_info') return { status: 200, body: '{}' };
     return { status: 200, body: path.startsWith('/stats') ? this.#stats(port) : '' };
   };
@@ -48,6 +50,9 @@ export class FakeNode {
     const image = spec.initContainers?.[0]?.image;
     if (image !== this.#ownImage) this.#closed.delete(ownAdminPort);
     this.#ownImage = image;
+    for (const each of spec.ephemeralContainers ?? [])
+      if (this.#ending.has(bridgePorts(each).status)) this.#ended.add(each.name);
+    this.#ending.clear();
     const running = { running: { startedAt } };
     const ended = { terminated: { exitCode: 0, startedAt, finishedAt: startedAt } };
     const status = {
@@ -56,7 +61,7 @@ export class FakeNode {
       containerStatuses: spec.containers.map((each) => statusOf(each, running)),
       initContainerStatuses: spec.initContainers?.map((each) => statusOf(each, running)),
       ephemeralContainerStatuses: spec.ephemeralContainers?.map((each) =>
-        statusOf(each, this.#ended.has(bridgePorts(each).status) ? ended : running),
+        statusOf(each, this.#ended.has(each.name) ? ended : running),
       ),
     };
     const contentType = 'application/merge-patch+json';

@@ -16,6 +16,7 @@ const workloads: readonly Workload[] = [
   { ...usual, name: 'three', replicas: 3 },
   { ...usual, name: 'subsets', replicas: 2 },
   { ...usual, name: 'often' },
+  { ...usual, name: 'attacked' },
   { ...usual, name: 'long' },
   { ...usual, name: 'endless' },
 ];
@@ -83,6 +84,17 @@ describe('the pace of a move', { concurrency: true }, () => {
     const log = kubectl(['-n', namespace, 'logs', 'deployment/often', '-c', 'fairway-proxy-4']);
     assert.match(log, /Starting SDS grpc server/);
     assert.doesNotMatch(log, /Existing workload SDS socket found/);
+  });
+
+  test('a client outside the pod cannot end its bridge', async () => {
+    const running = move('attacked', '--to', newer);
+    await running.reaches('until the new proxy has run');
+    const address = podsOf('attacked', namespace)[0]?.status.podIP;
+    const quit = (port: number) => fetch(`http://${address}:${port}/quitquitquit`, { method: 'POST' });
+    assert.equal((await quit(15008)).status, 403);
+    await assert.rejects(quit(15201));
+    const { status, text } = await running.result();
+    assert.equal(status, 0, text);
   });
 
   const connections = [

@@ -6,6 +6,7 @@ import {
   finishedMetadata,
   type HandoverPolicy,
   isOriginal,
+  isOver,
   isPodReady,
   type Metadata,
   movedMetadata,
@@ -57,7 +58,7 @@ export class Handover {
   async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
-    if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return { kind: 'gone' };
+    if (pod === undefined || isOver(pod)) return { kind: 'gone' };
     this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
     if (this.#claim.isLost(pod)) {
       gate.disown(this.#move.name);

@@ -29,7 +29,7 @@ export type Outcome =
       /** Whether the pod has another proxy than it was created with. */
       readonly canGoBack: boolean;
     }
-  /** The pod was deleted during its move. */
+  /** The pod has ended or was deleted during its move. */
   | { readonly kind: 'gone' }
   /** A later call moves the pod. */
   | { readonly kind: 'taken-over' };

@@ -21,6 +21,10 @@ test('a pod moves with one bridge', async () => {
   assert.deepEqual(await move({}), { kind: 'done', open: [ownAdminPort], bridges: 1 });
 });
 
+test('the move of a pod that completes ends at once', async () => {
+  assert.equal((await move({ endsAtMs: 5000, bridgeDiesAtMs: 5000 })).kind, 'gone');
+});
+
 const isNew = (image: string | undefined): boolean => image === 'proxyv2:new';
 const applications: readonly (readonly [what: string, faults: Faults, expected: string])[] = [
   ['gets ready slowly', { isUnready: (nowMs, image) => isNew(image) && nowMs < 60_000 }, 'done new'],

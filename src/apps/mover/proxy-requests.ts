@@ -42,7 +42,8 @@ async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
  * agent that counts connections.
  */
 export async function endProxy(client: PodClient, pod: Pod, name: string): Promise<void> {
-  if (name !== proxyName) return await endBridge(client, bridgePorts({ name }).status);
+  const bridge = pod.spec.ephemeralContainers?.find((each) => each.name === name);
+  if (bridge !== undefined) return await endBridge(client, bridgePorts(bridge).status);
   if (restartsAlways(pod) && (await isClosed(client))) await quit(client);
 }
 

@@ -19,11 +19,11 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { readCaObstacle } from './certificate-authority.ts';
 import { readIsServing } from './endpoints.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
 import { patchAt, readAt } from './pod-client.ts';
+import { readObstacle } from './restart-obstacles.ts';
 import { readEntries } from './service-entries.ts';
 
 export type Permission =
@@ -70,7 +70,7 @@ export class RestartGate {
     const { name } = pod.metadata;
     const blocked = this.#blocked.get(name);
     if (blocked !== undefined && this.#restarting.has(blocked.busy)) return blocked;
-    const obstacle = restartObstacle(pod, this.#nowMs()) ?? (await readCaObstacle(this.#cluster, pod));
+    const obstacle = restartObstacle(pod, this.#nowMs()) ?? (await readObstacle(this.#cluster, this.#namespace, pod));
     if (obstacle !== undefined) return { kind: 'never', because: obstacle };
     const [pods, services, entries] = await Promise.all([
       this.#list('pods', leanPod),

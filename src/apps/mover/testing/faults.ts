@@ -2,6 +2,8 @@
 import type { Pod } from '../../../core/sidecar/handover/index.ts';
 
 export interface Faults {
+  /** When the pod completes, as that of a Job does. */
+  readonly endsAtMs?: number;
   /** When the bridge ends by itself. */
   readonly bridgeDiesAtMs?: number;
   /** Connections of the application that do not end. */

@@ -93,6 +93,7 @@ export class SimulatedPod {
     const conditions = [{ type: 'Ready', status: isUnready ? 'False' : 'True' }];
     const status = {
       ...this.#object.status,
+      ...(this.#nowMs >= (this.#faults.endsAtMs ?? Number.POSITIVE_INFINITY) ? { phase: 'Succeeded' } : {}),
       conditions,
       initContainerStatuses: [own],
       ephemeralContainerStatuses: bridges,
@@ -147,7 +148,7 @@ export class SimulatedPod {
   readonly #http: PodHttp = ({ port, path }) => {
     if (this.#faults.isCut?.(port, this.#nowMs) === true) throw new TransientError('connection reset');
     if (path === '/quitquitquit') {
-      const bridge = this.#statuses.bridges.find((each) => bridgePorts(each).status === port);
+      const bridge = this.#object.spec.ephemeralContainers?.findLast((each) => bridgePorts(each).status === port);
       if (bridge === undefined) this.#restartOwn();
       else this.#end(bridge.name, 0);
       return Promise.resolve({ status: 200, body: '' });

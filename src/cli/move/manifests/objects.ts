@@ -41,6 +41,8 @@ export const podsRole: Role = {
     { apiGroups: ['batch'], resources: ['jobs'], verbs: ['list'] },
     { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['list'] },
     { apiGroups: ['policy'], resources: ['poddisruptionbudgets'], verbs: ['list'] },
+    // Whether a drain may wait for a pod.
+    { apiGroups: [''], resources: ['nodes'], verbs: ['list'] },
     // Whether a pod has room for a second proxy.
     { apiGroups: ['metrics.k8s.io'], resources: ['pods'], verbs: ['list'] },
     ...configurationRules(),

@@ -7,6 +7,7 @@ export {
   claimRefusal,
   claimsOf,
   dependsOnHash,
+  evictsUnready,
   newPodOf,
   notDeployment,
   selectingRefusal,

@@ -107,12 +107,22 @@ function budgetRefusal(pod: Pod, objects: readonly JsonObject[]): Refusal | unde
     };
   const { currentHealthy = 0, desiredHealthy = 0 } = objectAt(budget, 'status');
   const isReady = isPodReady(pod);
-  if (!isReady && objectAt(budget, 'spec')['unhealthyPodEvictionPolicy'] === 'AlwaysAllow') return undefined;
+  if (!isReady && alwaysAllows(budget)) return undefined;
   if (Number(currentHealthy) + (isReady ? 0 : 1) >= Number(desiredHealthy)) return undefined;
   return {
     because: `${titleOf(budget)} has too few healthy pods to allow the eviction, even with a new pod`,
     hint: `lower the budget, ${hint}`,
   };
+}
+
+/** Whether the budget allows every eviction of the pod while that is not ready. */
+export function evictsUnready(budget: JsonObject, pod: Pod): boolean {
+  const isOwn = isBudgetOf(pod, { ...budget, kind: 'PodDisruptionBudget' });
+  return isOwn && alwaysAllows(budget);
+}
+
+function alwaysAllows(budget: JsonObject): boolean {
+  return objectAt(budget, 'spec')['unhealthyPodEvictionPolicy'] === 'AlwaysAllow';
 }
 
 function isBudgetOf({ metadata: { labels = {} } }: Pod, object: JsonObject): boolean {

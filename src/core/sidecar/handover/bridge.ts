@@ -4,6 +4,7 @@
 import { parseDurationMs } from '../../std/duration.ts';
 import { textAt } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
+import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
 import {
   bridgePrefix,
   type Container,
@@ -14,21 +15,6 @@ import {
   type Variable,
   variableOf,
 } from './pod.ts';
-
-/** Ports on the loopback interface. */
-export interface BridgePorts {
-  readonly admin: number;
-  readonly status: number;
-  readonly dns: number;
-}
-
-/** Each bridge of a pod has its own ports, because an ended one may still be stopping. */
-const firstPort = 15200;
-
-export function bridgePorts({ name }: { readonly name: string }): BridgePorts {
-  const admin = firstPort + 3 * (Number(name.slice(bridgePrefix.length)) - 1);
-  return { admin, status: admin + 1, dns: admin + 2 };
-}
 
 /** The files that the bridge writes must not replace those of the pod's own proxy. */
 export const writtenPaths = [
@@ -81,7 +67,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
   if (own === undefined || wanted === undefined) throw new Error('a bridge needs a pod with a proxy');
   const name = nextName(pod);
   const spare = spareVolume(pod, own);
-  const ports = bridgePorts({ name });
+  const ports = newBridgePorts(pod, name);
   return {
     ...pick(wanted, ['image']),
     ...pick(own, ['args', 'imagePullPolicy']),

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readYaml, YamlError } from '../../formats/yaml/index.ts';
 import { proxyRevision } from '../../workload/index.ts';
-import { bridgeFor, bridgePorts, startKey, startVariable } from './bridge.ts';
+import { bridgeFor, startKey, startVariable } from './bridge.ts';
+import { bridgePorts } from './bridge-ports.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
 import { controlPlaneOf, readTraffic, trackHandshakes } from './envoy-facts.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
@@ -26,7 +27,7 @@ function resolved({ env = [] }: Container, annotations: Readonly<Record<string, 
 test('the bridge is the new proxy with ports of its own, literal limits, and its files apart from those of the old one', () => {
   const bridge = bridgeFor(old, next);
   const { name, image, env: _env, securityContext, volumeMounts, ...rest } = bridge;
-  const ports = bridgePorts({ name });
+  const ports = bridgePorts(bridge);
   assert.deepEqual([name, image, rest], ['fairway-proxy-1', 'proxyv2:1-26-0', { args: ['proxy', 'sidecar'] }]);
   assert.deepEqual(resolved(bridge, movedMetadata(old, destination).annotations), {
     [startVariable.name]: '}',

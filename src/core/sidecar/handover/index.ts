@@ -1,6 +1,7 @@
 // Public API of handover: how a running pod changes its proxy without a restart.
 export { type MoverPolicyOptions, moverPolicy } from './admission-policy.ts';
-export { type BridgePorts, bridgeFor, bridgePorts, startKey, startVariable } from './bridge.ts';
+export { bridgeFor, startKey, startVariable } from './bridge.ts';
+export { bridgePorts } from './bridge-ports.ts';
 export { bridgeRisks, stayingBridge } from './bridge-risks.ts';
 export {
   type Buffers,

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { RestartGate } from './restart-gate.ts';
+
+const cordoned = { status: 200, body: { items: [{ metadata: { name: 'node-1' } }] } };
+const pod = injectedPod('old', { metadata: { name: 'web-1', labels: { app: 'web' } } });
+
+for (const [what, app, policy, nodes, expected] of [
+  ['a cordoned node and AlwaysAllow', 'web', 'AlwaysAllow', cordoned, 'never'],
+  ['the default policy', 'web', undefined, cordoned, 'now'],
+  ['the budget of other pods', 'db', 'AlwaysAllow', cordoned, 'now'],
+  ['a node that is not cordoned', 'web', 'AlwaysAllow', { status: 200, body: { items: [] } }, 'now'],
+  ['no right to list nodes', 'web', 'AlwaysAllow', { status: 403, body: {} }, 'now'],
+] as const)
+  test(`a proxy with ${what} may restart: ${expected}`, async () => {
+    const spec = { selector: { matchLabels: { app } }, unhealthyPodEvictionPolicy: policy };
+    const send: Cluster['send'] = ({ path }) => {
+      const items = path.includes('poddisruptionbudgets') ? [{ metadata: { name: 'web' }, spec }] : [];
+      return Promise.resolve(path.startsWith('/api/v1/nodes') ? nodes : { status: 200, body: { items } });
+    };
+    const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
+    assert.equal((await gate.enter(pod)).kind, expected);
+  });
