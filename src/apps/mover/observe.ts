@@ -1,50 +1,31 @@
 // Observes the proxies of a pod: their containers in the pod's status, and Envoy's answers on its admin port.
 import {
-  type Buffers,
   bridgePorts,
   bridgeStatusOf,
   bridgesOf,
-  buffersDuringRequest,
-  buffersQuery,
   type Container,
   type ContainerStatus,
-  connectionsQuery,
   controlPlaneOf,
   type Destination,
   type EnvoyFacts,
   envoyQuery,
   type HandoverFacts,
-  type Handshakes,
   isDrained,
   type Pod,
   type ProxyFacts,
   proxyName,
   proxyOf,
   proxyStatusOf,
-  readBuffers,
-  readClientRequests,
-  readConnections,
   readEnvoy,
-  readTraffic,
-  trackHandshakes,
-  trafficQuery,
-  withPendingRequests,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodClient } from './pod-client.ts';
+import { TrafficWatch } from './traffic-watch.ts';
 
 /** Sends a request to a port of the pod and returns the body. @throws TransientError */
 export type PodPorts = PodClient['request'];
 
 const adminPort = 15000;
-
-/** In a large mesh, the list of a proxy's traffic keeps Envoy and the API server busy. If a request takes longer than this, the next one waits twice as long as it took. */
-const slowMs = 1000;
-
-/** A proxy whose traffic is not known may have connections, so it gets all the time that these would get. */
-const unknownTraffic = { active: 1, quietMs: 0 };
-
-type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs' | 'isSending'>;
 
 export function adminPortOf(container: string): number {
   return container === proxyName ? adminPort : bridgePorts({ name: container }).admin;
@@ -58,19 +39,13 @@ export class Observer {
   readonly #nowMs: () => number;
   /** Since when proxies are ready, by the ID of their container. */
   readonly #readySince = new Map<string, number>();
-  /** The requests of closed proxies, and since when their number is the same. */
-  readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
-  /** The buffers of closed proxies, since their last request has ended. */
-  readonly #buffers = new Map<string, Buffers>();
-  /** The upstream connections of closed proxies that are not established yet. */
-  readonly #handshakes = new Map<string, Handshakes>();
-  /** When the traffic of closed proxies may be read again. */
-  readonly #againMs = new Map<string, number>();
+  readonly #traffic: TrafficWatch;
 
   constructor(ports: PodPorts, destination: Destination, nowMs: () => number) {
     this.#ports = ports;
     this.#destination = destination;
     this.#nowMs = nowMs;
+    this.#traffic = new TrafficWatch((name, ...rest) => ports('GET', adminPortOf(name), ...rest), nowMs);
   }
 
   /** The pod's own proxy and the bridges that have not ended. */
@@ -96,59 +71,11 @@ export class Observer {
   async #proxy({ name, image }: Container, status: ContainerStatus | undefined): Promise<ProxyFacts> {
     const envoy = status?.state?.running === undefined ? undefined : await this.#envoy(name, status);
     const { isReady = false, isOpen = true, hasRejected = false } = envoy ?? {};
-    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic(name, envoy?.silentMs === undefined);
+    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic.read(name, envoy?.silentMs === undefined);
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
     const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, silentMs: envoy?.silentMs };
     return { name, isNew, ...state, readyMs: this.#readyMs(status, isReady), ...traffic, problem: problemOf(status) };
-  }
-
-  /** @param isAnswering Envoy has just answered another request, so only this one fails */
-  async #traffic(name: string, isAnswering: boolean): Promise<TrafficFacts> {
-    const beganMs = this.#nowMs();
-    if (beganMs < (this.#againMs.get(name) ?? 0)) return unknownTraffic;
-    try {
-      return await this.#readTraffic(name);
-    } catch (error) {
-      if (error instanceof TransientError && isAnswering) return unknownTraffic;
-      throw error;
-    } finally {
-      const tookMs = this.#nowMs() - beganMs;
-      if (isAnswering && tookMs > slowMs) this.#againMs.set(name, beganMs + 3 * tookMs);
-    }
-  }
-
-  async #readTraffic(name: string): Promise<TrafficFacts> {
-    const traffic = await this.#sum(name, trafficQuery, readTraffic);
-    const handshakes = trackHandshakes(traffic, this.#handshakes.get(name), this.#nowMs());
-    this.#handshakes.set(name, handshakes);
-    const { active: listed, total } = withPendingRequests(traffic, handshakes);
-    const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
-    const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
-    const nowMs = this.#nowMs();
-    const before = this.#requests.get(name);
-    const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };
-    this.#requests.set(name, { total, sinceMs });
-    const quietMs = nowMs - sinceMs;
-    if (work.active > 0) this.#buffers.set(name, buffersDuringRequest(quietMs));
-    return { ...work, quietMs };
-  }
-
-  /** What a proxy without upstream requests still does for its clients. */
-  async #readClients(name: string, requests: number): Promise<Omit<TrafficFacts, 'quietMs'>> {
-    const text = await this.#ports('GET', adminPortOf(name), buffersQuery);
-    const buffers = readBuffers(text, requests, this.#buffers.get(name));
-    this.#buffers.set(name, buffers);
-    return { active: readClientRequests(text), isSending: buffers.isSending };
-  }
-
-  /** Adds up a long answer while it arrives. */
-  async #sum<T>(name: string, query: string, add: (lines: string, before?: T) => T): Promise<T> {
-    let sum: T | undefined;
-    const rest = await this.#ports('GET', adminPortOf(name), query, (lines) => {
-      sum = add(lines, sum);
-    });
-    return add(rest, sum);
   }
 
   /**

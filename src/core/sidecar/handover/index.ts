@@ -35,6 +35,7 @@ export {
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
 export { nextStep } from './next-step.ts';
+export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
 export {
   bridgeStatusOf,
   bridgesOf,

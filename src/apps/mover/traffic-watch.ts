@@ -1,0 +1,112 @@
+// Observes what the closed proxies of a pod still do for their clients.
+import {
+  type Buffers,
+  buffersDuringRequest,
+  buffersQuery,
+  type Collectors,
+  connectionsQuery,
+  type Handshakes,
+  listenersQuery,
+  type ProxyFacts,
+  readBuffers,
+  readClientRequests,
+  readCollectors,
+  readConnections,
+  readTraffic,
+  trackHandshakes,
+  trafficQuery,
+  withoutCollectors,
+  withPendingRequests,
+} from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
+
+/** Reads a path on the admin port of a container's Envoy. Returns what it has not passed to `onLines`. @throws TransientError */
+type Get = (container: string, path: string, onLines?: (lines: string) => void) => Promise<string>;
+
+/** A request that lasts this long may be a stream of Envoy itself. */
+const streamMs = 3000;
+const noCollectors: Collectors = { clusters: new Set() };
+
+/** In a large mesh, the list of a proxy's traffic keeps Envoy and the API server busy. If a request takes longer than this, the next one waits twice as long as it took. */
+const slowMs = 1000;
+
+/** A proxy whose traffic is not known may have connections, so it gets all the time that these would get. */
+const unknownTraffic = { active: 1, quietMs: 0 };
+
+type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs' | 'isSending'>;
+
+export class TrafficWatch {
+  readonly #get: Get;
+  readonly #nowMs: () => number;
+  /** The requests of closed proxies, and since when their number is the same. */
+  readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
+  /** The buffers of closed proxies, since their last request has ended. */
+  readonly #buffers = new Map<string, Buffers>();
+  /** The upstream connections of closed proxies that are not established yet. */
+  readonly #handshakes = new Map<string, Handshakes>();
+  /** When the traffic of closed proxies may be read again. */
+  readonly #againMs = new Map<string, number>();
+  readonly #collectors = new Map<string, Collectors>();
+
+  constructor(get: Get, nowMs: () => number) {
+    this.#get = get;
+    this.#nowMs = nowMs;
+  }
+
+  /** @param isAnswering Envoy has just answered another request, so only this one fails */
+  async read(name: string, isAnswering: boolean): Promise<TrafficFacts> {
+    const beganMs = this.#nowMs();
+    if (beganMs < (this.#againMs.get(name) ?? 0)) return unknownTraffic;
+    try {
+      return await this.#readTraffic(name);
+    } catch (error) {
+      if (error instanceof TransientError && isAnswering) return unknownTraffic;
+      throw error;
+    } finally {
+      const tookMs = this.#nowMs() - beganMs;
+      if (isAnswering && tookMs > slowMs) this.#againMs.set(name, beganMs + 3 * tookMs);
+    }
+  }
+
+  async #readTraffic(name: string): Promise<TrafficFacts> {
+    const all = await this.#sum(name, trafficQuery, readTraffic);
+    const traffic = withoutCollectors(all, this.#collectors.get(name) ?? noCollectors);
+    const handshakes = trackHandshakes(traffic, this.#handshakes.get(name), this.#nowMs());
+    this.#handshakes.set(name, handshakes);
+    const { active: listed, total } = withPendingRequests(traffic, handshakes);
+    const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
+    const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
+    const nowMs = this.#nowMs();
+    const before = this.#requests.get(name);
+    const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };
+    this.#requests.set(name, { total, sinceMs });
+    const quietMs = nowMs - sinceMs;
+    if (work.active > 0) this.#buffers.set(name, buffersDuringRequest(quietMs));
+    if (listed > 0 && quietMs >= streamMs) await this.#findCollectors(name);
+    return { ...work, quietMs };
+  }
+
+  /** The answer is long, so it is requested once, also if that fails. */
+  async #findCollectors(name: string): Promise<void> {
+    if (this.#collectors.has(name)) return;
+    this.#collectors.set(name, noCollectors);
+    this.#collectors.set(name, await this.#sum(name, listenersQuery, readCollectors));
+  }
+
+  /** What a proxy without upstream requests still does for its clients. */
+  async #readClients(name: string, requests: number): Promise<Omit<TrafficFacts, 'quietMs'>> {
+    const text = await this.#get(name, buffersQuery);
+    const buffers = readBuffers(text, requests, this.#buffers.get(name));
+    this.#buffers.set(name, buffers);
+    return { active: readClientRequests(text), isSending: buffers.isSending };
+  }
+
+  /** Adds up a long answer while it arrives. */
+  async #sum<T>(name: string, query: string, add: (lines: string, before?: T) => T): Promise<T> {
+    let sum: T | undefined;
+    const rest = await this.#get(name, query, (lines) => {
+      sum = add(lines, sum);
+    });
+    return add(rest, sum);
+  }
+}
