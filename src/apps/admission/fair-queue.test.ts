@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FairQueue } from './fair-queue.ts';
+import { type Client, FairQueue } from './fair-queue.ts';
 
 /** Each review is `ADDRESS NAMESPACE MILLISECONDS`. It needs as many bytes. Returns the positions of the reviews in the order in which they ran; negative if they were cut. */
 function orderOf(reviews: readonly string[], cancelled?: number): readonly number[] {
@@ -31,3 +31,22 @@ test('a cancelled review does not run', () => assert.deepEqual(orderOf(['a a 1',
 
 test('the client that needs the most memory loses a review, also if another one is older or larger', () =>
   assert.deepEqual(orderOf(['api a 120', 'pod a 100', 'pod a 90']), [-1, 0, 2]));
+
+for (const [what, late] of [
+  ['address', { address: 'pod', namespace: 'a' }],
+  ['tenant', { address: 'api', namespace: 'b' }],
+] as const)
+  test(`an idle ${what} does not get all turns until it has used as much time as a busy one`, () => {
+    const [order, timers] = [[] as string[], [] as (() => void)[]];
+    let nowMs = 0;
+    const queue = new FairQueue(300, { nowMs: () => nowMs, after: (_, run) => void timers.push(run) });
+    const add = (name: string, client: Client, count: number): void => {
+      const run = (): void => void (nowMs = 100 * order.push(name));
+      for (let i = 0; i < count; i++) queue.add(client, { bytes: 1, run, cut: assert.fail });
+    };
+    add('busy', { address: 'api', namespace: 'a' }, 12);
+    while (order.length < 10) timers.shift()?.();
+    add('late', late, 3);
+    for (const run of timers) run();
+    assert.ok(order.slice(10, 13).includes('busy'), order.join());
+  });

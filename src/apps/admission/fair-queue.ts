@@ -29,6 +29,10 @@ interface Waiting {
   task: Task | undefined;
 }
 
+const levels = [0, 1] as const;
+/** The key for the time of the address that ran last, or of the last tenant of an address. */
+const floorKey = ({ keys }: Waiting, level: 0 | 1): string => (level === 0 ? '*' : `${keys[0]} *`);
+
 const realTime: Time = {
   nowMs: () => performance.now(),
   after: (ms, run) => void (ms === 0 ? setImmediate(run) : setTimeout(run, ms)),
@@ -39,7 +43,10 @@ const halfLifeMs = 5000;
 const slowMs = 20;
 const pauseMs = 10;
 
-/** Runs first the review of the client that has used the least time lately. */
+/**
+ * Runs first the review of the client that has used the least time lately. A client that was idle starts with the time of the last one that ran
+ * (start-time fair queuing). Otherwise it would have all turns until it has used as much as an API server.
+ */
 export class FairQueue {
   readonly #time: Time;
   readonly #waiting = new Set<Waiting>();
@@ -57,6 +64,7 @@ export class FairQueue {
   /** Returns a function that cancels it. */
   add({ address, namespace }: Client, task: Task): () => void {
     const waiting: Waiting = { keys: [address, `${address} ${namespace}`], bytes: task.bytes, task };
+    for (const level of levels) this.#raise(waiting.keys[level], floorKey(waiting, level));
     this.#waiting.add(waiting);
     this.#bytes += task.bytes;
     while (this.#bytes > this.#limitBytes) this.#cutLargest();
@@ -70,12 +78,18 @@ export class FairQueue {
     const [next, beganMs] = [this.#findNext(), nowMs()];
     this.#isRunning = next !== undefined;
     if (next === undefined) return;
+    for (const level of levels) this.#raise(floorKey(next, level), next.keys[level]);
     next.task?.run();
     this.#remove(next);
     const tookMs = nowMs() - beganMs;
     for (const key of next.keys) this.#usedMs.set(key, (this.#usedMs.get(key) ?? 0) + tookMs);
     if (beganMs - this.#halvedMs > halfLifeMs) this.#halve(beganMs);
     after(tookMs > slowMs ? pauseMs : 0, () => this.#runNext());
+  }
+
+  #raise(key: string, toKey: string): void {
+    const ms = this.#usedMs.get(toKey) ?? 0;
+    if (ms > (this.#usedMs.get(key) ?? 0)) this.#usedMs.set(key, ms);
   }
 
   /** Only open connections have reviews here, so the list is short. */
