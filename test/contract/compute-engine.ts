@@ -18,6 +18,7 @@ export class ComputeEngine {
   readonly metadata: Metadata[] = [];
   /** Whether another client changes the metadata just before each write. */
   hasOtherWriter = false;
+  network: object = { networkIP: '127.0.0.1' };
   #requests = 0;
   #finishOperation = (): void => {};
 
@@ -44,7 +45,7 @@ export class ComputeEngine {
   }
 
   #page(from: number): object {
-    const common = { zone: 'projects/p/zones/a', networkInterfaces: [{ networkIP: '127.0.0.1' }] };
+    const common = { zone: 'projects/p/zones/a', networkInterfaces: [this.network] };
     const all = this.metadata.map((metadata, i) => ({ ...common, name: String(i), metadata }));
     const items = { 'zones/a': { instances: all.slice(from, from + 5) }, 'zones/b': {} };
     return { items, nextPageToken: from + 5 < all.length ? String(from + 5) : undefined };

@@ -8,7 +8,7 @@ interface Instance {
   readonly name: string;
   /** A URL. */
   readonly zone: string;
-  readonly networkInterfaces?: readonly { readonly networkIP?: string }[];
+  readonly networkInterfaces?: readonly { readonly networkIP?: string; readonly ipv6Address?: string }[];
   readonly metadata: {
     readonly fingerprint: string;
     readonly items?: readonly { readonly key: string; readonly value?: string }[];
@@ -46,7 +46,8 @@ export function gceCloud(project: string, env: Readonly<Record<string, string | 
 
 async function listMachines(call: Call): Promise<readonly CloudMachine[]> {
   const signal = AbortSignal.timeout(120_000);
-  const fields = 'nextPageToken,unreachables,items/*/instances(name,zone,metadata,networkInterfaces/networkIP)';
+  const fields =
+    'nextPageToken,unreachables,items/*/instances(name,zone,metadata,networkInterfaces(networkIP,ipv6Address))';
   const query = new URLSearchParams({ filter: 'status = RUNNING', fields });
   const machines: CloudMachine[] = [];
   for (;;) {
@@ -63,7 +64,8 @@ function machineOf({ name, zone: url, networkInterfaces, metadata: { items = [] 
   const zone = url.slice(url.lastIndexOf('/') + 1);
   const own = items.filter(({ key }) => Object.values<string>(tagKeys).includes(key));
   const tags = Object.fromEntries(own.map(({ key, value = '' }) => [key, value]));
-  return { id: `${zone}/${name}`, zone, address: networkInterfaces?.[0]?.networkIP ?? '', tags };
+  const { ipv6Address = '', networkIP = ipv6Address } = networkInterfaces?.[0] ?? {};
+  return { id: `${zone}/${name}`, zone, address: networkIP, tags };
 }
 
 /** setMetadata replaces all attributes, also SSH keys. With the fingerprint it fails if they have changed since they were read. */
