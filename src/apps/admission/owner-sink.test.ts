@@ -48,3 +48,15 @@ for (const order of [
       [['web-1'], ['web-1']],
     );
   });
+
+test('a ReplicaSet of another namespace is not a deploy of the Deployment that it names', () => {
+  const index = ownerIndex([]);
+  const standalone = { add: () => {}, remove: () => {}, stop: async () => {} };
+  const put = (kind: string, object: object) =>
+    ownerSink({ ...type, kind }, { index, standalone, changed: () => {} }).put(object);
+  put('Deployment', deployment);
+  put('ReplicaSet', replicaSetOf(3));
+  put('ReplicaSet', { metadata: { ...replicaSetOf(9).metadata, namespace: 'other' } });
+  const { newestRolloutMs } = index.ownersOf({ ...type, name: 'web-3', uid: 'u3' }, () => 0);
+  assert.equal(newestRolloutMs, Date.parse('2026-01-03'));
+});

@@ -68,11 +68,11 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
       return true;
     },
     get,
-    adoptedBy: (uid) => olderThan(get(uid), rollouts.get(uid)).flatMap((each) => get(each) ?? []),
+    adoptedBy: (uid) => olderThan(get(uid), rollouts).flatMap((each) => get(each) ?? []),
     remove,
     ownersOf: (controller, firstSeenMs) => {
       const { chain, last } = climb(get, controller);
-      const newest = newestRollout(rollouts.get(chain.at(-1)?.uid ?? ''));
+      const newest = newestRollout(rollouts.get(rolloutsKey(chain[0], chain.at(-1))));
       const end = chainEnd(last, kinds, firstSeenMs);
       return newest === undefined ? { chain, end } : { chain, newestRolloutMs: newest, end };
     },
@@ -108,24 +108,31 @@ function chainEnd(
   return { kind: 'unwatched', reference: last, firstSeenMs: firstSeenMs(last) };
 }
 
+/** With the namespace, because a tenant can name the workload of another one as an owner. */
+function rolloutsKey(place: OwnerRecord | undefined, owner: OwnerReference | undefined): string {
+  return [place?.namespace, owner?.uid].join('/');
+}
+
 function noteRollout(rollouts: Map<string, Rollouts>, record: OwnerRecord): void {
   if (record.controller === undefined || !rolloutKinds.has(kindKey(record))) return;
-  const siblings = rollouts.get(record.controller.uid) ?? { uids: [], createdMs: [] };
+  const siblings = rollouts.get(rolloutsKey(record, record.controller)) ?? { uids: [], createdMs: [] };
   siblings.uids.push(record.uid);
   siblings.createdMs.push(record.createdMs);
-  rollouts.set(record.controller.uid, siblings);
+  rollouts.set(rolloutsKey(record, record.controller), siblings);
 }
 
-function forgetRollout(rollouts: Map<string, Rollouts>, { uid, controller }: OwnerRecord): void {
-  const siblings = controller === undefined ? undefined : rollouts.get(controller.uid);
-  const at = siblings?.uids.indexOf(uid) ?? -1;
-  if (controller === undefined || siblings === undefined || at < 0) return;
+function forgetRollout(rollouts: Map<string, Rollouts>, record: OwnerRecord): void {
+  const key = rolloutsKey(record, record.controller);
+  const siblings = rollouts.get(key);
+  const at = siblings?.uids.indexOf(record.uid) ?? -1;
+  if (siblings === undefined || at < 0) return;
   siblings.uids.splice(at, 1);
   siblings.createdMs.splice(at, 1);
-  if (siblings.uids.length === 0) rollouts.delete(controller.uid);
+  if (siblings.uids.length === 0) rollouts.delete(key);
 }
 
-function olderThan(owner: OwnerRecord | undefined, siblings: Rollouts | undefined): readonly string[] {
+function olderThan(owner: OwnerRecord | undefined, rollouts: ReadonlyMap<string, Rollouts>): readonly string[] {
+  const siblings = rollouts.get(rolloutsKey(owner, owner));
   if (owner === undefined || siblings === undefined) return [];
   return siblings.uids.filter((_, at) => (siblings.createdMs[at] ?? owner.createdMs) < owner.createdMs);
 }
