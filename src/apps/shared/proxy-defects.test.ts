@@ -41,6 +41,14 @@ for (const [what, old, fresh, expected] of [
     { dynamic_listeners: '  "a.test"\n' },
     /certificate for a.test,/,
   ],
+  ['the new gateway lacks a port', { '/listeners': 'a::0.0.0.0:8080\n' }, {}, /does not listen on the port 8080,/],
+  [
+    'the new gateway has another name for it',
+    { '/listeners': 'a::0.0.0.0:80\n' },
+    { '/listeners': '[::]_80::[::]:80\n' },
+    /^none$/,
+  ],
+  ['the new sidecar lacks a port', { '/listeners': 'virtualInbound::0.0.0.0:15006\na::0.0.0.0:80\n' }, {}, /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
   test(`findDefect if ${what}: ${expected.source}`, async () =>

@@ -68,6 +68,7 @@ export async function findLostConfiguration(proxies: Proxies): Promise<string | 
     findUnloaded(proxies, 'route'),
     findUnloaded(proxies, 'extension'),
     findUnusableSecret(proxies),
+    findClosedPort(proxies),
   );
 }
 
@@ -113,6 +114,18 @@ async function findUnusableSecret({ old, fresh }: Proxies): Promise<string | und
   // The hosts of a secret that the new proxy does not need are missing too. Its listeners do not name these.
   const dropped = unused.size === 0 ? unused : await without(hosts, fresh, [listeners, /^ *"(.{1,256})",?$/gm]);
   return describe('certificate for', hosts.difference(dropped));
+}
+
+const openPorts: Query = [queries.listener[0], /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
+
+/** A gateway is ready without any listener, for example if the new istiod does not see its Gateway. The listeners of sidecars may differ. */
+async function findClosedPort({ old, fresh }: Proxies): Promise<string | undefined> {
+  if (await has(old, [queries.listener[0], /^(virtual(?:In|Out)bound)::/gm])) return undefined;
+  const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
+  return (
+    port &&
+    `the new gateway does not listen on the port ${port}, as the old one does; check that its istiod sees the Gateway`
+  );
 }
 
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
