@@ -8,6 +8,7 @@ import {
   isOriginal,
   isOver,
   isPodReady,
+  isProxyLeftOver,
   type Metadata,
   movedMetadata,
   nextStep,
@@ -28,7 +29,7 @@ import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { adminPortOf } from './observe.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
-import { endProxy, restartProxy } from './proxy-requests.ts';
+import { endProxy, quit, restartProxy } from './proxy-requests.ts';
 
 const pollMs = 500;
 
@@ -59,6 +60,8 @@ export class Handover {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
     if (pod === undefined || isOver(pod)) return { kind: 'gone' };
+    // The application of a Job ends its proxy with one request, which is lost during the restart.
+    if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
     if (this.#claim.isLost(pod)) {
       gate.disown(this.#move.name);

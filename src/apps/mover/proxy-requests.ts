@@ -33,7 +33,7 @@ export async function restartProxy(
 }
 
 /** An agent can end before it answers, and a second request would end its successor. If the request was lost, the step `end` repeats it. */
-async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
+export async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
   await client.request('POST', statusPort, '/quitquitquit').catch(() => undefined);
 }
 

@@ -40,8 +40,12 @@ export function readEnvoy(text: string): EnvoyFacts {
   return { isReady: ready, isOpen: !has('listener_manager.listener_stopped'), hasRejected };
 }
 
-/** The clusters of the application's traffic. Istio switches the statistics of listeners off, but not those of hosts. */
-export const trafficQuery = `/clusters?filter=${encodeURIComponent('bound|Passthrough')}`;
+/** Istio switches the statistics of listeners off, but not those of hosts. */
+export const trafficQuery = '/clusters';
+
+/** The clusters of Istio's bootstrap. All others can have the application's traffic, also those of EnvoyFilters. */
+const ownClusters =
+  /^(?:agent|prometheus_stats|(?:sds|sds-files|xds)-grpc|zipkin|lightstep|datadog_agent|envoy_(?:metrics|accesslog)_service)::/;
 
 export interface Traffic {
   /** Requests, and connections that are not HTTP, which have not ended. */
@@ -65,10 +69,9 @@ const maxKeyLength = 300;
 export function readTraffic(text: string, before?: Traffic): Traffic {
   let { active = 0, total = 0 } = before ?? {};
   const hosts = new Map(before?.hosts);
-  const counts = text.matchAll(
-    /^((?:(?:in|out)bound[|_.]|(?:Inbound)?PassthroughCluster::).*)::(cx_connect_fail|(?:cx|rq)_(?:active|total))::([1-9]\d*)$/gm,
-  );
+  const counts = text.matchAll(/^(.*)::(cx_connect_fail|(?:cx|rq)_(?:active|total))::([1-9]\d*)$/gm);
   for (const [, key = '', name = '', count] of counts) {
+    if (ownClusters.test(key)) continue;
     if (!hosts.has(key) && hosts.size < maxHosts && key.length <= maxKeyLength) hosts.set(detachText(key), unusedHost);
     const host = hosts.get(key);
     if (host !== undefined) hosts.set(key, { ...host, [name]: host[name as HostStatistic] + Number(count) });

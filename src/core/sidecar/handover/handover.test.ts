@@ -402,13 +402,16 @@ test('only the application’s traffic counts', () => {
     'inbound|8080||::10.0.0.1:8080::cx_active::9',
     'outbound|80||a.b.svc.cluster.local::10.0.0.2:80::rq_active::2',
     'PassthroughCluster::1.1.1.1:443::rq_active::1',
+    'AllowAnyDynamicDNSCluster::1.1.1.1:80::rq_active::1',
+    'InboundPassthroughClusterIpv4::10.0.0.1:81::rq_active::1',
+    'agent::127.0.0.1:15020::rq_total::7',
     'inbound|8080||::10.0.0.1:8080::rq_total::40',
     'outbound|80||a.b.svc.cluster.local::10.0.0.2:80::rq_total::2',
     'xds-grpc::./etc/istio/proxy/XDS::rq_total::1',
     'xds-grpc::./etc/istio/proxy/XDS::rq_active::1',
   ];
   const { active, total, hosts } = readTraffic(`${lines.join('\n')}\n`);
-  assert.deepEqual({ active, total, hosts: hosts.size }, { active: 6, total: 42, hosts: 3 });
+  assert.deepEqual({ active, total, hosts: hosts.size }, { active: 8, total: 42, hosts: 5 });
 });
 
 test('of an answer with many or long names of hosts, all requests are counted but few hosts are kept', () => {

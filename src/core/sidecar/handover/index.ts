@@ -47,6 +47,7 @@ export {
   isDeleted,
   isOver,
   isPodReady,
+  isProxyLeftOver,
   type Pod,
   proxyListOf,
   proxyName,

@@ -190,3 +190,10 @@ export function isDeleted({ metadata }: Pick<Pod, 'metadata'>): boolean {
 export function isOver(pod: Pod): boolean {
   return isDeleted(pod) || hasEnded(pod);
 }
+
+/** Whether a classic proxy is the last container that runs, and no other one will start again. */
+export function isProxyLeftOver({ spec, status }: Pod): boolean {
+  const all = status?.containerStatuses ?? [];
+  const running = all.filter(({ state }) => state?.terminated === undefined);
+  return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
+}
