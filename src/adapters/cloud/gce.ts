@@ -48,7 +48,8 @@ async function listMachines(call: Call): Promise<readonly CloudMachine[]> {
   const signal = AbortSignal.timeout(120_000);
   const fields =
     'nextPageToken,unreachables,items/*/instances(name,zone,metadata,networkInterfaces(networkIP,ipv6Address))';
-  const query = new URLSearchParams({ filter: 'status = RUNNING', fields });
+  // A page has all metadata of its instances, up to 512 KB for each.
+  const query = new URLSearchParams({ filter: 'status = RUNNING', fields, maxResults: '100' });
   const machines: CloudMachine[] = [];
   for (;;) {
     const { items = {}, nextPageToken, unreachables = [] } = await call<Page>(`aggregated/instances?${query}`, signal);
@@ -79,8 +80,12 @@ async function setMetadata(call: Call, id: string, tags: Tags, signal: AbortSign
   ];
   let operation = await call<Operation>(`${path}/setMetadata`, signal, { fingerprint, items: changed });
   while (operation.status !== 'DONE')
-    operation = await call<Operation>(`zones/${zone}/operations/${operation.name}/wait`, signal, {});
+    operation = await call<Operation>(`zones/${zone}/operations/${operation.name}/wait`, signal, {}).catch(unconfirmed);
   if (operation.error !== undefined) throw new TransientError(JSON.stringify(operation.error));
+}
+
+function unconfirmed(error: unknown): never {
+  throw new DOMException(`the result of the operation is not known: ${String(error)}`, 'TimeoutError');
 }
 
 /** Compute Engine reports an exceeded rate limit with the status 403 or 429. */

@@ -1,7 +1,7 @@
 // Opens the places that --machines names, as one cloud: the limit of a group applies to all of them together.
 import { resolve } from 'node:path';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { tagKeys } from '../../core/vm/updates/index.ts';
+import { type Tags, tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Io } from '../shared/io.ts';
 import { requireCluster } from './require-cluster.ts';
@@ -33,10 +33,18 @@ export async function openClouds(places: readonly string[], io: Surroundings, cl
     },
     setTags: async (id, tags, signal) => {
       const found = clouds.find(({ prefix }) => id.startsWith(prefix));
-      const limited = AbortSignal.any([signal, AbortSignal.timeout(writeTimeoutMs)]);
-      await found?.cloud.setTags(id.slice(found.prefix.length), tags, limited);
+      if (found !== undefined) await setTagsInTime(found.cloud, id.slice(found.prefix.length), tags, signal);
     },
   };
+}
+
+/** @throws an error with the name TimeoutError if the time is over, whatever the cloud's client calls it */
+async function setTagsInTime(cloud: Cloud, id: string, tags: Tags, signal: AbortSignal): Promise<void> {
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(writeTimeoutMs)]);
+  await cloud.setTags(id, tags, limited).catch((error: unknown) => {
+    limited.throwIfAborted();
+    throw error;
+  });
 }
 
 async function openCloud(place: string, { env, cwd }: Surroundings): Promise<Cloud> {

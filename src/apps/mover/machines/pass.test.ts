@@ -70,11 +70,11 @@ class Simulation {
       if (this.#fault(0.03)) throw lost;
       return result;
     };
-    runPass(this.#context(call), leadership.signal).then(end, end);
+    runPass(this.context(call), leadership.signal).then(end, end);
     return promise;
   }
 
-  #context(call: <T>(perform: () => T) => Promise<T>): PassContext {
+  context(call: <T>(perform: () => T) => Promise<T>): PassContext {
     const find = (id: string): Vm => this.vms.find((vm) => vm.id === id) ?? assert.fail();
     const machines = { ...defaultMover.machines, maxUnavailable: this.#limit, spreadMs: 120_000 };
     const entryOf = ({ address }: Vm) => ({ metadata: { namespace: 'shop' }, spec: { address } });
@@ -117,3 +117,22 @@ test('mxrc keeps the limit in 10,000 roll-outs with faults, and finishes each of
     assert.deepEqual([seed, simulation.violations, isFinished()], [seed, [], true]);
   }
 });
+
+for (const [name, machines] of [
+  ['TimeoutError', 1],
+  ['AccessDenied', 2],
+] as const)
+  test(`after a write that failed with ${name}, two passes have tried ${machines} of 5 machines`, async () => {
+    const tried = new Set<string>();
+    const context = new Simulation(4).context(async (perform) => perform());
+    const setTags = (id: string, tags: Tags): Promise<void> => {
+      if (tagKeys.revision in tags) tried.add(id);
+      return Promise.reject(new DOMException('failed', name));
+    };
+    const rules = await context.readRules();
+    const mover = { ...rules.mover, machines: { ...rules.mover.machines, spreadMs: 0 } };
+    const failing = { ...context, cloud: { ...context.cloud, setTags }, readRules: async () => ({ ...rules, mover }) };
+    const { signal } = new AbortController();
+    await runPass(failing, signal, await runPass(failing, signal));
+    assert.equal(tried.size, machines);
+  });

@@ -30,6 +30,12 @@ export interface PassContext extends Sources {
   readonly log: Log;
 }
 
+/** After a rejection, another machine goes first. After a time-out that would exceed `maxUnavailable`. */
+const hints = {
+  rejected: 'the next pass tries again',
+  unconfirmed: 'the cloud may still set them, so the next pass tries the same machine',
+} as const;
+
 const reportsAtOnce = 200;
 /** EC2 allows an account ten calls of CreateTags per second. */
 const writePauseMs = 200;
@@ -47,7 +53,9 @@ export async function runPass(
   last: readonly Problem[] = [],
 ): Promise<readonly Problem[]> {
   const rules = await context.readRules();
-  const rejected = new Set(last.filter(({ code }) => code === 'machine-tags').map(({ path }) => path));
+  const rejected = new Set(
+    last.filter(({ code, hint }) => code === 'machine-tags' && hint === hints.rejected).map(({ path }) => path),
+  );
   const machines = (await observeMachines(context, rules)).map((each) => ({
     ...each,
     wasRejected: rejected.has(each.id),
@@ -101,6 +109,7 @@ async function write(
     return undefined;
   } catch (error) {
     const message = `cannot set the tags: ${error instanceof Error ? error.message : String(error)}`;
-    return { code: 'machine-tags', severity: 'error', path: machine.id, message, hint: 'the next pass tries again' };
+    const hint = error instanceof Error && error.name === 'TimeoutError' ? hints.unconfirmed : hints.rejected;
+    return { code: 'machine-tags', severity: 'error', path: machine.id, message, hint };
   }
 }
