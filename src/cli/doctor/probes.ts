@@ -19,7 +19,8 @@ export async function tryPods({ cluster, namespace, revisions, expectedRevision 
   for (const revision of [...revisions, unserved]) {
     const probe = await tryPod(cluster, namespace, revision);
     // If one injector serves all pods of the namespace, it rejects them for the same reason.
-    if (!probes.some((each) => isSameRejection(each, probe))) probes.push(probe);
+    if (!probes.some((each) => isSameRejection(each, probe)))
+      probes.push(revision === unserved && probe.kind === 'created' ? { ...probe, expected: expectedRevision } : probe);
   }
   // If Krispr does not answer, the pod keeps the label that no injector serves.
   return probes.map((each) =>

@@ -363,9 +363,27 @@ test('revision check: outdated tables of the policy use a revision while the pol
     spec: { revisions: { shop: '1-25-2' } },
   };
   const objects = [injectors[0] ?? {}, namespace('shop'), pod('shop/web-0', 'StatefulSet/web', '1-26-0'), table];
-  assert.match(
-    (await check('1-25-2', ...objects, binding)).stdout,
-    /^Krispr's policy +its tables give it to new pods/m,
-  );
+  assert.match((await check('1-25-2', ...objects, binding)).stdout, /^Krispr +its rules in the cluster give it/m);
   assert.equal((await check('1-25-2', ...objects)).code, 0);
+});
+
+test('revision check: outdated rules in the ConfigMap of Krispr use a revision', async () => {
+  const webhooks = [
+    { name: 'krispr.fairway.dev', clientConfig: { service: { namespace: 'mesh', name: 'fairway-admission' } } },
+  ];
+  const krispr = { ...injectors[0], metadata: { name: 'fairway-1-krispr' }, webhooks };
+  const objects = [injectors[0] ?? {}, krispr, namespace('shop'), pod('shop/web-0', 'StatefulSet/web', '1-26-0')];
+  for (const [shares, code] of [
+    ['1-25-2: 100', 1],
+    ['1-25-2: 0, 1-26-0: 100', 0],
+  ] as const) {
+    const data = { 'fairway.yml': 'clusters: {eu: {rollouts: eu.yml}}', 'eu.yml': `production: {${shares}}` };
+    const config = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'fairway-config', namespace: 'mesh' },
+      data,
+    };
+    assert.equal((await check('1-25-2', ...objects, config)).code, code);
+  }
 });

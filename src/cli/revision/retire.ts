@@ -43,7 +43,7 @@ function revisionsOf({ shared, clusters }: ClusterStates): readonly string[] {
   return [...new Set(buckets.flatMap(({ shares }) => [...shares.keys()]))].sort();
 }
 
-/** Injectors go before istiod, because a pod with their proxy could not start without it. */
+/** Fairway's injector goes first: its manifests cannot have a retired revision, and a pod with its proxy could not start without istiod. */
 function stepsOf(revision: string, clusters: readonly ClusterState[], flags: StatesFlags): readonly string[] {
   const injector = injectConfigurationName(revision);
   const injecting = clusters.filter(({ webhooks = [] }) =>
@@ -58,9 +58,9 @@ function stepsOf(revision: string, clusters: readonly ClusterState[], flags: Sta
     ...each(`kubectl delete mutatingwebhookconfiguration ${injector}`, injecting),
   ];
   const steps = [
+    ...(injecting.length > 0 ? [withoutInjector] : []),
     ['Merge the edit, and wait until every cluster has it. Krispr then replaces this label on new pods.'],
     ['Check that no pod got the revision meanwhile:', ...each(`fairway revision check ${revision}${rules}`)],
-    ...(injecting.length > 0 ? [withoutInjector] : []),
     [
       'Uninstall the control plane. If Helm installed it, use `helm uninstall` instead, but only if `helm get values` shows no revisionTags:',
       ...each(`istioctl uninstall --revision ${revision}`),

@@ -6,14 +6,8 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { defaultRevision, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import {
-  configurationsOf,
-  isPolicyBound,
-  policyTablesOf,
-  validatingConfigurationsOf,
-} from '../shared/cluster-objects.ts';
+import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
-import { noneIfForbidden } from '../shared/list-objects.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { withAccess } from '../shared/with-access.ts';
@@ -24,6 +18,7 @@ import {
   unreadClusters,
   unreadHint,
 } from '../status/read-clusters.ts';
+import { readDeployedRevisions } from './deployed-revisions.ts';
 import { readReleaseTags } from './release-tags.ts';
 
 export interface CheckFlags extends StatesFlags {
@@ -95,15 +90,10 @@ function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision
 export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
-    const policyRevisions = await readPolicyRevisions(cluster).catch(noneIfForbidden);
-    return { ...(await readWebhooks(cluster)), policyRevisions, releaseTags: await readReleaseTags(cluster) };
+    const deployedRevisions = await readDeployedRevisions(cluster);
+    return { ...(await readWebhooks(cluster)), deployedRevisions, releaseTags: await readReleaseTags(cluster) };
   };
   return await readClusterStates(flags, io, { readMore });
-}
-
-async function readPolicyRevisions(cluster: ApiServer): Promise<readonly string[]> {
-  const tables = (await isPolicyBound(cluster)) ? await policyTablesOf(cluster) : [];
-  return tables.flatMap(({ revisions = {} }) => Object.values(revisions));
 }
 
 async function readWebhooks(

@@ -1,7 +1,7 @@
 // What gives a revision to new pods that do not name it.
 import type { ClusterState } from './cluster-state.ts';
 
-export function admissionUses(revision: string, { inventory, ownDefault, policyRevisions = [] }: ClusterState) {
+export function admissionUses(revision: string, { inventory, ownDefault, deployedRevisions = [] }: ClusterState) {
   const tags = (inventory.revisions.get(revision)?.tags ?? []).map((tag) => ({
     by: `revision tag ${tag}`,
     how: 'stands for it',
@@ -10,7 +10,7 @@ export function admissionUses(revision: string, { inventory, ownDefault, policyR
   return [
     ...tags,
     ...(ownDefault === revision ? [ownDefaultUse] : []),
-    ...(policyRevisions.includes(revision) ? [policyUse] : []),
+    ...(deployedRevisions.includes(revision) ? [krisprUse] : []),
   ];
 }
 
@@ -20,8 +20,8 @@ const ownDefaultUse = {
   remedy: 'install Fairway with another default revision, or with none',
 };
 
-const policyUse = {
-  by: "Krispr's policy",
-  how: 'its tables give it to new pods',
-  remedy: 'deploy the current rules; if `fairway doctor` still reports policy-stale, read the log of fairway-admission',
+const krisprUse = {
+  by: 'Krispr',
+  how: 'its rules in the cluster give it to new pods',
+  remedy: 'deploy rules without it; if that does not help, read the log of fairway-admission',
 };

@@ -27,8 +27,8 @@ export interface ClusterState {
   readonly configurations?: readonly { readonly labels?: Labels; readonly annotations?: Labels }[];
   /** The `--default-revision` of Fairway's injector. */
   readonly ownDefault?: string | undefined;
-  /** The revisions that Krispr's policy gives to new pods. */
-  readonly policyRevisions?: readonly string[];
+  /** The revisions that Krispr gives to new pods, by the rules or the policy's tables in the cluster. */
+  readonly deployedRevisions?: readonly string[];
   /** The value `revisionTags` of each Helm release of istiod that records its values. */
   readonly releaseTags?: readonly Readonly<Record<'namespace' | 'name' | 'tag', string>>[];
   readonly selections?: readonly NamespaceSelection[];

@@ -220,6 +220,11 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     [],
   ],
   [
+    'Krispr with other rules',
+    { probes: [{ kind: 'created', namespace: 'shop', requested: '', label: 'a-1', injected: 'a-1', expected: 'b-2' }] },
+    ['krispr-stale'],
+  ],
+  [
     'an uncorrected label without Krispr',
     { configurations: injectors, probes: [{ kind: 'uncorrected', namespace: 'shop', expected: 'b-2' }] },
     ['krispr-missing'],

@@ -12,6 +12,8 @@ export type Probe =
       readonly requested: string;
       readonly label: string | undefined;
       readonly injected: string | undefined;
+      /** The label that Krispr should have set, if it had to set one and the rules are known. */
+      readonly expected?: string | undefined;
     }
   | { readonly kind: 'rejected'; readonly requested: string; readonly message: string }
   /**
@@ -24,7 +26,7 @@ export function probeFindings(probe: Probe, { injectors, labelsOf, hasKrispr }: 
   if (probe.kind === 'uncorrected') return hasKrispr && probe.expected !== undefined ? [uncorrected(probe)] : [];
   if (probe.kind === 'rejected') return [rejected(probe, injectors)];
   const { namespace, requested, label, injected } = probe;
-  if (label === undefined || injected === label) return [];
+  if (label === undefined || injected === label) return hasKrispr ? stale(probe) : [];
   // The label may be a tag, and a label of the namespace takes precedence.
   const [serving] = matching(injectors, labelsOf(namespace), { [revisionKey]: label });
   if (serving !== undefined && serving.revision === injected) return [];
@@ -72,6 +74,14 @@ export function failedWebhook(message: string, injectors: readonly Injector[]): 
 export function namesInjector(message: string): boolean {
   const [, name = ''] = /webhook "([^"]+)"/.exec(message) ?? [];
   return isIstioWebhook(name) || name.endsWith('.inject.fairway.dev');
+}
+
+function stale({ namespace: path, label, expected = label }: Extract<Probe, { kind: 'created' }>): readonly Problem[] {
+  if (label === expected) return [];
+  const message = `Krispr gives new pods ${label}, but the rules of --config say ${expected}`;
+  const hint =
+    'if the edit is merged, it has not arrived in this cluster: deploy it, or read the log of fairway-admission';
+  return [{ code: 'krispr-stale', severity: 'warning', path, message, hint }];
 }
 
 function uncorrected({ namespace, expected }: Extract<Probe, { kind: 'uncorrected' }>): Problem {

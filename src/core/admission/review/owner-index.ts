@@ -108,7 +108,7 @@ function chainEnd(
   return { kind: 'unwatched', reference: last, firstSeenMs: firstSeenMs(last) };
 }
 
-/** With the namespace, because a tenant can name the workload of another one as an owner. */
+/** With the namespace, because a tenant can write any uid into an owner reference. */
 function rolloutsKey(place: OwnerRecord | undefined, owner: OwnerReference | undefined): string {
   return [place?.namespace, owner?.uid].join('/');
 }
