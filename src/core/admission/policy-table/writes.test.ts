@@ -97,3 +97,13 @@ test('no namespace loses its entry while the number of tables changes', () => {
     assert.equal(stored.length, desired.length);
   }
 });
+
+test('old tables are deleted also while others keep changing', () => {
+  const stored = ['krispr-2-0', 'krispr-1-0'].map((name) => ({
+    name,
+    resourceVersion: '1',
+    spec: table({ a: 'a-1' }),
+  }));
+  const writes = missingWrites([table({ a: 'b-2' })], stored).map(({ kind, name }) => `${kind} ${name}`);
+  assert.deepEqual(writes, ['replace krispr-1-0', 'delete krispr-2-0']);
+});

@@ -15,13 +15,13 @@ export type Write =
   | { readonly kind: 'replace'; readonly name: string; readonly spec: PolicyTable; readonly resourceVersion: string }
   | { readonly kind: 'delete'; readonly name: string };
 
-/** The next writes; empty if nothing differs. Objects are deleted only after all others are written. */
+/** Empty if nothing differs. Send them in order, and stop at an error. Deletions must not wait for a later run, which may have new writes. */
 export function missingWrites(desired: readonly PolicyTable[], stored: readonly StoredTable[]): readonly Write[] {
   const byName = new Map(stored.map((each) => [each.name, each]));
   const names = desired.map((_, i) => `krispr-${desired.length}-${i}`);
   const writes = desired.flatMap((spec, i) => writeOf(names[i] ?? '', spec, byName));
-  if (writes.length > 0) return writes;
-  return stored.filter(({ name }) => !names.includes(name)).map(({ name }) => ({ kind: 'delete', name }));
+  const old = stored.filter(({ name }) => !names.includes(name));
+  return [...writes, ...old.map(({ name }) => ({ kind: 'delete', name }) as const)];
 }
 
 function writeOf(name: string, spec: PolicyTable, stored: ReadonlyMap<string, StoredTable>): readonly Write[] {
