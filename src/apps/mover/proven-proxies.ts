@@ -68,8 +68,15 @@ export class ProvenProxies {
     const graceMs = 1000 * Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, 600);
     // The kubelet of 1.37 reports a restarted container as ready, and takes that back at the next run of its startup probe.
     const settleMs = policy.settleMs + 1000 * Math.min(proxyOf(pod)?.startupProbe?.periodSeconds ?? 0, 120);
-    return { ...policy, graceMs, settleMs, ...(isProven ? { proofMs: 0 } : {}) };
+    const endMs = policy.endMs + Math.min(graceMs, outerHookMs(pod));
+    return { ...policy, graceMs, endMs, settleMs, ...(isProven ? { proofMs: 0 } : {}) };
   }
+}
+
+/** The kubelet waits for these hooks also if the container has ended. No agent would answer the application's probes meanwhile. */
+function outerHookMs(pod: Pod): number {
+  const { sleep, httpGet } = proxyOf(pod)?.lifecycle?.preStop ?? {};
+  return httpGet === undefined ? 1000 * (sleep?.seconds ?? 0) : Number.POSITIVE_INFINITY;
 }
 
 function keyOf({ image, address }: Destination): string {

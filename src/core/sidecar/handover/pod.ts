@@ -55,6 +55,9 @@ export interface Container {
   readonly name: string;
   readonly image?: string;
   readonly args?: readonly string[];
+  readonly lifecycle?: {
+    readonly preStop?: { readonly sleep?: { readonly seconds: number }; readonly httpGet?: object };
+  };
   readonly envFrom?: readonly object[];
   readonly env?: readonly Variable[];
   readonly volumeMounts?: readonly {
