@@ -257,7 +257,7 @@ test('the pod of a Job is refused only if it has to move', async () => {
     assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent })), /refused.*backoffLimit/);
 });
 
-const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'true' }] };
+const capturing = { name: 'istio-proxy', env: [{ name: 'ISTIO_META_DNS_CAPTURE', value: 'True' }] };
 const classic = (image: string) => ({
   containers: [{ ...proxyOf(old), name: 'istio-proxy', image }],
   restartPolicy: 'Never',

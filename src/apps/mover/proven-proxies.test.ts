@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { ProvenProxies } from './proven-proxies.ts';
 
-const route = { namespace: 'shop', destination: { revision: 'new', image: 'proxyv2:new' } };
+const route = { namespace: 'shop', destination: { revision: 'new', image: 'proxyv2:new', address: 'new:15012' } };
 
 for (const [preStop, expected] of [
   [{}, 10_000],

@@ -1,5 +1,7 @@
 // The kinds of values in the agent's settings, each with its parser. Numbers and booleans are parsed as Go does.
+
 import { parseDurationMs } from '../../../core/std/duration.ts';
+import { parseGoBool } from '../../../core/std/go-bool.ts';
 import type { Setting } from './table.ts';
 
 type Row = Omit<Setting<unknown>, 'parse' | 'unit' | 'unset'>;
@@ -58,8 +60,7 @@ export function bool(unset: 'true' | 'false', row: Row): Setting<boolean> {
     ...row,
     unset,
     unit: 'true or false',
-    parse: (input) =>
-      /^(?:1|t|T|true|TRUE|True)$/.test(input) ? true : /^(?:0|f|F|false|FALSE|False)$/.test(input) ? false : undefined,
+    parse: parseGoBool,
   };
 }
 

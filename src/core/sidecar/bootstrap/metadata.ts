@@ -1,6 +1,8 @@
 // Reads the node's metadata for istiod from the environment (ISTIO_META_*, ISTIO_METAJSON_*) and checks the types of
 // the names that istiod knows. These names are a contract; source: Istio's pkg/model/proxy.go.
+
 import type { Problem } from '../../std/errors.ts';
+import { parseGoBool } from '../../std/go-bool.ts';
 import { isObject, type JsonObject, type JsonValue, parseObject, put } from '../../std/json.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -103,7 +105,7 @@ function valueOf(kind: Kind, input: JsonValue): JsonValue | undefined {
     case 'list':
       return typeof input === 'string' ? input : undefined;
     case 'boolean':
-      return typeof input === 'string' ? booleanText(input) : undefined;
+      return typeof input === 'string' ? parseGoBool(input)?.toString() : undefined;
     case 'ports':
       return typeof input === 'string' ? portsOf(input) : undefined;
     case 'map':
@@ -111,11 +113,6 @@ function valueOf(kind: Kind, input: JsonValue): JsonValue | undefined {
     case 'number':
       return typeof input === 'number' && Number.isInteger(input) ? input : undefined;
   }
-}
-
-function booleanText(text: string): string | undefined {
-  if (/^(?:1|t|T|true|TRUE|True)$/.test(text)) return 'true';
-  return /^(?:0|f|F|false|FALSE|False)$/.test(text) ? 'false' : undefined;
 }
 
 /** The ports as JSON text, each with the three fields that istiod reads. */

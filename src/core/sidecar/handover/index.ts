@@ -33,6 +33,7 @@ export {
   withPendingRequests,
 } from './envoy-facts.ts';
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
+export { isProxyLeftOver } from './left-over.ts';
 export type { PodMetrics, Refusal } from './memory.ts';
 export { nextStep } from './next-step.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
@@ -47,7 +48,6 @@ export {
   isDeleted,
   isOver,
   isPodReady,
-  isProxyLeftOver,
   type Pod,
   proxyListOf,
   proxyName,

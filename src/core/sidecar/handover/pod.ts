@@ -72,7 +72,6 @@ export interface Container {
   };
   readonly restartPolicy?: string;
   readonly securityContext?: object;
-  readonly lifecycle?: { readonly preStop?: object };
   readonly startupProbe?: { readonly periodSeconds?: number };
   readonly readinessProbe?: Readonly<
     Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>>
@@ -192,11 +191,4 @@ export function isDeleted({ metadata }: Pick<Pod, 'metadata'>): boolean {
 /** Whether the pod has ended or is being deleted. */
 export function isOver(pod: Pod): boolean {
   return isDeleted(pod) || hasEnded(pod);
-}
-
-/** Whether a classic proxy is the last container that runs, and no other one will start again. */
-export function isProxyLeftOver({ spec, status }: Pod): boolean {
-  const all = status?.containerStatuses ?? [];
-  const running = all.filter(({ state }) => state?.terminated === undefined);
-  return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
 }

@@ -1,4 +1,5 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
+import { parseGoBool } from '../../std/go-bool.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf, variableOf } from './pod.ts';
 import { recordOf } from './record.ts';
@@ -40,7 +41,7 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const strict = strictProbe(pod, restartSeconds);
   if (strict !== undefined) return strict;
-  if (variableOf(proxyOf(pod), 'ISTIO_META_DNS_CAPTURE') === 'true')
+  if (isSwitchedOn(pod, 'ISTIO_META_DNS_CAPTURE'))
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
   return undefined;
 }
@@ -49,9 +50,13 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
 export function caServiceOf(pod: Pod): { readonly namespace: string; readonly name: string } | undefined {
   const address = variableOf(proxyOf(pod), 'CA_ADDR') ?? '';
   const [, name, namespace] = /^([-a-z0-9]+)\.([-a-z0-9]+)\.svc(?:\.cluster\.local)?:\d+$/.exec(address) ?? [];
-  const isUnused = variableOf(proxyOf(pod), 'FILE_MOUNTED_CERTS') === 'true';
+  const isUnused = isSwitchedOn(pod, 'FILE_MOUNTED_CERTS');
   const isAliased = pod.spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
   return name === undefined || namespace === undefined || isUnused || isAliased ? undefined : { namespace, name };
+}
+
+function isSwitchedOn(pod: Pod, variable: string): boolean {
+  return parseGoBool(variableOf(proxyOf(pod), variable) ?? '') === true;
 }
 
 /** How long a proxy usually does not answer probes during its restart. */

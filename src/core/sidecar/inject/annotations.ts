@@ -1,6 +1,7 @@
 // Validates the pod annotations that injection reads, before templates are rendered (istio/istio
 // pkg/kube/inject/validate.go).
 
+import { parseGoBool } from '../../std/go-bool.ts';
 import { type JsonObject, textAt } from '../../std/json.ts';
 import { InjectError } from './error.ts';
 import { parseMesh, proxyConfigOf, withProxyConfig } from './mesh.ts';
@@ -46,12 +47,6 @@ export function checkAnnotations(annotations: Readonly<Record<string, string>>):
     if (problem !== undefined) problems.push(`invalid value '${value}' for annotation '${name}': ${problem}`);
   }
   if (problems.length > 0) throw new InjectError(problems.join('; '));
-}
-
-/** Go's strconv.ParseBool; undefined if the text is not a boolean. */
-export function parseGoBool(text: string): boolean | undefined {
-  if (['1', 't', 'T', 'true', 'TRUE', 'True'].includes(text)) return true;
-  return ['0', 'f', 'F', 'false', 'FALSE', 'False'].includes(text) ? false : undefined;
 }
 
 function port(text: string): string | undefined {

@@ -2,6 +2,7 @@
 // templates and the user's own proxy container, and sets metrics, probes, hooks, the status annotation and the order of
 // containers.
 
+import { parseGoBool } from '../../std/go-bool.ts';
 import {
   type JsonObject,
   type JsonValue,
@@ -15,7 +16,7 @@ import {
 } from '../../std/json.ts';
 import { injectionStatusKey } from '../../workload/index.ts';
 import { proxyDefaults } from '../mesh/index.ts';
-import { checkAnnotations, parseGoBool } from './annotations.ts';
+import { checkAnnotations } from './annotations.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName, setContainers } from './container.ts';
 import { setDrainDeadline } from './drain-time.ts';
 import { editable } from './editable.ts';

@@ -1,8 +1,8 @@
 // Merged metrics: Prometheus' annotations are changed to the agent's port, and the agent gets the original ones in an
 // environment variable, so that it can serve the application's metrics too (istio/istio pkg/kube/inject/webhook.go).
 
+import { parseGoBool } from '../../std/go-bool.ts';
 import { type JsonObject, marshalJson, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { parseGoBool } from './annotations.ts';
 import { addEnv, findProxy } from './container.ts';
 import { InjectError } from './error.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isProxyLeftOver } from './pod.ts';
+import { isProxyLeftOver } from './left-over.ts';
 
 const [running, ended] = [{ running: {} }, { terminated: { exitCode: 0 } }];
 

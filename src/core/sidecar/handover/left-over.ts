@@ -1,0 +1,9 @@
+// Recognizes a Job whose application has ended without its proxy.
+import { type Pod, proxyName } from './pod.ts';
+
+/** Whether a classic proxy is the last container that runs, and no other one will start again. */
+export function isProxyLeftOver({ spec, status }: Pod): boolean {
+  const all = status?.containerStatuses ?? [];
+  const running = all.filter(({ state }) => state?.terminated === undefined);
+  return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
+}
