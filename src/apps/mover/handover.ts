@@ -45,6 +45,7 @@ export class Handover {
   /** The pod's metadata and the image of its own proxy before this call changed them. */
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
   #trialMs: number | undefined;
+  #wasClosed = false;
 
   constructor(context: MoveContext, move: PodMove) {
     this.#context = context;
@@ -79,6 +80,7 @@ export class Handover {
     const { gate, proven, nowMs } = this.#context;
     const facts = await this.#watch.observe(pod, { started: this.#started, began: this.#began });
     const { own } = facts;
+    this.#forgetClosing(own.isOpen);
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);
@@ -93,6 +95,13 @@ export class Handover {
     if (hasSettled) await gate.leave(this.#move.name);
     if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
+  }
+
+  /** If the closed proxy crashes, the kubelet starts an open one, which has to be closed and drained too. */
+  #forgetClosing(isOpen: boolean): void {
+    if (this.#wasClosed && isOpen && !this.#began.has('restart'))
+      for (const kind of ['close', 'drain'] as const) this.#began.delete(stepKey({ kind, proxy: proxyName }));
+    this.#wasClosed = !isOpen;
   }
 
   #policyFor(pod: Pod): HandoverPolicy {

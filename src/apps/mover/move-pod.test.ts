@@ -25,6 +25,13 @@ test('the move of a pod that completes ends at once', async () => {
   assert.equal((await move({ endsAtMs: 5000, bridgeDiesAtMs: 5000 })).kind, 'gone');
 });
 
+test('an old proxy that crashes in the trial is closed again before its restart', async () => {
+  const [pod, steps] = [new SimulatedPod({ hasProbe: true, ownCrashesAtMs: 25_000 }), [] as string[]];
+  await movePod(pod.context(), pod.move, (step) => steps.push(stepKey(step)));
+  const closing = ['close istio-proxy', 'drain istio-proxy'];
+  assert.deepEqual(steps.filter((key) => key !== 'wait').slice(1, 6), [...closing, ...closing, 'restart']);
+});
+
 const isNew = (image: string | undefined): boolean => image === 'proxyv2:new';
 const applications: readonly (readonly [what: string, faults: Faults, expected: string])[] = [
   ['gets ready slowly', { isUnready: (nowMs, image) => isNew(image) && nowMs < 60_000 }, 'done new'],

@@ -106,3 +106,13 @@ for (const [what, plural, spec, isTooLarge] of [
       [isTooLarge],
     );
   });
+
+test('a VirtualService of another namespace without the label loses the callers that it matches by their revision', async () => {
+  const route = { metadata: { name: 'x', namespace: 'db' }, spec: { http: [{ match: [{ sourceLabels: labels }] }] } };
+  const itemsAt = (path: string) => (/v1beta1\/virtualservices(?!.*labelSelector)/.test(path) ? [route] : []);
+  const cluster: ApiServer = { send: async ({ path }) => ({ status: 200, body: { items: itemsAt(path) } }) };
+  const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
+  const versions = { versionOf: () => undefined, matches: () => false };
+  for (const objects of [await readSelectingFor(cluster, 'shop', []), await readSelecting(cluster)])
+    assert.equal(lostSelections(objects, pods, versions).length, 1);
+});

@@ -97,7 +97,7 @@ export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecti
   const onForbidden = (): void => {};
   const lists = [
     readTypes(cluster, [...boundKinds, ...typesOf('DestinationRule')], { query: labelled, onForbidden }),
-    readTypes(cluster, typesOf('NetworkPolicy', 'Gateway'), { onForbidden }),
+    readTypes(cluster, typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), { onForbidden }),
     ...roots.map((namespace) => readConfiguration(cluster, { namespace, onForbidden })),
   ];
   return withRoots((await Promise.all(lists)).flat(), roots);

@@ -11,6 +11,7 @@ export const selectingTypes: readonly ObjectType[] = [
 /** Types of Istio with selectors, or with versions of proxies. */
 export const configuringTypes: readonly ObjectType[] = [
   ['networking.istio.io/v1beta1', 'DestinationRule', 'destinationrules'],
+  ['networking.istio.io/v1beta1', 'VirtualService', 'virtualservices'],
   ['networking.istio.io/v1beta1', 'Gateway', 'gateways'],
   ['networking.istio.io/v1alpha3', 'EnvoyFilter', 'envoyfilters'],
   ['networking.istio.io/v1beta1', 'Sidecar', 'sidecars'],

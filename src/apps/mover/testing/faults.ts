@@ -6,6 +6,8 @@ export interface Faults {
   readonly endsAtMs?: number;
   /** When the bridge ends by itself. */
   readonly bridgeDiesAtMs?: number;
+  /** When the pod's own proxy ends by itself and starts again. */
+  readonly ownCrashesAtMs?: number;
   /** Connections of the application that do not end. */
   readonly active?: number;
   /** The application has idle connections, and uses one of them every 10 s until this time. */

@@ -36,9 +36,11 @@ export class SimulatedPod {
   #object: Pod = injectedPod('old');
   #nowMs = 0;
   #version = 1;
+  #crashMs: number;
 
   constructor(faults: Faults = {}) {
     this.#faults = faults;
+    this.#crashMs = faults.ownCrashesAtMs ?? Number.POSITIVE_INFINITY;
     if (faults.hasProbe)
       this.#object = injectedPod('old', { spec: { containers: [{ name: 'app', readinessProbe: {} }] } });
     this.#statuses = { own: running(proxyName, 1), bridges: [] };
@@ -88,6 +90,10 @@ export class SimulatedPod {
   #read(): Pod {
     if (this.#nowMs >= (this.#faults.bridgeDiesAtMs ?? Number.POSITIVE_INFINITY))
       for (const { name, state } of this.#statuses.bridges) if (state?.running !== undefined) this.#end(name, 137);
+    if (this.#nowMs >= this.#crashMs) {
+      this.#crashMs = Number.POSITIVE_INFINITY;
+      this.#restartOwn();
+    }
     const { own, bridges } = this.#statuses;
     const isUnready = this.#faults.isUnready?.(this.#nowMs, imageOf(this.#object)) === true;
     const conditions = [{ type: 'Ready', status: isUnready ? 'False' : 'True' }];
