@@ -8,11 +8,17 @@ interface Instance {
   readonly name: string;
   /** A URL. */
   readonly zone: string;
-  readonly networkInterfaces?: readonly { readonly networkIP?: string; readonly ipv6Address?: string }[];
+  readonly networkInterfaces?: readonly NetworkInterface[];
   readonly metadata: {
     readonly fingerprint: string;
     readonly items?: readonly { readonly key: string; readonly value?: string }[];
   };
+}
+
+interface NetworkInterface {
+  readonly networkIP?: string;
+  readonly ipv6Address?: string;
+  readonly ipv6AccessConfigs?: readonly { readonly externalIpv6?: string }[];
 }
 
 interface Page {
@@ -45,13 +51,12 @@ export function gceCloud(project: string, env: Readonly<Record<string, string | 
 }
 
 async function listMachines(call: Call): Promise<readonly CloudMachine[]> {
-  const signal = AbortSignal.timeout(120_000);
-  const fields =
-    'nextPageToken,unreachables,items/*/instances(name,zone,metadata,networkInterfaces(networkIP,ipv6Address))';
+  const fields = 'nextPageToken,unreachables,items/*/instances(name,zone,metadata,networkInterfaces)';
   // A page has all metadata of its instances, up to 512 KB for each.
   const query = new URLSearchParams({ filter: 'status = RUNNING', fields, maxResults: '100' });
   const machines: CloudMachine[] = [];
   for (;;) {
+    const signal = AbortSignal.timeout(120_000);
     const { items = {}, nextPageToken, unreachables = [] } = await call<Page>(`aggregated/instances?${query}`, signal);
     if (unreachables.length > 0) throw new TransientError(`no answer from ${unreachables.join(', ')}`);
     machines.push(...Object.values(items).flatMap(({ instances = [] }) => instances.map(machineOf)));
@@ -65,8 +70,13 @@ function machineOf({ name, zone: url, networkInterfaces, metadata: { items = [] 
   const zone = url.slice(url.lastIndexOf('/') + 1);
   const own = items.filter(({ key }) => Object.values<string>(tagKeys).includes(key));
   const tags = Object.fromEntries(own.map(({ key, value = '' }) => [key, value]));
-  const { ipv6Address = '', networkIP = ipv6Address } = networkInterfaces?.[0] ?? {};
-  return { id: `${zone}/${name}`, zone, address: networkIP, tags };
+  return { id: `${zone}/${name}`, zone, address: addressOf(networkInterfaces?.[0]), tags };
+}
+
+/** Compute Engine writes all zeros of an IPv6 address, and WorkloadEntries have the short form. */
+function addressOf({ networkIP, ipv6Address, ipv6AccessConfigs }: NetworkInterface = {}): string {
+  const ipv6 = ipv6Address ?? ipv6AccessConfigs?.[0]?.externalIpv6;
+  return networkIP ?? URL.parse(`http://[${ipv6}]`)?.hostname.slice(1, -1) ?? '';
 }
 
 /** setMetadata replaces all attributes, also SSH keys. With the fingerprint it fails if they have changed since they were read. */

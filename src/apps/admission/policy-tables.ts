@@ -98,7 +98,7 @@ async function writeMissing(options: TableOptions, changedMs: number | undefined
   if (table === undefined || storedTables === undefined) return false;
   const parts = shards(table);
   const writes = missingWrites(parts, storedTables);
-  for (const write of writes) await send(cluster, write);
+  for (const write of writes) if (!(await send(cluster, write))) break;
   if (writes.length === 0) {
     metrics.policyTables.set(parts.length);
     for (const namespace of crowdedNamespaces(table))
@@ -114,10 +114,11 @@ async function writeMissing(options: TableOptions, changedMs: number | undefined
 
 const collection = `/apis/${tableResource.group}/${tableResource.version}/${tableResource.plural}`;
 
-async function send(cluster: TableOptions['cluster'], write: Write): Promise<void> {
+/** Returns false if a table that should be written does not exist. The old ones must stay then. */
+async function send(cluster: TableOptions['cluster'], write: Write): Promise<boolean> {
   const { status, body } = await cluster.send(requestOf(write));
   // Another replica or a user changed the table meanwhile; the watch delivers that change, and the next run handles it.
-  if (status < 300 || status === 404 || status === 409) return;
+  if (status < 300 || status === 404 || status === 409) return status !== 404 || write.kind === 'delete';
   throw new Error(
     `${write.kind} ${write.name}: HTTP ${status} ${(body as { message?: string } | null)?.message ?? ''}`,
   );

@@ -25,7 +25,7 @@ import {
   trialMarks,
 } from '../../core/sidecar/handover/index.ts';
 import { Claim } from './claim.ts';
-import type { MoveContext, Outcome, PodMove } from './move-context.ts';
+import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './move-context.ts';
 import { adminPortOf } from './observe.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
@@ -60,7 +60,7 @@ export class Handover {
   async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
-    if (pod === undefined || isOver(pod)) return { kind: 'gone' };
+    if (pod === undefined || isOver(pod)) return outcomeOfEnd(pod);
     // The application of a Job ends its proxy with one request, which is lost during the restart.
     if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };

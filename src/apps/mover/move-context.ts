@@ -29,7 +29,15 @@ export type Outcome =
       /** Whether the pod has another proxy than it was created with. */
       readonly canGoBack: boolean;
     }
-  /** The pod has ended or was deleted during its move. */
+  /** The pod has completed or was deleted during its move. */
   | { readonly kind: 'gone' }
   /** A later call moves the pod. */
   | { readonly kind: 'taken-over' };
+
+/** For a pod that is gone or over. The new proxy can be the reason for a failure, so other pods must not follow. */
+export function outcomeOfEnd(pod: Pod | undefined): Outcome {
+  const hasFailed = pod?.status?.phase === 'Failed' && pod.metadata.deletionTimestamp === undefined;
+  return hasFailed
+    ? { kind: 'stopped', because: 'the pod has failed during its move', isFinal: true }
+    : { kind: 'gone' };
+}

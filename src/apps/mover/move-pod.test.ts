@@ -21,9 +21,13 @@ test('a pod moves with one bridge', async () => {
   assert.deepEqual(await move({}), { kind: 'done', open: [ownAdminPort], bridges: 1 });
 });
 
-test('the move of a pod that completes ends at once', async () => {
-  assert.equal((await move({ endsAtMs: 5000, bridgeDiesAtMs: 5000 })).kind, 'gone');
-});
+for (const [phase, expected] of [
+  ['Succeeded', 'gone'],
+  ['Failed', 'stopped'],
+] as const)
+  test(`the move of a pod that gets the phase ${phase} ends at once: ${expected}`, async () => {
+    assert.equal((await move({ end: { atMs: 5000, phase }, bridgeDiesAtMs: 5000 })).kind, expected);
+  });
 
 test('an old proxy that crashes in the trial is closed again before its restart', async () => {
   const [pod, steps] = [new SimulatedPod({ hasProbe: true, ownCrashesAtMs: 25_000 }), [] as string[]];

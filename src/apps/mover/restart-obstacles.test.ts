@@ -4,14 +4,22 @@ import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { RestartGate } from './restart-gate.ts';
 
-const cordoned = { status: 200, body: { items: [{ metadata: { name: 'node-1' } }] } };
+const nodeWith = (spec: object) => ({ status: 200, body: { items: [{ metadata: { name: 'node-1' }, spec }] } });
+const cordoned = nodeWith({ unschedulable: true });
 const pod = injectedPod('old', { metadata: { name: 'web-1', labels: { app: 'web' } } });
 
 for (const [what, app, policy, nodes, expected] of [
   ['a cordoned node and AlwaysAllow', 'web', 'AlwaysAllow', cordoned, 'never'],
   ['the default policy', 'web', undefined, cordoned, 'now'],
   ['the budget of other pods', 'db', 'AlwaysAllow', cordoned, 'now'],
-  ['a node that is not cordoned', 'web', 'AlwaysAllow', { status: 200, body: { items: [] } }, 'now'],
+  ['a node that is not cordoned', 'web', 'AlwaysAllow', nodeWith({ taints: [{ key: 'gpu' }] }), 'now'],
+  [
+    'a node that Karpenter drains',
+    'web',
+    'AlwaysAllow',
+    nodeWith({ taints: [{ key: 'karpenter.sh/disrupted' }] }),
+    'never',
+  ],
   ['no right to list nodes', 'web', 'AlwaysAllow', { status: 403, body: {} }, 'now'],
 ] as const)
   test(`a proxy with ${what} may restart: ${expected}`, async () => {

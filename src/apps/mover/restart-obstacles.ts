@@ -2,7 +2,7 @@
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { nameOf, objectAt } from '../../core/std/json.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { leanBudget } from './lean-objects.ts';
@@ -24,12 +24,24 @@ async function readDrainObstacle(cluster: Cluster, namespace: string, pod: Pod):
   const budgets = `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`;
   const budget = await firstName(budgets, (each) => evictsUnready(leanBudget(each), pod));
   if (budget === undefined) return undefined;
-  const selector = encodeURIComponent(`metadata.name=${pod.spec.nodeName},spec.unschedulable=true`);
-  const node = await firstName(`/api/v1/nodes?fieldSelector=${selector}`, () => true);
+  const selector = encodeURIComponent(`metadata.name=${pod.spec.nodeName}`);
+  const node = await firstName(`/api/v1/nodes?fieldSelector=${selector}`, isDraining);
   return (
     node &&
-    `its node ${node} is cordoned, and PodDisruptionBudget ${budget} lets a drain evict it while it is not ready`
+    `its node ${node} may be drained, and PodDisruptionBudget ${budget} allows its eviction while it is not ready`
   );
+}
+
+/** Those of Karpenter and the Cluster Autoscaler, which need not cordon a node. */
+const drainTaints: readonly unknown[] = [
+  'karpenter.sh/disrupted',
+  'karpenter.sh/disruption',
+  'ToBeDeletedByClusterAutoscaler',
+];
+
+function isDraining(node: JsonObject): boolean {
+  const spec = objectAt(node, 'spec');
+  return spec['unschedulable'] === true || objectsAt(spec, 'taints').some(({ key }) => drainTaints.includes(key));
 }
 
 function noneIfRefused(error: unknown): readonly never[] {

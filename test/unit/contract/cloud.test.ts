@@ -37,7 +37,7 @@ test('metadata that another client has changed meanwhile is not replaced', async
 
 test('an instance with IPv6 only has that address', async (t) => {
   const engine = new ComputeEngine();
-  engine.network = { ipv6Address: 'fd20::1' };
+  engine.network = { ipv6Address: 'fd20:0:0:0:0:0:0:1' };
   const { cloud, create } = await startComputeEngine(t, engine);
   await create({ 'mesh-group': 'shop/web' });
   assert.equal((await cloud.list())[0]?.address, 'fd20::1');

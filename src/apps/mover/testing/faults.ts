@@ -2,8 +2,8 @@
 import type { Pod } from '../../../core/sidecar/handover/index.ts';
 
 export interface Faults {
-  /** When the pod completes, as that of a Job does. */
-  readonly endsAtMs?: number;
+  /** When and how the pod ends, as that of a Job does. */
+  readonly end?: { readonly atMs: number; readonly phase: string };
   /** When the bridge ends by itself. */
   readonly bridgeDiesAtMs?: number;
   /** When the pod's own proxy ends by itself and starts again. */

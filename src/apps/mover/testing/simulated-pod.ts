@@ -99,7 +99,9 @@ export class SimulatedPod {
     const conditions = [{ type: 'Ready', status: isUnready ? 'False' : 'True' }];
     const status = {
       ...this.#object.status,
-      ...(this.#nowMs >= (this.#faults.endsAtMs ?? Number.POSITIVE_INFINITY) ? { phase: 'Succeeded' } : {}),
+      ...(this.#faults.end !== undefined && this.#nowMs >= this.#faults.end.atMs
+        ? { phase: this.#faults.end.phase }
+        : {}),
       conditions,
       initContainerStatuses: [own],
       ephemeralContainerStatuses: bridges,

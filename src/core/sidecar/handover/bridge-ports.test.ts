@@ -20,6 +20,7 @@ for (const [what, pod, port] of [
   ['a sidecar', usual, 15008],
   ['a gateway', podWith({ args: ['proxy', 'router'] }), 15201],
   ['a sidecar with HBONE', podWith({ env: [config, { name: 'ISTIO_META_ENABLE_HBONE', value: 'true' }] }), 15201],
+  ['a sidecar without it', podWith({ env: [config, { name: 'ISTIO_META_ENABLE_HBONE', value: 'false' }] }), 15008],
   ['a pod whose last bridge runs', afterBridge({ running: {} }), 15204],
   ['a pod whose last bridge has ended', afterBridge({ terminated: { exitCode: 0 } }), 15008],
 ] as const)

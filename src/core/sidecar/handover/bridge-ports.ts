@@ -1,4 +1,5 @@
 // The ports of a bridge.
+import { parseGoBool } from '../../std/go-bool.ts';
 import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, variableOf } from './pod.ts';
 
 /** The agent opens `status` on all addresses, the others on the loopback interface. */
@@ -31,9 +32,9 @@ export function newBridgePorts(pod: Pod, name: string): BridgePorts {
 /** A gateway may listen on it, and has no redirection. */
 function isTunnelPortFree(pod: Pod): boolean {
   const { args = [], env } = proxyOf(pod) ?? {};
-  const hasTunnels = JSON.stringify([env, pod.metadata.annotations?.['proxy.istio.io/config']]).includes(
-    'ENABLE_HBONE',
-  );
+  const settings = JSON.stringify([env, pod.metadata.annotations?.['proxy.istio.io/config']]);
+  const hasTunnels =
+    parseGoBool(variableOf(proxyOf(pod), 'ISTIO_META_ENABLE_HBONE') ?? '') ?? settings.includes('ENABLE_HBONE');
   const isTaken = bridgesOf(pod).some((each) => bridgePorts(each).status === tunnelPort);
   return args.includes('sidecar') && !hasTunnels && !isTaken;
 }

@@ -404,6 +404,7 @@ test('only the application’s traffic counts', () => {
     'PassthroughCluster::1.1.1.1:443::rq_active::1',
     'AllowAnyDynamicDNSCluster::1.1.1.1:80::rq_active::1',
     'InboundPassthroughClusterIpv4::10.0.0.1:81::rq_active::1',
+    'connect_originate::10.0.0.2:15008::rq_active::1',
     'agent::127.0.0.1:15020::rq_total::7',
     'inbound|8080||::10.0.0.1:8080::rq_total::40',
     'outbound|80||a.b.svc.cluster.local::10.0.0.2:80::rq_total::2',
