@@ -16,9 +16,9 @@ import { maySelectByRevision, type WatchedType, watchedTypes } from '../../core/
 import type { Labels } from '../../core/workload/index.ts';
 import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
-import { findServedType } from './find-served-type.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
 import { followHolds } from './follow-holds.ts';
+import { followKinds } from './follow-kinds.ts';
 import { followConfigurations, followLabels } from './follow-mesh.ts';
 import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
@@ -91,6 +91,13 @@ export function startCaches(options: Options): Caches {
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
   const customTypes: WatchedType[] = [];
+  const onServed = (type: WatchedType): void => {
+    if (followings.has(keyOf(type))) return;
+    index.watch(type);
+    followOwners(type);
+    customTypes.push(type);
+  };
+  const kinds = followKinds({ cluster, log, onServed });
   const syncedKinds = (): readonly string[] =>
     customTypes.filter((type) => followings.get(keyOf(type))?.synced()).map(({ group, kind }) => `${group}/${kind}`);
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
@@ -111,21 +118,14 @@ export function startCaches(options: Options): Caches {
       return of !== undefined && synced() && matching(mesh.injectors(), of, pod).length > 0;
     },
     injectorNames: () => mesh.injectors().map(({ configuration }) => configuration),
-    followKinds: async (kinds) => {
-      for (const kind of kinds) {
-        const type = await findServedType(kind, { cluster, log });
-        if (type === undefined || followings.has(keyOf(type))) continue;
-        index.watch(type);
-        followOwners(type);
-        customTypes.push(type);
-      }
-    },
+    followKinds: kinds.set,
     tableFacts: () => (synced() ? { namespaces: labels, served: mesh.served(), holds, ...selections() } : undefined),
     version: () =>
       [synced(), meshVersion, holds.version(), syncedKinds(), ...Array.from(index.selecting(), selectingKeys)].join(),
     onChange: (callback) => void (onChange = callback),
     synced,
     stop: async () => {
+      await kinds.stop();
       for (const following of followings.values()) following.stop();
       await standalone.stop();
       await firstSeen.stop();

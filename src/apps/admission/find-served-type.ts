@@ -17,7 +17,7 @@ export async function findServedType(kind: FleetKind, { cluster, log }: Options)
     if (type === undefined)
       log.warn(
         { apiVersion: kind.apiVersion, kind: kind.kind },
-        'the cluster does not serve a kind of fairway.yml; its workloads age from the first pod that Krispr reviews',
+        'the cluster does not serve a kind of fairway.yml; until it does, the pods of this kind keep their labels',
       );
     return type;
   } catch (error) {
