@@ -56,7 +56,7 @@ cloudContract('EC2', async () => {
   const ec2 = new EC2({ region: 'us-east-1' });
   await ec2.stopInstances({ InstanceIds: [await runInstance(ec2, { [tagKeys.group]: 'shop/web' })] });
   return {
-    cloud: ec2Cloud('us-east-1', 5),
+    cloud: ec2Cloud('us-east-1', { pageSize: 5 }),
     create: (tags) => runInstance(ec2, tags),
     tagsOf: async (id) => {
       const instance = (await ec2.describeInstances({ InstanceIds: [id] })).Reservations?.[0]?.Instances?.[0];

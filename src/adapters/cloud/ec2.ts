@@ -11,13 +11,14 @@ import type { Cloud } from '../../ports/cloud.ts';
 
 const requestHandler = { connectionTimeout: 5000, requestTimeout: 30_000, throwOnRequestTimeout: true };
 
-export function ec2Cloud(region: string, pageSize = 1000): Cloud {
+/** @param listMs limits all pages together, because `requestTimeout` ends with the headers of an answer */
+export function ec2Cloud(region: string, { pageSize = 1000, listMs = 300_000 } = {}): Cloud {
   // In the adaptive mode, the client sends fewer requests after EC2 has throttled one.
   const client = new EC2Client({ region, retryMode: 'adaptive', maxAttempts: 5, requestHandler });
   let readingTags = new Set<string | undefined>();
   return {
     list: async () => {
-      const instances = await listInstances(client, pageSize);
+      const instances = await listInstances(client, pageSize, AbortSignal.timeout(listMs));
       readingTags = new Set(
         instances
           .filter((each) => each.MetadataOptions?.InstanceMetadataTags === 'enabled')
@@ -35,13 +36,17 @@ export function ec2Cloud(region: string, pageSize = 1000): Cloud {
   };
 }
 
-async function listInstances(client: EC2Client, pageSize: number): Promise<readonly Instance[]> {
+async function listInstances(
+  client: EC2Client,
+  pageSize: number,
+  abortSignal: AbortSignal,
+): Promise<readonly Instance[]> {
   const filters = [
     { Name: 'tag-key', Values: [tagKeys.group] },
     { Name: 'instance-state-name', Values: ['running'] },
   ];
   const instances: Instance[] = [];
-  for await (const page of paginateDescribeInstances({ client, pageSize }, { Filters: filters }))
+  for await (const page of paginateDescribeInstances({ client, pageSize }, { Filters: filters }, { abortSignal }))
     for (const reservation of page.Reservations ?? []) instances.push(...(reservation.Instances ?? []));
   return instances;
 }
