@@ -21,16 +21,17 @@ function orderOf(reviews: readonly string[], cancelled?: number): readonly numbe
 }
 
 for (const [what, reviews, expected] of [
-  ['a client that sends large reviews', ['pod a 100', 'pod b 100', 'api c 1', 'api c 1', 'api c 1'], [0, 2, 3, 4, 1]],
-  ['a tenant that creates large pods', ['api a 100', 'api a 100', 'api b 1', 'api b 1'], [0, 2, 3, 1]],
-  ['a client that names the namespace of another', ['pod a 100', 'api a 1', 'api b 1', 'pod a 1'], [0, 1, 2, 3]],
+  ['a client that sends large reviews', ['pod a 100', 'pod b 100', 'api c 1', 'api c 1', 'api c 1'], [2, 0, 3, 4, 1]],
+  ['a tenant that creates large pods', ['api a 100', 'api a 100', 'api b 1', 'api b 1'], [2, 0, 3, 1]],
+  ['large reviews of many namespaces', ['api a 90', 'api b 90', 'api c 90', 'api d 1'], [3, 0, 1, 2]],
+  ['a client that names the namespace of another', ['pod a 100', 'api a 1', 'api b 1', 'pod a 1'], [1, 3, 2, 0]],
 ] as const)
   test(`other reviews do not wait for ${what}`, () => assert.deepEqual(orderOf(reviews), expected));
 
 test('a cancelled review does not run', () => assert.deepEqual(orderOf(['a a 1', 'a a 1', 'a a 1'], 1), [0, 2]));
 
 test('the client that needs the most memory loses a review, also if another one is older or larger', () =>
-  assert.deepEqual(orderOf(['api a 120', 'pod a 100', 'pod a 90']), [-1, 0, 2]));
+  assert.deepEqual(orderOf(['api a 120', 'pod a 100', 'pod a 90']), [-1, 2, 0]));
 
 for (const [what, late] of [
   ['address', { address: 'pod', namespace: 'a' }],

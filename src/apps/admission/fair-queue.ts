@@ -38,6 +38,8 @@ const realTime: Time = {
   after: (ms, run) => void (ms === 0 ? setImmediate(run) : setTimeout(run, ms)),
 };
 
+/** The time that a review may need. With it, a small one does not wait for a large one of each of many idle namespaces. */
+const msPerByte = 0.001;
 const halfLifeMs = 5000;
 /** A new connection needs several turns of the event loop, so a pause follows each longer review. */
 const slowMs = 20;
@@ -94,7 +96,8 @@ export class FairQueue {
 
   /** Only open connections have reviews here, so the list is short. */
   #findNext(): Waiting | undefined {
-    const usedMs = ({ keys }: Waiting, level: 0 | 1): number => this.#usedMs.get(keys[level]) ?? 0;
+    const usedMs = ({ keys, bytes }: Waiting, level: 0 | 1): number =>
+      (this.#usedMs.get(keys[level]) ?? 0) + level * bytes * msPerByte;
     let next: Waiting | undefined;
     for (const each of this.#waiting)
       if (next === undefined || (usedMs(each, 0) - usedMs(next, 0) || usedMs(each, 1) - usedMs(next, 1)) < 0)
