@@ -29,6 +29,8 @@ check_links() {
       real=$(realpath -m -- "$link" && echo .)
       real=${real%$'\n.'}
       [[ $real/ == "$top"/* && $real/ != "$top"/.git/* ]] || fail "$link is a link to a file outside of the repository"
+      # realpath does not follow a link whose absolute path is too long, but the kernel does.
+      [[ ! -e $link || ($link -ef $real && ! -L $real) ]] || fail "$link is a link to a file outside of the repository"
       [[ -L $link && -d $real ]] || continue
       for folder in ${checked_folders[@]+"${checked_folders[@]}"}; do [ "$folder" != "$real" ] || continue 2; done
       checked_folders+=("$real")

@@ -1,14 +1,15 @@
 // The GitHub Action as a runner would run it: its scripts in a real repository, with a `gh` that records what it is asked.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, test } from 'node:test';
 import { parse } from 'yaml';
 
 const top = mkdtempSync(join(tmpdir(), 'fairway-action-'));
-after(() => rmSync(top, { recursive: true }));
+// Node cannot remove a path that is longer than PATH_MAX.
+after(() => execFileSync('rm', ['-rf', top]));
 const fairway = join(top, 'fairway');
 writeFileSync(fairway, `#!/bin/sh\nexec node "${resolve('src/cli/main.ts')}" "$@"\n`, { mode: 0o755 });
 
@@ -198,6 +199,14 @@ test('action: links behind a link to a folder are checked, and a cycle of links 
     });
   assert.match(validate('../.git/config').stdout, /::error .*eu\.yml is a link to a file outside of the repository/);
   assert.equal(validate('real.yml').status, 0);
+});
+
+test('action: a link whose absolute path is too long for realpath is not followed', () => {
+  const name = 'd'.repeat(254);
+  const deep = `${name}/`.repeat(15);
+  const links = { s: deep, [`s/${name}`]: `${'../'.repeat(15)}.git/config`, 'fairway.yml': `s/${name}` };
+  const { stdout } = run('production: {1-25-2: 100}\n', { files: { [`${deep}x`]: '' }, links });
+  assert.match(stdout, /::error .*fairway\.yml is a link to a file outside of the repository/);
 });
 
 test('action: the runner does not take names in the log or line breaks in inputs for commands', () => {
