@@ -40,7 +40,8 @@ function editFleet(path: string, revision: string, states: ClusterStates, io: Io
 
 function revisionsOf({ shared, clusters }: ClusterStates): readonly string[] {
   const buckets = [shared, ...clusters].flatMap(({ rollouts }) => [...rollouts.buckets, rollouts.defaultBucket]);
-  return [...new Set(buckets.flatMap(({ shares }) => [...shares.keys()]))].sort();
+  const installed = clusters.flatMap(({ inventory }) => [...inventory.revisions.keys()]);
+  return [...new Set([...installed, ...buckets.flatMap(({ shares }) => [...shares.keys()])])].sort();
 }
 
 /** Fairway's injector goes first: its manifests cannot have a retired revision, and a pod with its proxy could not start without istiod. */

@@ -1,6 +1,6 @@
 // Counts the virtual machines of a mesh by their WorkloadEntries.
 import { type JsonObject, nameOf, objectAt, textAt, textsAt } from '../../std/json.ts';
-import { limitName, revisionName } from '../../workload/index.ts';
+import { limitName, validRevisionName } from '../../workload/index.ts';
 
 /** The virtual machines of one workload that have the same revision. */
 export interface Machines {
@@ -38,7 +38,7 @@ function machineOf(entry: JsonObject, usual: string | undefined): Omit<Machines,
   const workload = group === undefined ? `WorkloadEntry/${nameOf(metadata)}` : `WorkloadGroup/${group}`;
   // A pod of the Deployment istiod or istiod-REVISION.
   const match = /^istiod(?:-(.+))?-\w+-\w{5}$/.exec(limitName(istiod));
-  return { namespace, workload, revision: match === null ? undefined : revisionName(match[1] ?? '') };
+  return { namespace, workload, revision: match === null ? undefined : validRevisionName(match[1] ?? '') };
 }
 
 /** Entries can also describe hosts without a proxy. istiod uses the same fields to choose mutual TLS. */
