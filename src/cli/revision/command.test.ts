@@ -387,3 +387,22 @@ test('revision check: outdated rules in the ConfigMap of Krispr use a revision',
     assert.equal((await check('1-25-2', ...objects, config)).code, code);
   }
 });
+
+test('a template with a classic proxy uses its revision, and mutate warns of it, unless it names its kind of sidecar', async () => {
+  for (const [more, code] of [
+    [{}, 1],
+    [{ 'sidecar.istio.io/nativeSidecar': 'false' }, 0],
+  ] as const) {
+    const annotations = { 'sidecar.istio.io/status': '{"revision":"1-25-2"}', ...more };
+    const spec = { containers: [{ name: 'app' }, { name: 'istio-proxy' }] };
+    const labelled = (revision: string) => ({
+      ...deployment('shop/web'),
+      spec: { template: { metadata: { labels: { 'istio.io/rev': revision }, annotations }, spec } },
+    });
+    const newer = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', '1-26-0'));
+    const others = [injectors[0] ?? {}, newer, namespace('shop'), pod('shop/a', 'Job/a', '1-26-0')];
+    assert.equal((await check('1-25-2', ...others, labelled('1-26-0'))).code, code);
+    const { stderr } = await capture(['mutate', '-'], { cwd: folder, stdin: JSON.stringify(labelled('1-25-2')) });
+    assert.equal(stderr.includes('[sidecar-kind]'), code === 1);
+  }
+});

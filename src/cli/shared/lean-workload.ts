@@ -9,6 +9,7 @@ import {
   limitName,
   pinnedImageOf,
   proxyRevision,
+  sidecarKindDependence,
   textMap,
 } from '../../core/workload/index.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
@@ -21,6 +22,8 @@ export interface Workload extends Named {
   readonly pinnedImage?: string | undefined;
   /** The revision of a proxy that its template contains. */
   readonly templateProxy?: string | undefined;
+  /** An injector may keep that proxy. */
+  readonly mayKeepProxy?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
     /** Of a Rollout whose template is in another workload. */
@@ -64,6 +67,7 @@ export function leanWorkload(
     },
     pinnedImage: image && detachText(image.slice(0, longestImage)),
     templateProxy: proxy && limitName(proxy),
+    mayKeepProxy: sidecarKindDependence((at) => valueAt<JsonValue>(template, at)) === 'injected' || undefined,
     record: ownerRecord(type, object),
   } as unknown as Workload;
 }

@@ -132,7 +132,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,
       revision: revision || undefined,
       injected: outsideMesh ? undefined : injected,
-      templateProxy: outsideMesh || injected === undefined ? facts.templateProxy : undefined,
+      templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,
       installedWith: installedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,

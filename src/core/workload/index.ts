@@ -60,6 +60,7 @@ export {
   nativeSidecarKey,
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
+export { sidecarKindDependence } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export { overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';

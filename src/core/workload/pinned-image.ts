@@ -1,16 +1,10 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
 import { injectionStatusKey } from './labels.ts';
-
-type Reader = (path: readonly string[]) => unknown;
+import { ownProxyPath, type Reader } from './own-proxy.ts';
 
 /** The annotation in which an injector saves the pod's own containers. */
 export const overridesKey = 'proxy.istio.io/overrides';
-
-const proxyName = 'istio-proxy';
-const lists = ['containers', 'initContainers'];
-/** Each read by index walks the list of a manifest, so a hostile list would take quadratic time. */
-const mostContainers = 100;
 
 /** The image of the pod's own container istio-proxy, else that of its annotation. `at` reads the pod's values by their path. */
 export function pinnedImage(at: Reader): string | undefined {
@@ -28,15 +22,9 @@ function savedImage(annotation: unknown): unknown {
   return typeof annotation === 'string' ? pinnedImageOf({ spec: parseObject(annotation) }) : undefined;
 }
 
-/** Reads only names, because whole containers are most of a manifest. */
 function containerImage(at: Reader): unknown {
-  for (const list of lists)
-    for (let index = 0; index < mostContainers; index++) {
-      const name = at(['spec', list, String(index), 'name']);
-      if (name === proxyName) return at(['spec', list, String(index), 'image']);
-      if (name === undefined) break;
-    }
-  return undefined;
+  const path = ownProxyPath(at);
+  return path && at([...path, 'image']);
 }
 
 function isImage(value: unknown): value is string {

@@ -149,3 +149,28 @@ function summary(outcome: Outcome): string {
   if (outcome.kind === 'pass') return `pass ${outcome.because}`;
   return `decided ${outcome.verdict.kind} ${outcome.verdict.because}`;
 }
+
+const [app, proxy] = [{ name: 'app' }, { name: 'istio-proxy', image: 'auto' }];
+const sleeping = { ...proxy, lifecycle: { preStop: { sleep: { seconds: 10 } } } };
+const kindKey = 'sidecar.istio.io/nativeSidecar';
+
+for (const [what, label, annotations, spec, expected] of [
+  ['a proxy among its init containers', '1-27-0', {}, { containers: [app], initContainers: [proxy] }, 'true'],
+  ['an injected classic proxy', '1-26-0', { 'sidecar.istio.io/status': '{}' }, { containers: [app, proxy] }, 'false'],
+  ['a sleep in its proxy', '1-26-0', {}, { containers: [app, sleeping] }, 'false'],
+  ['a sleep in a proxy that is native already', '1-27-0', {}, { containers: [app, sleeping] }, undefined],
+  ['a sleep in its gateway', '1-26-0', {}, { containers: [sleeping] }, undefined],
+  ['its own choice', '1-26-0', { [kindKey]: 'true' }, { containers: [app, sleeping] }, undefined],
+  ['other settings of its proxy', '1-26-0', {}, { containers: [app, proxy] }, undefined],
+  ['the current label', 'b-2', {}, { containers: [app], initContainers: [proxy] }, undefined],
+] as const)
+  test(`a pod with ${what} gets the annotation nativeSidecar: ${expected}`, () => {
+    const object = { metadata: { labels: { 'istio.io/rev': label }, annotations }, spec };
+    const outcome = reviewKrispr(
+      review({ object }),
+      { ...context, rules: { ...context.rules, remutateAfterMs: () => 0 } },
+      0,
+    );
+    const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
+    assert.equal(patch.find(({ path }) => path.endsWith('nativeSidecar'))?.value, expected);
+  });

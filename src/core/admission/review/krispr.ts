@@ -19,6 +19,7 @@ import { controllerOf, type OwnerReference } from './owner.ts';
 import { podSubject } from './pod-subject.ts';
 import type { Selectors } from './selection.ts';
 import type { Served } from './served.ts';
+import { keepSidecarKind } from './sidecar-kind.ts';
 
 /** What the server has read before the review. All lookups are in memory. */
 export interface ReviewContext {
@@ -106,12 +107,16 @@ function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }
   });
   const verdict = mutator.applies(subject);
   const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
-  return { patch: patchOf(mutator, subject), remarks: remarks.filter(isForOwners).map(({ message }) => message) };
+  const kind = keepSidecarKind(subject);
+  return {
+    patch: [...patchOf(mutator, subject), ...kind],
+    remarks: remarks.filter(isForOwners).map(({ message }) => message),
+  };
 }
 
-/** Every object of an API server has managedFields, so the warning summary exported objects is left out. */
+/** Every object of an API server has managedFields, so the warning about exported objects is left out. Krispr keeps the kind of sidecar itself. */
 function isForOwners({ severity, code }: Remark): boolean {
-  return severity === 'warning' && code !== 'exported-object';
+  return severity === 'warning' && code !== 'exported-object' && code !== 'sidecar-kind';
 }
 
 function audit(verdict: Verdict, guarded: boolean): Record<string, string> {

@@ -20,4 +20,4 @@ export {
   mutatedText,
   mutateStream,
 } from './stream.ts';
-export { type Subject, subjectOf, type Target } from './subject.ts';
+export { type Subject, subjectOf, type Target, textOf } from './subject.ts';

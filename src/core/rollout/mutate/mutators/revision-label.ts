@@ -5,10 +5,12 @@ import {
   injectionKey,
   injectKey,
   keysOf,
+  nativeSidecarKey,
   overridingLabel,
   pinnedImage,
   revisionKey,
   type Selector,
+  sidecarKindDependence,
   versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
@@ -206,6 +208,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
     ...remarks,
     ...placeholder(subject, revision),
     ...pinnedProblems(image, revision, settings.versionOf),
+    ...classicProxy(subject, revision),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),
@@ -220,6 +223,15 @@ function placeholder(subject: Subject, revision: string): readonly Remark[] {
   return [
     { ...warning('label-placeholder', message), hint: 'run this after the program that replaces the placeholder' },
   ];
+}
+
+/** The other pods that depend on a kind of sidecar are rejected, which stops their roll-out. */
+function classicProxy({ at }: Subject, revision: string): readonly Remark[] {
+  if (sidecarKindDependence((to) => at('template', to)) !== 'injected' || textOf(at('template', path)) === revision)
+    return [];
+  const message = `its template contains a classic proxy; if ${revision} injects native sidecars, its pods keep the old image and control plane`;
+  const hint = `inject it after this step, or annotate the template with ${nativeSidecarKey}: "false"`;
+  return [{ ...warning('sidecar-kind', message), hint }];
 }
 
 /** A cluster may have the Job of the last deploy, with the label of that time. */

@@ -1,0 +1,40 @@
+// The container istio-proxy that a pod has before its injection. istiod merges some of these only with one kind of sidecar.
+import { injectionStatusKey } from './labels.ts';
+import { nativeSidecarKey } from './native-sidecars.ts';
+
+/** Reads the values of a pod by their path. */
+export type Reader = (path: readonly string[]) => unknown;
+
+const proxyName = 'istio-proxy';
+const lists = ['containers', 'initContainers'];
+/** Each read by index walks the list of a manifest, so a hostile list would take quadratic time. */
+const mostContainers = 100;
+
+/** Reads only names, because whole containers are most of a manifest. */
+export function ownProxyPath(at: Reader): readonly string[] | undefined {
+  for (const list of lists)
+    for (let index = 0; index < mostContainers; index++) {
+      const path = ['spec', list, String(index)];
+      const name = at([...path, 'name']);
+      if (name === proxyName) return path;
+      if (name === undefined) break;
+    }
+  return undefined;
+}
+
+/**
+ * Why the pod depends on a kind of sidecar that it does not name (Istio's `reapplyOverwrittenContainers`):
+ * - `native`: with a classic sidecar, the pod has two proxies and is rejected
+ * - `injected`: a native sidecar gets the image and the control plane of the old classic one
+ * - `hook`: a native sidecar gets istiod's `exec` hook too, and the pod is rejected
+ */
+export function sidecarKindDependence(at: Reader): 'native' | 'injected' | 'hook' | undefined {
+  const has = (...path: readonly string[]): boolean => at(path) !== undefined;
+  const path = ownProxyPath(at);
+  if (path === undefined || has('metadata', 'annotations', nativeSidecarKey)) return undefined;
+  if (path[1] === 'initContainers') return 'native';
+  // The only container is a gateway.
+  if (!has('spec', 'containers', '1', 'name')) return undefined;
+  if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
+  return ['sleep', 'httpGet'].some((key) => has(...path, 'lifecycle', 'preStop', key)) ? 'hook' : undefined;
+}
