@@ -16,7 +16,7 @@ export function requireNewestList(store: Store, version: number, keys: string, i
   const known = existsSync(path) ? Number(readFileSync(path, 'utf8')) : 0;
   if (version < known)
     throw new UsageError(`${store.name} has version ${version} of the list of artifacts, but it had version ${known}`, {
-      hint: `restore the folder \`metadata\` from the newest backup; to accept the older list, delete ${fileIn(keys)}`,
+      hint: `restore the folder \`metadata\` from the newest backup; to accept the older list, delete ${fileIn(keys)}. Then run \`fairway artifact rotate online\``,
     });
   if (version !== known) recordList(version, keys, io);
 }

@@ -83,7 +83,7 @@ async function requireRoot(store: Store, { signed: { version } }: Metadata<Root>
 }
 
 const restoreHint =
-  'check that --keys belongs to this --store. If so, the store is damaged or was changed by others: restore the folder `metadata` from a backup';
+  'check that --keys belongs to this --store. If so, the store is damaged or was changed by others: restore the folder `metadata` from a backup, and then run `fairway artifact rotate online`';
 
 /** Each root is signed by the keys of the one before it. */
 async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Metadata<Root>> {
