@@ -104,7 +104,8 @@ plan() {
   find_base
   # Git reads neither absolute paths nor links to folders.
   local from note=
-  from=$base:./$(realpath -m --relative-to=. -- "$folder")/$(basename -- "$ROLLOUTS")
+  # With another name of the commit, a file of the pull request could replace it.
+  from=$(git rev-parse --verify --end-of-options "$base^{commit}"):./$(realpath -m --relative-to=. -- "$folder")/$(basename -- "$ROLLOUTS")
   from=${from/:.\/.\//:./}
   git cat-file -e "$from" 2>/dev/null || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }
   local args=(--from "$from" --to "$ROLLOUTS" -o markdown)

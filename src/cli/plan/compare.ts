@@ -57,6 +57,7 @@ export async function withLock(
     throw new UsageError('--write-lock needs a file to write', {
       hint: 'name a file of the working tree with --to, and leave out --no-lock',
     });
+  if (flags.forget === true) requireAllNames(to, inventory, flags.cluster);
   const { lock, unknown } = nextLock({ from, to, inventory, forget: flags.forget === true });
   replaceFile(path, formatLock(lock), io);
   writeLine(io.stderr, `wrote ${path}: ${pluralize(lock.size, 'bucket')}`);
@@ -66,6 +67,21 @@ export async function withLock(
       : 'kept, though it is neither in the files nor in the inventory (--forget drops it)';
   for (const one of unknown) writeLine(io.stderr, `note: ${verb}: ${one}`);
   return { ...to, lock };
+}
+
+/** A namespace of an exact bucket can move if its name is dropped. @throws UsageError if the inventory may lack namespaces that exist */
+function requireAllNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventory, cluster: string | undefined): void {
+  const hasNames = [...(lock ?? [])].some(
+    ([name, { names }]) => names.size > 0 && fleet.buckets.get(name)?.mode === 'exact',
+  );
+  const fileOf = (name: string): string => fleet.clusters?.get(name)?.rollouts ?? 'rollouts.yml';
+  const isShared = [...(fleet.clusters?.keys() ?? [])].some(
+    (name) => cluster !== undefined && name !== cluster && fileOf(name) === fileOf(cluster),
+  );
+  if (hasNames && (isShared || namespaces.length === 0))
+    throw new UsageError('--forget would drop namespaces from the lock that may still exist', {
+      hint: 'give a snapshot of all clusters that use this file, and leave out --cluster',
+    });
 }
 
 function parseTime(text: string): number {

@@ -97,9 +97,21 @@ async function writeLocks(
     const inventory = joinInventories(some.map(([, target]) => target.inventory));
     // The namespaces of a missing cluster may still exist.
     const forget = flags.forget === true && !some.some(([, { isMissing }]) => isMissing);
-    const { lock } = await withLock({ ...first[1].sides, inventory }, { ...flags, forget }, io);
+    const all = some.map(([, { sides }]) => sides);
+    const shared = { ...withCommonExclusions(first[1].sides, all), inventory };
+    const { lock } = await withLock(shared, { ...flags, forget }, io);
     for (const [name, { sides, ...rest }] of some)
       result.set(name, { ...rest, sides: { ...sides, to: { ...sides.to, lock } } });
   }
   return result;
+}
+
+/** A namespace that only some of the clusters exclude stays in their lock. */
+function withCommonExclusions(first: Sides, all: readonly Sides[]): Sides {
+  const common = (side: Sides['to'], key: 'from' | 'to'): Sides['to'] => {
+    const lists = all.map((each) => new Set(each[key]?.fleet.exclude.map(({ text }) => text)));
+    const exclude = side.fleet.exclude.filter(({ text }) => lists.every((list) => list.has(text)));
+    return { ...side, fleet: { ...side.fleet, exclude } };
+  };
+  return { ...first, from: first.from && common(first.from, 'from'), to: common(first.to, 'to') };
 }

@@ -17,3 +17,14 @@ test('plan follows a link in a Git revision', async (t) => {
   const { stdout, stderr } = await capture(['plan'], { cwd: join(cwd, 'fleet') });
   assert.deepEqual([stdout, stderr], ['Nothing moves.\n', '']);
 });
+
+test('a file with the name of a commit and a path does not replace that version', async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-place-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const git = (args: string): string => execFileSync('git', args.split(' '), { cwd, encoding: 'utf8' }).trim();
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-25-2: 100}\n');
+  for (const args of ['init -q', 'add .', '-c user.name=x -c user.email=x@example.com commit -qm one']) git(args);
+  const from = `${git('rev-parse HEAD')}:rollouts.yml`;
+  for (const name of ['rollouts.yml', from]) writeFileSync(join(cwd, name), 'production: {1-26-0: 100}\n');
+  assert.equal((await capture(['plan', '--from', from], { cwd })).code, 1);
+});

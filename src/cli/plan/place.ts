@@ -18,9 +18,11 @@ export interface Place {
   readonly path: string;
 }
 
-/** Parses `--from` and `--to`: a path, `REV:path`, or a revision alone, in which `usualPath` is meant. A file with that name wins. */
+/** Parses `--from` and `--to`: a path, `REV:path`, or a revision alone, in which `usualPath` is meant. */
 export async function parsePlace(text: string, usualPath: string, io: Io): Promise<Place> {
-  if (text === '-' || existsSync(resolve(io.cwd, text))) return { path: text };
+  // A file with that name wins, but not over a commit id: a pull request could add such a file as its own old version.
+  const hasCommitId = /^[0-9a-f]{40,64}:/.test(text);
+  if (text === '-' || (!hasCommitId && existsSync(resolve(io.cwd, text)))) return { path: text };
   const colon = text.indexOf(':');
   if (colon > 0) return { revision: text.slice(0, colon), path: text.slice(colon + 1) };
   const place = { revision: text, path: usualPath };

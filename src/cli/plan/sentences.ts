@@ -9,7 +9,7 @@ export function headline({ totals, moves, somethingMoves, buckets, relabels, mov
   if (totals.namespaces === 0) {
     const slots = buckets.flatMap(({ moved }) => moved).reduce((sum, move) => sum + move.slots, 0);
     return somethingMoves
-      ? `${slots} slots move. To see which namespaces these are, give an inventory.`
+      ? `${slots === 0 ? 'Namespaces may' : `${slots} slots`} move. To see which namespaces these are, give an inventory.`
       : (settingsSentence(movingSettings) ?? 'Nothing moves.');
   }
   if (moves.length === 0)

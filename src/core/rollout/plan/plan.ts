@@ -26,6 +26,7 @@ import {
   tagTest,
   withOtherProxy,
 } from './obstacles.ts';
+import { regroupsNamespaces } from './regrouping.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import type { Side } from './side.ts';
@@ -70,7 +71,7 @@ export interface Plan {
   /** Whether pods move from an Istio before 1.27 to a later one, which injects native sidecars by default. */
   readonly nativeSidecars: boolean;
   readonly problems: readonly Problem[];
-  /** Whether a namespace of the inventory moves, or without an inventory a slot. */
+  /** Whether a namespace of the inventory moves. Without an inventory: whether any may move. */
   readonly somethingMoves: boolean;
 }
 
@@ -128,7 +129,10 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       lost: from && before && lostSidecars(inventory, { from: { ...from, ...before }, to: { ...to, ...after } }),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : { count: slotsMovedNeedlessly, of: 'slot' },
     }),
-    somethingMoves: inventory.namespaces.length > 0 ? moves.length > 0 : buckets.some(({ moved }) => moved.length > 0),
+    somethingMoves:
+      inventory.namespaces.length > 0
+        ? moves.length > 0
+        : buckets.some(({ moved }) => moved.length > 0) || regroupsNamespaces(from, to, buckets),
   };
 }
 

@@ -1,0 +1,54 @@
+// Edits that move namespaces without a change of shares, and locks that several clusters share.
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { capture } from '../testing/capture.ts';
+
+const top = mkdtempSync(join(tmpdir(), 'fairway-lock-'));
+after(() => rmSync(top, { recursive: true }));
+
+const rollouts = 'production: {1-25-2: 50, 1-26-0: 50}\n';
+const fleetOf = (eu = '{}'): string => `buckets: {production: {mode: exact}}\nclusters: {eu: ${eu}, us: {}}\n`;
+const cluster = { namespaces: [{ name: 'a' }, { name: 'b' }] };
+
+/** Plans an edit of files whose lock has the namespaces a and b. */
+async function planEdit(edits: Readonly<Record<string, string>>, ...flags: readonly string[]) {
+  const [old, cwd] = [mkdtempSync(join(top, 'old-')), mkdtempSync(join(top, 'new-'))];
+  const snapshot = JSON.stringify({ version: 1, clusters: { eu: cluster, us: cluster } });
+  for (const [name, text] of Object.entries({ 'rollouts.yml': rollouts, 'fairway.yml': fleetOf(), 's.json': snapshot }))
+    writeFileSync(join(old, name), text);
+  await capture(['plan', '--from', 'none', '--snapshot', 's.json', '--write-lock'], { cwd: old });
+  cpSync(old, cwd, { recursive: true });
+  for (const [name, text] of Object.entries(edits)) writeFileSync(join(cwd, name), text);
+  const result = await capture(['plan', '--from', join(old, 'rollouts.yml'), ...flags], { cwd });
+  const [before, now] = [old, cwd].map((folder) => readFileSync(join(folder, 'rollouts.lock'), 'utf8'));
+  return { ...result, isLockKept: before === now };
+}
+
+for (const [what, edits, code] of [
+  ['no edit', {}, 0],
+  ['a new pattern', { 'rollouts.yml': `${rollouts}shop: {1-27-0: 100}\n` }, 1],
+  ['another salt', { 'fairway.yml': `${fleetOf()}salt: x\n` }, 1],
+  ['another mode', { 'fairway.yml': 'clusters: {eu: {}, us: {}}\n' }, 1],
+] as const)
+  test(`without an inventory, the plan of ${what} has the exit code ${code}`, async () => {
+    const result = await planEdit(edits);
+    assert.deepEqual([result.code, result.stdout.startsWith('Nothing moves')], [code, code === 0], result.stderr);
+  });
+
+for (const [what, flags, code] of [
+  ['without an inventory', [], 2],
+  ['for one of the clusters of a lock', ['--snapshot', 's.json', '--cluster', 'eu'], 2],
+  ['for all of them', ['--snapshot', 's.json'], 0],
+] as const)
+  test(`--forget ${what} has the exit code ${code}`, async () => {
+    const result = await planEdit({}, '--write-lock', '--forget', ...flags);
+    assert.deepEqual([result.code, result.isLockKept], [code, true]);
+  });
+
+test('a namespace that only one cluster excludes stays in the shared lock', async () => {
+  const result = await planEdit({ 'fairway.yml': fleetOf('{exclude: [a]}') }, '--snapshot', 's.json', '--write-lock');
+  assert.deepEqual([result.code, result.isLockKept], [1, true]);
+});
