@@ -90,16 +90,20 @@ export function startCaches(options: Options): Caches {
   // Without the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
-  const customTypes: WatchedType[] = [];
+  const customTypes = new Map<string, WatchedType>();
   const onServed = (type: WatchedType): void => {
-    if (followings.has(keyOf(type))) return;
+    const known = customTypes.get(keyOf(type));
+    if (known === undefined ? followings.has(keyOf(type)) : known.version === type.version) return;
+    followings.get(keyOf(type))?.stop();
     index.watch(type);
     followOwners(type);
-    customTypes.push(type);
+    customTypes.set(keyOf(type), type);
   };
   const kinds = followKinds({ cluster, log, onServed });
   const syncedKinds = (): readonly string[] =>
-    customTypes.filter((type) => followings.get(keyOf(type))?.synced()).map(({ group, kind }) => `${group}/${kind}`);
+    [...customTypes.values()]
+      .filter((type) => followings.get(keyOf(type))?.synced())
+      .map(({ group, kind }) => `${group}/${kind}`);
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   measure(metrics, followings, () => index.size);
   return {

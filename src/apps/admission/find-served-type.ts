@@ -1,7 +1,8 @@
 // Finds out under which version and plural name the cluster serves a kind of fairway.yml.
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
-import { asList, asObject, textAt } from '../../core/std/json.ts';
+import { TransientError } from '../../core/std/errors.ts';
+import { asList, asObject, type JsonObject, textAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 
@@ -26,18 +27,18 @@ export async function findServedType(kind: FleetKind, { cluster, log }: Options)
   }
 }
 
-/** Undefined if the cluster does not serve the kind. */
+/** Undefined if the cluster does not serve the kind. @throws TransientError if that is not known */
 export async function servedType(
   { apiVersion, kind }: FleetKind,
   cluster: Options['cluster'],
 ): Promise<WatchedType | undefined> {
-  const [group = '', givenVersion] = apiVersion.split('/');
-  const version = givenVersion ?? (await preferredVersion(cluster, group));
-  if (version === undefined) return undefined;
-  const { status, body } = await cluster.send({ method: 'GET', path: `/apis/${group}/${version}` });
-  const resources = asList(status === 200 ? asObject(body)['resources'] : []) as readonly ApiResource[];
-  const found = resources.find((resource) => resource.kind === kind && !isSubresource(resource));
-  return found === undefined ? undefined : { group, version, plural: found.name, kind, what: 'objects' };
+  const [group = '', given] = apiVersion.split('/');
+  for (const version of given === undefined ? await versionsOf(cluster, group) : [given]) {
+    const resources = asList((await discover(cluster, `${group}/${version}`))['resources']) as readonly ApiResource[];
+    const found = resources.find((resource) => resource.kind === kind && !isSubresource(resource));
+    if (found !== undefined) return { group, version, plural: found.name, kind, what: 'objects' };
+  }
+  return undefined;
 }
 
 interface ApiResource {
@@ -50,7 +51,17 @@ function isSubresource({ name }: ApiResource): boolean {
   return name.includes('/');
 }
 
-async function preferredVersion(cluster: Options['cluster'], group: string): Promise<string | undefined> {
-  const { status, body } = await cluster.send({ method: 'GET', path: `/apis/${group}` });
-  return status === 200 ? textAt(asObject(asObject(body)['preferredVersion']), 'version') : undefined;
+/** The preferred one first. A kind need not have that. */
+async function versionsOf(cluster: Options['cluster'], group: string): Promise<ReadonlySet<string>> {
+  const { preferredVersion, versions } = await discover(cluster, group);
+  return new Set([preferredVersion, ...asList(versions)].flatMap((each) => textAt(asObject(each), 'version') ?? []));
+}
+
+async function discover(cluster: Options['cluster'], name: string): Promise<JsonObject> {
+  const { status, body } = await cluster.send({ method: 'GET', path: `/apis/${name}` });
+  if (status === 429 || status >= 500)
+    throw new TransientError(`GET /apis/${name}: HTTP ${status}`, {
+      hint: 'check `kubectl get apiservices`, and try again',
+    });
+  return asObject(status === 200 ? body : {});
 }

@@ -1,4 +1,4 @@
-// Looks up the kinds of fairway.yml until the cluster serves them. Their definitions can be installed after the server.
+// Looks up the kinds of fairway.yml repeatedly. Their definitions can be installed after the server, or get other versions.
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -18,17 +18,21 @@ export interface FollowedKinds extends Loop {
 }
 
 export function followKinds({ cluster, log, onServed }: Options): FollowedKinds {
-  const missing = new Set<FleetKind>();
-  const take = (kind: FleetKind, type: WatchedType | undefined): void => {
-    if (type !== undefined && missing.delete(kind)) onServed(type);
+  let all: readonly FleetKind[] = [];
+  const lookUp = async (find: (kind: FleetKind) => Promise<WatchedType | undefined>): Promise<void> => {
+    // fairway.yml can list a kind with several versions. One watch gets all its objects.
+    const found = new Set<string>();
+    for (const kind of all) {
+      const type = await find(kind);
+      if (type === undefined || found.has(`${type.group}/${type.kind}`)) continue;
+      found.add(`${type.group}/${type.kind}`);
+      onServed(type);
+    }
   };
-  const retry = async (): Promise<void> => {
-    for (const kind of missing) take(kind, await servedType(kind, cluster).catch(() => undefined));
-  };
+  const repeat = () => lookUp((kind) => servedType(kind, cluster).catch(() => undefined));
   const set = async (kinds: readonly FleetKind[]): Promise<void> => {
-    missing.clear();
-    for (const kind of kinds) missing.add(kind);
-    for (const kind of kinds) take(kind, await findServedType(kind, { cluster, log }));
+    all = kinds;
+    await lookUp((kind) => findServedType(kind, { cluster, log }));
   };
-  return { ...startLoop(retry, { intervalMs: 30_000 }, () => {}), set };
+  return { ...startLoop(repeat, { intervalMs: 30_000 }, () => {}), set };
 }

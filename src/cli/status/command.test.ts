@@ -247,3 +247,8 @@ test('--label-commands says why a namespace has no command', async () => {
   const { stdout, stderr } = await status(objects, 1, '--label-commands');
   assert.deepEqual([stdout, /no command for the namespace cart: first select/.test(stderr)], ['', true]);
 });
+
+test('status warns of a workload that it does not count, because no injector serves its label', async () => {
+  const { stderr } = await status([...pods('1-26-0'), deployment('shop/web', { 'istio.io/rev': '1-27-0' })], 1);
+  assert.match(stderr, /no injector serves the label of shop\/Deployment\/web;/);
+});

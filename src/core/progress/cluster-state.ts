@@ -1,11 +1,12 @@
 // What is known of one cluster, and whether its mover works.
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
-import type { ClusterInventory } from '../rollout/inventory/index.ts';
+import { type ClusterInventory, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { lostPodWarnings } from '../rollout/plan/index.ts';
 import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
+import { listNames } from '../std/list-names.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import type { Labels, NamespaceSelection } from '../workload/index.ts';
 import type { MoverState } from './mover-state.ts';
@@ -66,4 +67,19 @@ export function lostPodProblems({ name, inventory, rollouts, lock, fleet }: Clus
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
   const problems = lostPodWarnings(inventory.workloads, resolve);
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
+}
+
+/** A warning of workloads whose pods are not counted, because their label has given them no proxy. */
+export function unservedProblems({ name, inventory: { workloads, revisions } }: ClusterState): readonly Problem[] {
+  const lost = workloads.filter(
+    ({ outsideMesh, revision, injected, running, pods }) =>
+      !outsideMesh &&
+      pods > 0 &&
+      revision !== undefined &&
+      !revisions.has(resolveTag(revision, revisions)) &&
+      (injected ?? running) === undefined,
+  );
+  if (lost.length === 0 || revisions.size === 0) return [];
+  const message = `${name === '' ? '' : `${name}: `}no injector serves the label of ${listNames(lost.map(workloadKey))}; pods without a proxy are not counted`;
+  return [{ code: 'revision-unserved', severity: 'warning', message, hint: 'run `fairway doctor`' }];
 }
