@@ -25,6 +25,8 @@ check_links() {
     case $path in "$top" | "$top"/*) path=.${path#"$top"} ;; "$PWD" | "$PWD"/*) path=.${path#"$PWD"} ;; esac
     case $path in '' | /* | ../*) continue ;; esac
     while IFS= read -r -d '' link; do
+      # No program can inspect a path that is longer than PATH_MAX, but a short link can lead there.
+      ((${#link} < 900)) || fail "the path of a link is too long: ${link:0:100}"
       # The dot keeps line breaks at the end of the name.
       real=$(realpath -m -- "$link" && echo .)
       real=${real%$'\n.'}

@@ -207,6 +207,9 @@ test('action: a link whose absolute path is too long for realpath is not followe
   const links = { s: deep, [`s/${name}`]: `${'../'.repeat(15)}.git/config`, 'fairway.yml': `s/${name}` };
   const { stdout } = run('production: {1-25-2: 100}\n', { files: { [`${deep}x`]: '' }, links });
   assert.match(stdout, /::error .*fairway\.yml is a link to a file outside of the repository/);
+  const files = { [`${deep}x`]: '', 'fairway.yml': `clusters: {eu: {rollouts: s/${name}}}` };
+  const ofCluster = run('production: {1-25-2: 100}\n', { files, links: { s: deep, [`s/${name}`]: '/etc/hostname' } });
+  assert.match(ofCluster.stdout, /::error .*the path of a link is too long/);
 });
 
 test('action: the runner does not take names in the log or line breaks in inputs for commands', () => {

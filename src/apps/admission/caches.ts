@@ -101,9 +101,7 @@ export function startCaches(options: Options): Caches {
   };
   const kinds = followKinds({ cluster, log, onServed });
   const syncedKinds = (): readonly string[] =>
-    [...customTypes.values()]
-      .filter((type) => followings.get(keyOf(type))?.synced())
-      .map(({ group, kind }) => `${group}/${kind}`);
+    [...customTypes].flatMap(([key, { group, kind }]) => (followings.get(key)?.synced() ? `${group}/${kind}` : []));
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   measure(metrics, followings, () => index.size);
   return {

@@ -38,8 +38,8 @@ const realTime: Time = {
   after: (ms, run) => void (ms === 0 ? setImmediate(run) : setTimeout(run, ms)),
 };
 
-/** The time that a review may need. With it, a small one does not wait for a large one of each of many idle namespaces. */
-const msPerByte = 0.001;
+/** With it, a small review does not wait for a large one of each of many idle namespaces. The limit keeps small ones from starving a large one. */
+const estimateMs = (bytes: number): number => Math.min(bytes / 5000, 10);
 const halfLifeMs = 5000;
 /** A new connection needs several turns of the event loop, so a pause follows each longer review. */
 const slowMs = 20;
@@ -97,7 +97,7 @@ export class FairQueue {
   /** Only open connections have reviews here, so the list is short. */
   #findNext(): Waiting | undefined {
     const usedMs = ({ keys, bytes }: Waiting, level: 0 | 1): number =>
-      (this.#usedMs.get(keys[level]) ?? 0) + level * bytes * msPerByte;
+      (this.#usedMs.get(keys[level]) ?? 0) + level * estimateMs(bytes);
     let next: Waiting | undefined;
     for (const each of this.#waiting)
       if (next === undefined || (usedMs(each, 0) - usedMs(next, 0) || usedMs(each, 1) - usedMs(next, 1)) < 0)

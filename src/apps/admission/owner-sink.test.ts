@@ -43,6 +43,10 @@ for (const order of [
     putAll();
     for (const record of read) index.put({ ...record, selectsRevision: true });
     putAll();
+    const annotations = { 'fairway.dev/stamped-at': '2026-01-05T00:00:00Z' };
+    ownerSink({ ...type, kind: 'Deployment' }, { index, standalone, changed: () => {} }).put({
+      metadata: { ...deployment.metadata, annotations },
+    });
     assert.deepEqual(
       [read, [...index.selecting()]].map((all) => all.map(({ name }) => name)),
       [['web-1'], ['web-1']],

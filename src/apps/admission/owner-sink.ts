@@ -17,10 +17,12 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
       if (record === undefined) return;
       if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
       // Its metadata does not show the selector, which cannot change.
-      const selects = kind === 'ReplicaSet' && index.get(record.uid)?.selectsRevision === true;
+      const known = index.get(record.uid);
+      const selects = kind === 'ReplicaSet' && known?.selectsRevision === true;
       if (!index.put(selects ? { ...record, selectsRevision: true } : record)) return;
       standalone.remove(record.uid);
-      for (const adopted of adoptedReplicaSets(index, record)) standalone.add(adopted);
+      if (kind === 'ReplicaSet' || known === undefined)
+        for (const adopted of adoptedReplicaSets(index, record)) standalone.add(adopted);
       changed();
     },
     remove: (uid) => {

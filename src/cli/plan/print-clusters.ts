@@ -40,7 +40,8 @@ function headline(plans: Plans): string {
       settingsSentence(all.flatMap(({ movingSettings = [] }) => movingSettings)) ??
       `Nothing moves in ${pluralize(plans.size, 'cluster')}.`
     );
-  if (sum(({ moves }) => moves.length) === 0) return `Shares move in ${moving} of ${pluralize(plans.size, 'cluster')}.`;
+  if (sum(({ moves }) => moves.length) === 0)
+    return `${all.some(hasMovedSlots) ? 'Shares' : 'Namespaces may'} move in ${moving} of ${pluralize(plans.size, 'cluster')}.`;
   const pods = sum(({ totals }) => totals.moving.pods);
   const machines = sum(({ totals }) => totals.moving.machines ?? 0);
   const scale = sum(({ totals }) => totals.workloads) === 0 ? '' : ` (${podsText(pods, machines)})`;
@@ -50,6 +51,8 @@ function headline(plans: Plans): string {
   )}`;
   return `${namespaces} move in ${moving} of ${pluralize(plans.size, 'cluster')}${scale}.`;
 }
+
+const hasMovedSlots = ({ buckets }: Plan): boolean => buckets.some(({ moved }) => moved.length > 0);
 
 function row([name, plan]: readonly [string, Plan]): string[] {
   const { totals, moves, doneByMs, relabels } = plan;
@@ -64,7 +67,7 @@ function row([name, plan]: readonly [string, Plan]): string[] {
     scaleCell(plan, totals.moving.workloads),
     scaleCell(plan, totals.moving.pods, totals.moving.machines),
     hasDate(plan) ? new Date(doneByMs).toISOString().slice(0, 'YYYY-MM-DD'.length) : '-',
-    pairs.length === 0 ? 'nothing' : pairs.join(', '),
+    pairs.join(', ') || (plan.somethingMoves ? 'not known' : 'nothing'),
   ];
 }
 

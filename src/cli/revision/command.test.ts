@@ -402,7 +402,10 @@ test('a template with a classic proxy uses its revision, and mutate warns of it,
     const newer = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', '1-26-0'));
     const others = [injectors[0] ?? {}, newer, namespace('shop'), pod('shop/a', 'Job/a', '1-26-0')];
     assert.equal((await check('1-25-2', ...others, labelled('1-26-0'))).code, code);
-    const { stderr } = await capture(['mutate', '-'], { cwd: folder, stdin: JSON.stringify(labelled('1-25-2')) });
+    const { stderr } = await capture(['mutate', '--revision', '1-27-0', '-'], {
+      cwd: folder,
+      stdin: JSON.stringify(labelled('1-25-2')),
+    });
     assert.equal(stderr.includes('[sidecar-kind]'), code === 1);
   }
 });

@@ -51,8 +51,19 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
         ...lost(selectors, labels[revisionKey] ?? injected, label),
         ...lost(configuration, injected, resolveTag(label, installed)),
       ];
-      return names.length === 0 ? [] : [[label, [...new Set(names)].sort()] as const];
+      return names.length === 0 ? [] : [[label, limitNames(names, namespace)] as const];
     });
     return entries.length === 0 ? undefined : Object.fromEntries(entries);
   };
+}
+
+const mostNames = { ofNamespace: 10, all: 30 };
+
+/** Sorted. One tenant's objects can be lost by every workload of the cluster, so those of the workload's own namespace are kept first. */
+function limitNames(names: readonly string[], namespace: string): string[] {
+  const groups = Map.groupBy([...new Set(names)].sort(), (name) => name.slice(0, name.indexOf('/')));
+  const kept = [groups.get(namespace) ?? [], ...groups.values()].flatMap((some) =>
+    some.slice(0, mostNames.ofNamespace),
+  );
+  return [...new Set(kept)].slice(0, mostNames.all).sort();
 }

@@ -252,3 +252,15 @@ test('status warns of a workload that it does not count, because no injector ser
   const { stderr } = await status([...pods('1-26-0'), deployment('shop/web', { 'istio.io/rev': '1-27-0' })], 1);
   assert.match(stderr, /no injector serves the label of shop\/Deployment\/web;/);
 });
+
+test('of many objects of one namespace that lose the pods of a workload, status names ten', async () => {
+  const spec = { http: [{ match: [{ sourceLabels: { 'istio.io/rev': '1-25-2' } }] }] };
+  const routes = Array.from({ length: 50 }, (_, i) => ({
+    apiVersion: 'networking.istio.io/v1beta1',
+    kind: 'VirtualService',
+    metadata: { name: `r${i}`, namespace: 'other' },
+    spec,
+  }));
+  const { stderr } = await status([...pods('1-25-2'), ...routes], 1);
+  assert.equal(stderr.match(/other\/VirtualService/g)?.length, 10);
+});

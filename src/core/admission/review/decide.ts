@@ -31,6 +31,8 @@ export interface Rules {
   readonly unlabelled: (namespace: string) => 'leave' | 'label';
   /** Whether the first revision is newer than the second. */
   readonly isNewer: (revision: string, than: string) => boolean;
+  /** The version of Istio. Default: the one in the name. */
+  readonly versionOf?: (revision: string) => string | undefined;
 }
 
 /** What the decision depends on. */

@@ -174,3 +174,13 @@ for (const [what, label, annotations, spec, expected] of [
     const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
     assert.equal(patch.find(({ path }) => path.endsWith('nativeSidecar'))?.value, expected);
   });
+
+test('the shutdown guard does not remove the annotation nativeSidecar from a pod without other annotations', () => {
+  const spec = { containers: [{ ...app, ports: [{ containerPort: 80 }] }, sleeping] };
+  const object = { metadata: { labels: { 'istio.io/rev': 'gone' } }, spec };
+  const guard = { settings: { seconds: 7 }, kubernetesMinor: 33, injects: () => true };
+  const outcome = reviewKrispr(review({ object }), { ...context, guard }, 0);
+  const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
+  const last = patch.findLast(({ path }) => path === '/metadata/annotations');
+  assert.deepEqual(Object.keys(last?.value ?? {}), [kindKey, 'fairway.dev/shutdown-guard']);
+});

@@ -4,12 +4,13 @@ import { type Holds } from '../../rollout/hold/index.ts';
 import {
   type NamespaceLabels,
   outsideMesh,
+  type PatchOperation,
   patchOf,
   type Remark,
   revisionLabel,
   type Subject,
 } from '../../rollout/mutate/index.ts';
-import { asObject, type JsonObject, textAt } from '../../std/json.ts';
+import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { revisionKey, textMap } from '../../workload/index.ts';
 import { decide, type Rules, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
@@ -86,7 +87,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const notes = [...(verdict.note === undefined ? [] : [verdict.note]), ...remarks, ...guard.warnings];
   const guarded = guard.patch.length > 0;
   const warnings = notes.map((text) => `krispr: ${text}`);
-  const answer = { uid, patch: [...patch, ...guard.patch], warnings, audit: audit(verdict, guarded) };
+  const answer = { uid, patch: joinPatches(patch, guard.patch), warnings, audit: audit(verdict, guarded) };
   const workload = workloadName(metadata, controller, owners);
   return {
     kind: 'decided',
@@ -107,11 +108,18 @@ function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }
   });
   const verdict = mutator.applies(subject);
   const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
-  const kind = keepSidecarKind(subject);
-  return {
-    patch: [...patchOf(mutator, subject), ...kind],
-    remarks: remarks.filter(isForOwners).map(({ message }) => message),
-  };
+  const kind = keepSidecarKind(subject, rules);
+  const warnings = [...remarks.filter(isForOwners).map(({ message }) => message), ...kind.warnings];
+  return { patch: [...patchOf(mutator, subject), ...kind.patch], remarks: warnings };
+}
+
+/** Each part is computed for the original pod, so two can add the same map. The second would replace the first. */
+function joinPatches(first: readonly PatchOperation[], second: readonly PatchOperation[]): readonly PatchOperation[] {
+  const joined = second.map((each) => {
+    const earlier = first.find(({ path }) => path === each.path)?.value;
+    return isObject(earlier) && isObject(each.value) ? { ...each, value: { ...earlier, ...each.value } } : each;
+  });
+  return [...first, ...(joined as readonly PatchOperation[])];
 }
 
 /** Every object of an API server has managedFields, so the warning about exported objects is left out. Krispr keeps the kind of sidecar itself. */

@@ -2,7 +2,13 @@
 // namespace are often created at once.
 
 import type { Parsed } from '../../formats/spec-file/index.ts';
-import { defaultFleet, type Fleet, remutateAfterMs, unlabelledAction } from '../../rollout/fleet/index.ts';
+import {
+  defaultFleet,
+  type Fleet,
+  proxyVersions,
+  remutateAfterMs,
+  unlabelledAction,
+} from '../../rollout/fleet/index.ts';
 import { parseFleet } from '../../rollout/fleet-file/index.ts';
 import {
   ignoredFleet,
@@ -85,6 +91,7 @@ function rulesOf(resolver: Resolver, fleet: Fleet): Rules {
     remutateAfterMs: (bucket, revision) => remutateAfterMs(fleet, bucket, revision),
     isRetired: (revision) => fleet.revisions?.get(revision)?.retired === true,
     unlabelled: remember(unlabelledAction(fleet)),
+    versionOf: proxyVersions(fleet).versionOf,
     isNewer: (revision, than) => isNewer(revision, than, fleet),
   };
 }
