@@ -92,7 +92,8 @@ describe('the pace of a move', { concurrency: true }, () => {
     const address = podsOf('attacked', namespace)[0]?.status.podIP;
     const quit = (port: number) => fetch(`http://${address}:${port}/quitquitquit`, { method: 'POST' });
     assert.equal((await quit(15008)).status, 403);
-    await assert.rejects(quit(15201));
+    // Envoy forwards this one, and nothing listens there.
+    assert.equal((await quit(15201)).status, 503);
     const { status, text } = await running.result();
     assert.equal(status, 0, text);
   });

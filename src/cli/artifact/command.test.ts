@@ -21,8 +21,11 @@ import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
 import { sha256Hex } from '../../core/std/sha256.ts';
+import type { Io } from '../shared/io.ts';
 import { capture } from '../testing/capture.ts';
+import { readRepository } from './repository/read.ts';
 import { s3Store } from './repository/s3-store.ts';
+import { writeSnapshot } from './repository/write.ts';
 import { artifact, publishOne, publishRevision, signing, writeArtifactFiles } from './testing/published.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'fairway-artifact-'));
@@ -348,4 +351,13 @@ test('a store can be in an S3 bucket, and a second process cannot publish at the
     for (const name of Object.keys(environment)) delete process.env[name];
     server.close();
   }
+});
+
+test('rotate online ends after a thief has signed the highest version', { timeout: 60_000 }, async () => {
+  const folder = copy();
+  const io = { cwd: folder, env: {}, stderr: process.stderr } as unknown as Io;
+  const repository = await readRepository({ store: 'store', keys: 'keys' }, io);
+  await writeSnapshot({ ...repository, versions: { ...repository.versions, snapshot: 2 ** 53 - 1 } }, Date.now());
+  await artifact(`rotate online ${signing}`, folder);
+  assert.equal((await run('verify --store store --root keys/root.json', folder)).code, 0);
 });

@@ -52,3 +52,13 @@ test('a namespace that only one cluster excludes stays in the shared lock', asyn
   const result = await planEdit({ 'fairway.yml': fleetOf('{exclude: [a]}') }, '--snapshot', 's.json', '--write-lock');
   assert.deepEqual([result.code, result.isLockKept], [1, true]);
 });
+
+test('the only cluster of a snapshot must have a name of fairway.yml if the clusters differ', async () => {
+  const snapshot = JSON.stringify({ version: 1, clusters: { other: cluster } });
+  const { code, stderr } = await planEdit(
+    { 'fairway.yml': fleetOf('{exclude: [a]}'), 's.json': snapshot },
+    '--snapshot',
+    's.json',
+  );
+  assert.deepEqual([code, stderr.includes('[cluster-unknown]')], [2, true]);
+});

@@ -11,7 +11,7 @@ import { withoutNulls } from './without-nulls.ts';
 
 /** The kinds of objects that describe injection, for messages. */
 const neededKinds =
-  'namespaces,deployments,statefulsets,daemonsets,cronjobs,jobs,replicasets,pods,poddisruptionbudgets,services,networkpolicies,nodes,workloadentries,mutatingwebhookconfigurations,validatingwebhookconfigurations';
+  'namespaces,deployments,statefulsets,daemonsets,cronjobs,jobs,replicasets,replicationcontrollers,pods,poddisruptionbudgets,services,networkpolicies,nodes,workloadentries,mutatingwebhookconfigurations,validatingwebhookconfigurations';
 const hint = `print all of them: kubectl get ${neededKinds} -A -o yaml`;
 
 /** Reads files, folders and standard input. @throws ManifestError if they cannot be parsed, UsageError without the injectors */

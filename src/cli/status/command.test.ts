@@ -248,9 +248,9 @@ test('--label-commands says why a namespace has no command', async () => {
   assert.deepEqual([stdout, /no command for the namespace cart: first select/.test(stderr)], ['', true]);
 });
 
-test('status warns of a workload that it does not count, because no injector serves its label', async () => {
+test('status warns of a workload that it does not count, because none of its pods has a proxy', async () => {
   const { stderr } = await status([...pods('1-26-0'), deployment('shop/web', { 'istio.io/rev': '1-27-0' })], 1);
-  assert.match(stderr, /no injector serves the label of shop\/Deployment\/web;/);
+  assert.match(stderr, /no pod has a proxy: .*shop\/Deployment\/web/);
 });
 
 test('of many objects of one namespace that lose the pods of a workload, status names ten', async () => {

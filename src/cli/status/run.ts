@@ -6,7 +6,7 @@ import {
   lostPodProblems,
   type Progress,
   progressOf,
-  unservedProblems,
+  uncountedProblems,
 } from '../../core/progress/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
@@ -81,7 +81,7 @@ async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const { clusters, unreachable } = states;
   const unread = flags.allContexts === true ? unreadClusters(states) : undefined;
   if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; name a context after each cluster`);
-  writeProblems([...clusters.flatMap(lostPodProblems), ...clusters.flatMap(unservedProblems)], io);
+  writeProblems([...clusters.flatMap(lostPodProblems), ...clusters.flatMap(uncountedProblems)], io);
   const editedMs = flags.edited === undefined ? undefined : parseTime(flags.edited);
   const files = new Set(clusters.map(({ paths }) => paths.rollouts));
   const edits = new Map([...files].map((file) => [file, editedMs ?? lastEditMs(resolve(io.cwd, flags.config, file))]));

@@ -1,7 +1,7 @@
 // What is known of one cluster, and whether its mover works.
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
-import { type ClusterInventory, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
+import { type ClusterInventory, workloadKey } from '../rollout/inventory/index.ts';
 import { lostPodWarnings } from '../rollout/plan/index.ts';
 import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
@@ -69,17 +69,21 @@ export function lostPodProblems({ name, inventory, rollouts, lock, fleet }: Clus
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }
 
-/** A warning of workloads whose pods are not counted, because their label has given them no proxy. */
-export function unservedProblems({ name, inventory: { workloads, revisions } }: ClusterState): readonly Problem[] {
-  const lost = workloads.filter(
-    ({ outsideMesh, revision, injected, running, pods }) =>
+/** Kinds that always have pods. */
+const lastingKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet'];
+
+/** A warning of workloads that are not counted: their pods are rejected, or have started without a proxy. */
+export function uncountedProblems({ name, inventory }: ClusterState): readonly Problem[] {
+  const lost = inventory.workloads.filter(
+    ({ kind, outsideMesh, revision, injected, running, pods }) =>
+      lastingKinds.includes(kind) &&
       !outsideMesh &&
       pods > 0 &&
-      revision !== undefined &&
-      !revisions.has(resolveTag(revision, revisions)) &&
-      (injected ?? running) === undefined,
+      (revision ?? injected) !== undefined &&
+      running === undefined,
   );
-  if (lost.length === 0 || revisions.size === 0) return [];
-  const message = `${name === '' ? '' : `${name}: `}no injector serves the label of ${listNames(lost.map(workloadKey))}; pods without a proxy are not counted`;
-  return [{ code: 'revision-unserved', severity: 'warning', message, hint: 'run `fairway doctor`' }];
+  if (lost.length === 0) return [];
+  const message = `${name === '' ? '' : `${name}: `}not counted, because no pod has a proxy: ${listNames(lost.map(workloadKey))}`;
+  const hint = 'if they have no pods, read their events; otherwise run `fairway doctor`';
+  return [{ code: 'proxy-missing', severity: 'warning', message, hint }];
 }

@@ -137,8 +137,9 @@ export function isSignedFor(root: Metadata<Root>, metadata: Signed): boolean {
   }
 }
 
+/** A thief of the online key can sign a version that has no successor. After a change of that key, machines accept a small one again. */
 async function newestFrom(store: Store, first: number, role: string): Promise<number> {
-  let version = first;
+  let version = first < 2 ** 40 ? first : 0;
   while ((await readText(store, `${version + 1}.${role}`)) !== undefined) version++;
   return version;
 }
