@@ -54,8 +54,9 @@ export function leanWorkload(
 ): Workload {
   const [spec, status] = [objectAt(object, 'spec'), objectAt(object, 'status')];
   const template = asObject(valueAt<JsonValue>(object, path));
-  // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod.
-  const proxy = proxyRevision(metadataOf(template)) ?? injectedRevision(metadataOf(objectAt(spec, 'jobTemplate')));
+  // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod. istiod then takes the proxy for the user's own.
+  const ofJob = injectedRevision(metadataOf(objectAt(spec, 'jobTemplate')));
+  const proxy = proxyRevision(metadataOf(template)) ?? ofJob;
   const image = pinnedImageOf(template);
   return {
     kind: type.kind,
@@ -67,9 +68,13 @@ export function leanWorkload(
     },
     pinnedImage: image && detachText(image.slice(0, longestImage)),
     templateProxy: proxy && limitName(proxy),
-    mayKeepProxy: sidecarKindDependence((at) => valueAt<JsonValue>(template, at)) === 'injected' || undefined,
+    mayKeepProxy: ofJob !== undefined || hasClassicProxy(template) || undefined,
     record: ownerRecord(type, object),
   } as unknown as Workload;
+}
+
+function hasClassicProxy(template: JsonObject): boolean {
+  return sidecarKindDependence((at) => valueAt<JsonValue>(template, at)) === 'injected';
 }
 
 /** Annotations in which controllers number the pod templates of a workload, from 1. */

@@ -8,11 +8,13 @@ const webhooks =
 for (const [given, written] of [
   ['45', 45],
   ['-1', 0],
+  ['"x"', 0],
   ['9223372036854775807', 2 ** 31 - 1],
 ] as const)
-  test(`a snapshot has a grace period of ${given} seconds as ${written}`, async () => {
-    const spec = `{"template": {"spec": {"terminationGracePeriodSeconds": ${given}}}}`;
+  test(`a snapshot has a grace period and replicas of ${given} as ${written}`, async () => {
+    const spec = `{"replicas": ${given}, "template": {"spec": {"terminationGracePeriodSeconds": ${given}}}}`;
     const workload = `{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "a", "namespace": "b"}, "spec": ${spec}}`;
     const { stdout } = await capture(['snapshot', '--manifests', '-'], { stdin: `${webhooks}\n---\n${workload}` });
     assert.match(stdout, new RegExp(`"graceSeconds": ?${written}\\b`));
+    assert.match(stdout, new RegExp(`"replicas": ?${written}\\b`));
   });

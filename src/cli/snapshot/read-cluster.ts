@@ -115,8 +115,8 @@ interface Found {
   readonly ownerLabel: string | undefined;
 }
 
-/** Kubernetes accepts any 64-bit number, which would make the snapshot invalid. Manifests yield a bigint for large ones. */
-const maxGraceSeconds = 2 ** 31 - 1;
+/** Kubernetes accepts any 64-bit number, and a custom kind any value, which would make the snapshot invalid. Manifests yield a bigint for large ones. */
+const countOf = (value: unknown): number => Math.min(Math.max(Math.trunc(Number(value)) || 0, 0), 2 ** 31 - 1);
 
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
@@ -126,7 +126,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   return {
     namespace,
     ...identity,
-    pods: status?.desiredNumberScheduled ?? spec?.replicas ?? 1,
+    pods: countOf(status?.desiredNumberScheduled ?? spec?.replicas ?? 1),
     outsideMesh,
     ...withoutUndefined({
       owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,
@@ -136,7 +136,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       installedWith: installedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
-      graceSeconds: grace === undefined ? undefined : Math.min(Math.max(Number(grace), 0), maxGraceSeconds),
+      graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };
 }

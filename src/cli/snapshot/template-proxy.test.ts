@@ -55,6 +55,12 @@ test('a proxy in a template does not count if an injector replaces it', async ()
   assert.doesNotMatch((await run('snapshot', workload)).stdout, /templateProxy/);
 });
 
+test('the proxy of a CronJob that istioctl has injected counts also with a label', async () => {
+  const template = { metadata: { labels: { 'istio.io/rev': '1-25-2' } } };
+  const workload = { ...cronJob, spec: { jobTemplate: { metadata: injected, spec: { template } } } };
+  assert.match((await run('snapshot', workload)).stdout, /templateProxy/);
+});
+
 test('init gives a namespace the revision of its injected templates', async () => {
   await run('init --folder first', withTemplate(injected));
   assert.match(readFileSync(join(cwd, 'first/rollouts.yml'), 'utf8'), /1-25-2/);

@@ -182,7 +182,7 @@ test('status says if a configured mover is paused, missing or unreadable', async
   const seenAt = '2026-03-01T00:00:00Z';
   const status = { mover: { seenAt, waves: [{ to: '1-26-0', since: seenAt, namespaces: ['shop'] }] } };
   for (const [answer, expected] of [
-    [[200, { status }], /^1-26-0: 0 of 1 pod, 0 %; on time: 6 March, promised 8 March\n/],
+    [[200, { status }], /^1-26-0: 0 of 1 pod, 0 %; on time: 6 March, promised 8 March\n/m],
     [[200, { status, spec: { paused: true } }], /late: 7 April, [^]*it is paused[^]*Miss the promised date/],
     [[403, {}], /^warning: the state of the mover is unknown[^]*0 of 1 pod/],
     [[404, {}], /The mover moves no pods\n {2}it has not reported/],

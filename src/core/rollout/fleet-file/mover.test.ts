@@ -71,3 +71,10 @@ for (const [setting, from, hours, expected] of spans)
     assert.ok(fleet.kind === 'valid');
     assert.equal(afterOpenMs(fleet.value.mover, Date.parse(`${from}Z`), hours * 3_600_000), Date.parse(`${expected}Z`));
   });
+
+test('the time for billions of pods is computed without a walk through all its windows', () => {
+  const fleet = parseFleet(`mover: {${berlin}}`);
+  assert.ok(fleet.kind === 'valid');
+  // All windows would give 21 times as much.
+  assert.ok(afterOpenMs(fleet.value.mover, 0, 1e13) < 2e13);
+});

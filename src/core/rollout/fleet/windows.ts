@@ -8,6 +8,9 @@ const minuteMs = 60_000;
 /** Daylight saving time begins and ends at a multiple of this. */
 const quarterHourMs = 15 * minuteMs;
 
+/** Several years with a daily window. */
+const mostSteps = 20_000;
+
 /** Whether the time is in a window, and in no freeze. */
 export function mayBeginUpdates({ windows, freezes }: Calendar, nowMs: number): boolean {
   if (freezes.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs < toMs)) return false;
@@ -17,7 +20,8 @@ export function mayBeginUpdates({ windows, freezes }: Calendar, nowMs: number): 
 /** The time at which updates have been allowed for `openMs` since `fromMs`. For 0, the first time at which they are allowed. */
 export function afterOpenMs(calendar: Calendar, fromMs: number, openMs: number): number {
   let [atMs, leftMs] = [fromMs, openMs];
-  for (;;) {
+  // A tenant can ask for billions of replicas. Later windows are ignored.
+  for (let steps = 0; steps < mostSteps; steps++) {
     const untilMs = unchangedUntilMs(calendar, atMs);
     if (mayBeginUpdates(calendar, atMs)) {
       if (atMs + leftMs <= untilMs) return atMs + leftMs;
@@ -25,6 +29,7 @@ export function afterOpenMs(calendar: Calendar, fromMs: number, openMs: number):
     }
     atMs = untilMs;
   }
+  return atMs + leftMs;
 }
 
 /** A later time before which updates stay allowed, or stay forbidden. It may be infinite. */
