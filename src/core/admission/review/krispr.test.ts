@@ -172,7 +172,10 @@ for (const [what, label, annotations, spec, expected] of [
       0,
     );
     const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
-    assert.equal(patch.find(({ path }) => path.endsWith('nativeSidecar'))?.value, expected);
+    assert.equal(
+      patch.filter((each) => each.op === 'add').find(({ path }) => path.endsWith('nativeSidecar'))?.value,
+      expected,
+    );
   });
 
 test('the shutdown guard does not remove the annotation nativeSidecar from a pod without other annotations', () => {
@@ -181,6 +184,6 @@ test('the shutdown guard does not remove the annotation nativeSidecar from a pod
   const guard = { settings: { seconds: 7 }, kubernetesMinor: 33, injects: () => true };
   const outcome = reviewKrispr(review({ object }), { ...context, guard }, 0);
   const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
-  const last = patch.findLast(({ path }) => path === '/metadata/annotations');
+  const last = patch.filter((each) => each.op === 'add').findLast(({ path }) => path === '/metadata/annotations');
   assert.deepEqual(Object.keys(last?.value ?? {}), [kindKey, 'fairway.dev/shutdown-guard']);
 });

@@ -116,10 +116,11 @@ function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }
 /** Each part is computed for the original pod, so two can add the same map. The second would replace the first. */
 function joinPatches(first: readonly PatchOperation[], second: readonly PatchOperation[]): readonly PatchOperation[] {
   const joined = second.map((each) => {
-    const earlier = first.find(({ path }) => path === each.path)?.value;
-    return isObject(earlier) && isObject(each.value) ? { ...each, value: { ...earlier, ...each.value } } : each;
+    const earlier = first.find(({ path }) => path === each.path);
+    if (earlier?.op !== 'add' || each.op !== 'add' || !isObject(earlier.value) || !isObject(each.value)) return each;
+    return { ...each, value: { ...earlier.value, ...each.value } };
   });
-  return [...first, ...(joined as readonly PatchOperation[])];
+  return [...first, ...joined];
 }
 
 /** Every object of an API server has managedFields, so the warning about exported objects is left out. Krispr keeps the kind of sidecar itself. */
