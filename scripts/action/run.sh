@@ -106,7 +106,7 @@ plan() {
   find_base
   # Git reads neither absolute paths nor links to folders.
   local from note=
-  # With another name of the commit, a file of the pull request could replace it.
+  # The commit id is needed: a pull request could add a file called `main:./rollouts.yml`, and plan would read that instead.
   from=$(git rev-parse --verify --end-of-options "$base^{commit}"):./$(realpath -m --relative-to=. -- "$folder")/$(basename -- "$ROLLOUTS")
   from=${from/:.\/.\//:./}
   git cat-file -e "$from" 2>/dev/null || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }

@@ -38,7 +38,7 @@ const realTime: Time = {
   after: (ms, run) => void (ms === 0 ? setImmediate(run) : setTimeout(run, ms)),
 };
 
-/** With it, a small review does not wait for a large one of each of many idle namespaces. The limit keeps small ones from starving a large one. */
+/** Added to a namespace's time, so that small reviews come before large ones. Without the limit, many small ones could starve a large one. */
 const estimateMs = (bytes: number): number => Math.min(bytes / 5000, 10);
 const halfLifeMs = 5000;
 /** A new connection needs several turns of the event loop, so a pause follows each longer review. */

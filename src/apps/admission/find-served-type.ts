@@ -51,7 +51,7 @@ function isSubresource({ name }: ApiResource): boolean {
   return name.includes('/');
 }
 
-/** The preferred one first. A kind need not have that. */
+/** The preferred version comes first. Some kinds of a group exist only in other versions. */
 async function versionsOf(cluster: Options['cluster'], group: string): Promise<ReadonlySet<string>> {
   const { preferredVersion, versions } = await discover(cluster, group);
   return new Set([preferredVersion, ...asList(versions)].flatMap((each) => textAt(asObject(each), 'version') ?? []));

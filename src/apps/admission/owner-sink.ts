@@ -16,8 +16,8 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
       const record = ownerRecord({ group, kind }, object);
       if (record === undefined) return;
       if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
-      // Its metadata does not show the selector, which cannot change.
       const known = index.get(record.uid);
+      // The watch does not deliver the selector of a ReplicaSet. Selectors cannot change, so one that was read stays.
       const selects = kind === 'ReplicaSet' && known?.selectsRevision === true;
       if (!index.put(selects ? { ...record, selectsRevision: true } : record)) return;
       standalone.remove(record.uid);

@@ -1,6 +1,6 @@
 // Lists objects of one namespace, and keeps a small part of each. If that is too large, only the moves of that namespace fail.
 import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
-import { TransientError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt } from '../../core/std/json.ts';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
@@ -40,6 +40,16 @@ export async function listAt<T>(cluster: Cluster, path: string, keep: Keep<T>): 
   };
   await readPages(cluster, request, take);
   return objects;
+}
+
+/** As `listAt`, but empty if the API server refuses the request. */
+export async function listIfAllowed<T>(cluster: Cluster, path: string, keep: Keep<T>): Promise<readonly T[]> {
+  try {
+    return await listAt(cluster, path, keep);
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
 }
 
 function checkedBytes(kept: unknown, title: string): number {

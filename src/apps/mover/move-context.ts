@@ -34,7 +34,7 @@ export type Outcome =
   /** A later call moves the pod. */
   | { readonly kind: 'taken-over' };
 
-/** For a pod that is gone or over. The new proxy can be the reason for a failure, so other pods must not follow. */
+/** For a pod that has ended or was deleted. If it has failed, the new proxy may be the reason, so other pods must not follow. */
 export function outcomeOfEnd(pod: Pod | undefined): Outcome {
   const hasFailed = pod?.status?.phase === 'Failed' && pod.metadata.deletionTimestamp === undefined;
   return hasFailed

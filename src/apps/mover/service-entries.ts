@@ -1,18 +1,16 @@
 // Reads the ServiceEntries of a namespace, which can select pods as Services do.
 import { entriesOf, type Pod, restartPermission, type ServiceEntry } from '../../core/sidecar/handover/index.ts';
-import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanEntry, leanPod } from './lean-objects.ts';
-import { listAt } from './list-at.ts';
+import { listAt, listIfAllowed } from './list-at.ts';
 
 export async function readEntries(cluster: Cluster, namespace: string): Promise<readonly ServiceEntry[]> {
-  try {
-    return await listAt(cluster, `/apis/networking.istio.io/v1beta1/namespaces/${namespace}/serviceentries`, leanEntry);
-  } catch (error) {
-    // RBAC also forbids a type that the cluster does not serve. If it is served, no move begins without this right.
-    if (error instanceof UsageError) return [];
-    throw error;
-  }
+  // RBAC also forbids a type that the cluster does not serve. If it is served, no move begins without this right.
+  return await listIfAllowed(
+    cluster,
+    `/apis/networking.istio.io/v1beta1/namespaces/${namespace}/serviceentries`,
+    leanEntry,
+  );
 }
 
 /** Why a ServiceEntry will prevent the restart of the pod's own proxy; undefined if none will. */

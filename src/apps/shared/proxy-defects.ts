@@ -124,7 +124,7 @@ async function findClosedPort({ old, fresh }: Proxies): Promise<string | undefin
   const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
   return (
     port &&
-    `the new gateway does not listen on the port ${port}, as the old one does; check that its istiod sees the Gateway`
+    `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`
   );
 }
 

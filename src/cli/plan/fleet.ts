@@ -26,7 +26,7 @@ export function isOwnFile({ fleet, paths }: Sides['to'], cluster: string): boole
 /** Those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */
 function allClusters({ from, to: { fleet } }: Sides, { clusters }: ReadInventory): readonly string[] {
   const listed = [...((fleet.clusters ?? from?.fleet.clusters)?.keys() ?? [])];
-  // A name that fairway.yml lacks is then an error. With the shared rules, its plan would miss the edits of the others.
+  // If clusters differ, a name that fairway.yml lacks must be an error. A plan with the shared rules would miss edits of a cluster's own file.
   const needsNames = clusters.size > 0 && clustersDiffer(fleet);
   if (needsNames || listed.some((name) => clusters.has(name))) return [...new Set([...clusters.keys(), ...listed])];
   if (clusters.size > 0) return [...clusters.keys()];

@@ -90,15 +90,14 @@ function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision
 export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
-    const deployedRevisions = await readDeployedRevisions(cluster);
-    return { ...(await readWebhooks(cluster)), deployedRevisions, releaseTags: await readReleaseTags(cluster) };
+    return { ...(await readWebhooks(cluster)), releaseTags: await readReleaseTags(cluster) };
   };
   return await readClusterStates(flags, io, { readMore });
 }
 
 async function readWebhooks(
   cluster: ApiServer,
-): Promise<Pick<ClusterState, 'webhooks' | 'configurations' | 'ownDefault'>> {
+): Promise<Pick<ClusterState, 'webhooks' | 'configurations' | 'ownDefault' | 'deployedRevisions'>> {
   const [mutating, validating] = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
   const calls = [...mutating, ...validating].flatMap(({ metadata, webhooks = [] }) =>
     webhooks.flatMap(({ clientConfig }) => {
@@ -110,6 +109,7 @@ async function readWebhooks(
     webhooks: calls,
     configurations: mutating.map(({ metadata }) => metadata),
     ownDefault: ownDefaultRevision(mutating),
+    deployedRevisions: await readDeployedRevisions(cluster, mutating),
   };
 }
 

@@ -30,7 +30,7 @@ export interface PassContext extends Sources {
   readonly log: Log;
 }
 
-/** After a rejection, another machine goes first. After a time-out that would exceed `maxUnavailable`. */
+/** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
 const hints = {
   rejected: 'the next pass tries again',
   unconfirmed: 'the cloud may still set them, so the next pass tries the same machine',

@@ -104,9 +104,10 @@ async function filesOf(flags: ServeFlags, { connection, io, log }: Connected): P
       isRequired: flags.inject.length === 0,
     });
   const name = cluster === false ? undefined : cluster;
-  // A server that injects must also start while the place is down.
-  const [atStart, later] = [[io], { ...io, needsCurrentConfig: true } as const];
-  return { ruleFiles: () => requireRuleFiles(config, name, atStart.pop() ?? later), stop: () => {} };
+  // Only the first read may use a copy, because a server that injects must also start while `--config` is down.
+  const later: Io = { ...io, needsCurrentConfig: true };
+  let reads = 0;
+  return { ruleFiles: () => requireRuleFiles(config, name, reads++ === 0 ? io : later), stop: () => {} };
 }
 
 interface Wiring<T extends Connection | undefined> {

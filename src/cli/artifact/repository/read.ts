@@ -137,7 +137,7 @@ export function isSignedFor(root: Metadata<Root>, metadata: Signed): boolean {
   }
 }
 
-/** A thief of the online key can sign a version that has no successor. After a change of that key, machines accept a small one again. */
+/** Starts from 0 after a huge version, which a thief of the online key can sign: 2 ** 53 + 1 is not a number of JavaScript. Machines accept a small one after `rotate online`. */
 async function newestFrom(store: Store, first: number, role: string): Promise<number> {
   let version = first < 2 ** 40 ? first : 0;
   while ((await readText(store, `${version + 1}.${role}`)) !== undefined) version++;

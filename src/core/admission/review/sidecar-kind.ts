@@ -1,4 +1,4 @@
-// Keeps the kind of sidecar of a pod that cannot start with the other kind. No roll-out protects a workload from a label of Krispr.
+// Keeps the kind of sidecar of a pod that cannot start with the other kind. Otherwise Krispr's label could take its workload to zero pods.
 import { type Subject, setMember, textOf } from '../../rollout/mutate/index.ts';
 import {
   isNativeByDefault,

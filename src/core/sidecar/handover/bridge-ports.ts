@@ -29,7 +29,7 @@ export function newBridgePorts(pod: Pod, name: string): BridgePorts {
   return isTunnelPortFree(pod) ? { ...ports, status: tunnelPort } : ports;
 }
 
-/** A gateway may listen on it, and has no redirection. */
+/** A gateway may listen on that port itself. It needs no protection, because its traffic is not redirected to Envoy. */
 function isTunnelPortFree(pod: Pod): boolean {
   const { args = [], env } = proxyOf(pod) ?? {};
   const settings = JSON.stringify([env, pod.metadata.annotations?.['proxy.istio.io/config']]);

@@ -34,7 +34,7 @@ export function peersOf({ metadata }: Pod, { pods, restarting, nowMs }: PodsStat
   }));
 }
 
-/** Labels that differ between replicas that are interchangeable. Those of a StatefulSet are not: subsets select them by name or index. */
+/** Labels in which interchangeable replicas differ. The name and the index of a StatefulSet's pod are not listed, because subsets select by them. */
 const replicaKeys = [revisionKey, 'topology.kubernetes.io/region', 'topology.kubernetes.io/zone'];
 
 /** A proxy needs less time than this to start. */

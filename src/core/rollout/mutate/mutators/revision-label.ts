@@ -226,7 +226,7 @@ function placeholder(subject: Subject, revision: string): readonly Remark[] {
   ];
 }
 
-/** The other pods that depend on a kind of sidecar are rejected, which stops their roll-out. */
+/** Only this dependence on a kind of sidecar needs a warning. With the others, the API server rejects the pods, and the roll-out stops. */
 function classicProxy({ at }: Subject, revision: string): readonly Remark[] {
   if (sidecarKindDependence((to) => at('template', to)) !== 'injected' || textOf(at('template', path)) === revision)
     return [];
