@@ -383,8 +383,7 @@ test('plan: one cluster with its own rules', async () => {
   const snapshot = await capture([...args, '--snapshot', 'eu.json'], { cwd });
   assert.match(snapshot.stdout, /shop +- +1-26-0/, snapshot.stderr);
   const listed = await capture([...args, '--namespaces', '-'], { cwd, stdin: 'shop\n' });
-  assert.match(listed.stdout, /shop +- +1-25-2/);
-  assert.match(listed.stderr, /^note: the cluster eu has its own rules: `--cluster eu` plans them$/m);
+  assert.match(listed.stdout, /shop +- +1-26-0/);
 });
 
 const twoClusters = 'clusters: {eu: {}, test: {rollouts: test.yml}}\n';

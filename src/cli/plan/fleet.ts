@@ -18,7 +18,7 @@ export function clustersToPlan(sides: Sides, read: ReadInventory): readonly stri
 }
 
 /** Whether this version is the cluster's own file, and not the shared one. */
-export function isOwnFile({ fleet, paths }: Sides['to'], cluster: string): boolean {
+function isOwnFile({ fleet, paths }: Sides['to'], cluster: string): boolean {
   const isAt = (name: string): boolean => join(dirname(paths.fleet), name) === normalize(paths.rollouts);
   return isAt(fleet.clusters?.get(cluster)?.rollouts ?? 'rollouts.yml') && !isAt('rollouts.yml');
 }

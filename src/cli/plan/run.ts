@@ -2,9 +2,9 @@
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
-import { writeLine, writeProblems } from '../shared/print.ts';
+import { writeProblems } from '../shared/print.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
-import { clustersToPlan, isOwnFile, planClusters, removedClusters } from './fleet.ts';
+import { clustersToPlan, planClusters, removedClusters } from './fleet.ts';
 import { inventoryFor, readInventory } from './inventory.ts';
 import { printPlan } from './print.ts';
 import { printClusters, problemsOf } from './print-clusters.ts';
@@ -23,11 +23,7 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const inventory = inventoryFor(flags.cluster ?? only, read);
   const hasRules =
     only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
-  const usesOwnRules =
-    read.clusters.size > 0 || fleetSides.to.fleet.clusters === undefined || isOwnFile(fleetSides.to, only ?? '');
-  const sides = hasRules && usesOwnRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
-  if (hasRules && !usesOwnRules)
-    writeLine(io.stderr, `note: the cluster ${only} has its own rules: \`--cluster ${only}\` plans them`);
+  const sides = hasRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
   const result = await compare({ ...sides, to, inventory, sources: read.sources }, flags, io);
   await printPlan(result, flags.output, io);
