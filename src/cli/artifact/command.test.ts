@@ -229,6 +229,15 @@ const replays: Readonly<Record<string, readonly [replay: (metadata: string) => v
     (metadata) => cpSync(join(metadata, '2.snapshot.json'), join(metadata, '3.snapshot.json')),
     /3.snapshot.json in .* has the version 2/,
   ],
+  ...Object.fromEntries(
+    ['{', 'null', '{"signed":{}}'].map((text) => [
+      `the timestamp ${text}`,
+      [
+        (metadata) => writeFileSync(join(metadata, 'timestamp.json'), text),
+        /timestamp.json in .* is not valid metadata/,
+      ],
+    ]),
+  ),
   'an old state of the whole store': [
     (metadata) => {
       rmSync(metadata, { recursive: true });

@@ -42,11 +42,13 @@ export async function readRepository(flags: StoreFlags, io: Io): Promise<Reposit
   const trusted = await readTrustedRoot(folder);
   const root = await readNewestRoot(store, trusted);
   if (root !== trusted) trustRoot(root, flags, io);
-  const timestamp = Metadata.fromJSON(MetadataKind.Timestamp, await readJson(store, 'timestamp'));
+  const timestamp = await readMetadata(store, 'timestamp', (json) => Metadata.fromJSON(MetadataKind.Timestamp, json));
   requireSignature(store, root, timestamp);
   await requireRoot(store, trusted);
   const { version } = timestamp.signed.snapshotMeta;
-  const snapshot = Metadata.fromJSON(MetadataKind.Snapshot, await readJson(store, `${version}.snapshot`));
+  const snapshot = await readMetadata(store, `${version}.snapshot`, (json) =>
+    Metadata.fromJSON(MetadataKind.Snapshot, json),
+  );
   requireSignature(store, root, snapshot);
   requireVersion(store, snapshot, version);
   const targets = await readNewestList(store, root, snapshot.signed.meta['targets.json']?.version ?? 1);
@@ -87,9 +89,9 @@ const restoreHint =
 
 /** Each root is signed by the keys of the one before it. */
 async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Metadata<Root>> {
-  const text = await readText(store, `${trusted.signed.version + 1}.root`);
-  if (text === undefined) return trusted;
-  const next = Metadata.fromJSON(MetadataKind.Root, JSON.parse(text));
+  const name = `${trusted.signed.version + 1}.root`;
+  if ((await readText(store, name)) === undefined) return trusted;
+  const next = await readMetadata(store, name, (json) => Metadata.fromJSON(MetadataKind.Root, json));
   requireSignature(store, trusted, next);
   requireVersion(store, next, trusted.signed.version + 1);
   return await readNewestRoot(store, next);
@@ -97,7 +99,9 @@ async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Me
 
 async function readNewestList(store: Store, root: Metadata<Root>, listed: number): Promise<Metadata<Targets>> {
   const version = await newestFrom(store, listed, 'targets');
-  const targets = Metadata.fromJSON(MetadataKind.Targets, await readJson(store, `${version}.targets`));
+  const targets = await readMetadata(store, `${version}.targets`, (json) =>
+    Metadata.fromJSON(MetadataKind.Targets, json),
+  );
   requireSignature(store, root, targets);
   requireVersion(store, targets, version);
   return targets;
@@ -144,12 +148,19 @@ async function newestFrom(store: Store, first: number, role: string): Promise<nu
   return version;
 }
 
-async function readJson(store: Store, name: string): Promise<ReturnType<Signed['toJSON']>> {
-  const text = await readText(store, name);
-  if (text !== undefined) return JSON.parse(text);
-  throw new UsageError(`${store.name} has no ${metadataFolder}/${name}.json`, {
-    hint: '`fairway artifact init` creates a store',
-  });
+async function readMetadata<T>(
+  store: Store,
+  name: string,
+  parse: (json: ReturnType<Signed['toJSON']>) => T,
+): Promise<T> {
+  const [text, path] = [await readText(store, name), `${metadataFolder}/${name}.json`];
+  if (text === undefined)
+    throw new UsageError(`${store.name} has no ${path}`, { hint: '`fairway artifact init` creates a store' });
+  try {
+    return parse(JSON.parse(text));
+  } catch (cause) {
+    throw new UsageError(`${path} in ${store.name} is not valid metadata`, { hint: restoreHint, cause });
+  }
 }
 
 async function readText(store: Store, name: string): Promise<string | undefined> {
