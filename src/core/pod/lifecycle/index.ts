@@ -75,6 +75,7 @@ export { endPodInput, type TerminationCause } from './termination/termination-ca
 export { type ApiServer, dropGatedFields } from './validate/gated-fields.ts';
 export { specProblems } from './validate/pod.ts';
 export { containerTotals, type PodResource, remainingResources } from './validate/pod-resources.ts';
+export { qosOf } from './validate/qos.ts';
 export { resizeProblems } from './validate/resize.ts';
 export { templatePolicyProblems } from './validate/template.ts';
 export { ephemeralUpdateProblems, updateProblems } from './validate/update.ts';

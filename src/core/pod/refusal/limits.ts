@@ -3,10 +3,21 @@
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { containerTotals } from '../lifecycle/index.ts';
-import type { Injection, NamespaceRules } from './rules.ts';
+import { isInScope } from './quota-scopes.ts';
+import { addedContainers, type Injection, type NamespaceRules } from './rules.ts';
 
 type Kind = 'requests' | 'limits';
 type Resources = Readonly<Record<Kind, JsonObject>>;
+
+/** The spec with the resources that the API server and the LimitRanges give to containers that lack them. */
+export function withDefaultResources(spec: JsonObject, ranges: readonly JsonObject[]): JsonObject {
+  if (ranges.length === 0) return spec;
+  const lists = ['initContainers', 'containers'].map((list) => [
+    list,
+    objectsAt(spec, list).map((container) => ({ ...container, resources: effective(container, ranges) })),
+  ]);
+  return { ...spec, ...(Object.fromEntries(lists) as JsonObject) };
+}
 
 /** Reasons from LimitRanges. They apply to each container, and to the pod as a whole. */
 export function limitRangeRefusals(
@@ -100,38 +111,33 @@ const tracked: Readonly<Record<string, readonly [Kind, 'cpu' | 'memory']>> = {
   'limits.memory': ['limits', 'memory'],
 };
 
-/** Reasons from ResourceQuotas without scopes. */
-export function quotaRefusals(
-  { quotas, limitRanges }: NamespaceRules,
-  added: readonly JsonObject[],
-  injection: Injection,
-): readonly string[] {
-  const resources = added.map((container) => [nameOf(container), effective(container, limitRanges)] as const);
+/** Reasons from ResourceQuotas. */
+export function quotaRefusals({ quotas }: NamespaceRules, { before, after }: Injection): readonly string[] {
   return quotas.flatMap((quota) => {
     const spec = objectAt(quota, 'spec');
-    if (spec['scopes'] !== undefined || spec['scopeSelector'] !== undefined) return [];
+    if (!isInScope(after, spec)) return [];
+    // The proxy's resources end the class BestEffort, so that a quota can be new for the application too.
+    const counted = { before: isInScope(before, spec) ? before : {}, after };
     return Object.entries(objectAt(spec, 'hard')).flatMap(([key, hard]) => {
-      const problem = quotaProblem(tracked[key], text(hard), { resources, injection });
+      const problem = quotaProblem(tracked[key], text(hard), counted);
       const name = nameOf(objectAt(quota, 'metadata'));
       return problem === undefined ? [] : [`ResourceQuota ${name} rejects the injected pod: ${problem}`];
     });
   });
 }
 
-interface Usage {
-  readonly resources: readonly (readonly [container: string, resources: Resources])[];
-  readonly injection: Injection;
-}
-
 /** Each container needs a value, unless the pod has resources of its own. One pod alone may exceed the quota. */
 function quotaProblem(
   entry: (typeof tracked)[string] | undefined,
   hard: string,
-  { resources, injection: { before, after } }: Usage,
+  injection: Injection,
 ): string | undefined {
   if (entry === undefined) return undefined;
   const [kind, resource] = entry;
-  const missing = resources.filter(([, own]) => own[kind][resource] === undefined).map(([name]) => name);
+  const { before, after } = injection;
+  const missing = addedContainers(injection)
+    .filter((container) => effective(container, [])[kind][resource] === undefined)
+    .map(nameOf);
   if (missing.length > 0 && Object.keys(objectAt(after, 'resources')).length === 0)
     return `${missing.join(', ')} must specify ${kind}.${resource}`;
   const used = containerTotals(after)[kind][resource];

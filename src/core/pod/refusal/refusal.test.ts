@@ -30,6 +30,9 @@ const init: JsonObject = {
 const rule = (kind: string, spec: JsonObject): JsonObject => ({ kind, metadata: { name: 'r', namespace: 'a' }, spec });
 const range = (item: JsonObject, type = 'Container'): JsonObject => rule('LimitRange', { limits: [{ type, ...item }] });
 const quota = (hard: JsonObject, more: JsonObject = {}): JsonObject => rule('ResourceQuota', { hard, ...more });
+const priority = (operator: string): JsonObject => ({
+  scopeSelector: { matchExpressions: [{ scopeName: 'PriorityClass', operator, values: ['high'] }] },
+});
 const level = (name: string): JsonObject => ({
   kind: 'Namespace',
   metadata: { name: 'a', labels: { 'pod-security.kubernetes.io/enforce': name } },
@@ -102,7 +105,43 @@ const rows: readonly Row[] = [
     { containers: [app, proxy(resources('100m'))] },
     [/one pod has requests.cpu 100m, the quota is 50m/],
   ],
-  ['a quota with a scope', [quota({ cpu: 0 }, { scopes: ['BestEffort'] })], { containers: [app, proxy()] }, []],
+  [
+    'a default limit below the request of the proxy',
+    [range({ default: { cpu: '200m' } })],
+    { containers: [app, proxy(resources('500m'))] },
+    [/istio-proxy requests 500m of cpu, but its limit is 200m/],
+  ],
+  [
+    'defaults of the application count for the pod and for a quota',
+    [range({ default: { cpu: '1' } }), range({ max: { cpu: '2' } }, 'Pod'), quota({ 'limits.cpu': '2' })],
+    { containers: [app, proxy(resources('100m', '2'))] },
+    [/its limit of cpu is 3, the maximum is 2/, /one pod has limits.cpu 3, the quota is 2/],
+  ],
+  ...(
+    [
+      [{ scopes: ['NotTerminating'] }, {}, true],
+      [{ scopes: ['NotTerminating'] }, { activeDeadlineSeconds: 5 }, false],
+      [{ scopes: ['BestEffort'] }, {}, false],
+      [{ scopes: ['NotTerminating', 'CrossNamespacePodAffinity'] }, {}, false],
+      [priority('In'), { priorityClassName: 'high' }, true],
+      [priority('In'), {}, false],
+      [priority('NotIn'), {}, true],
+      [priority('Exists'), {}, false],
+    ] satisfies [JsonObject, JsonObject, boolean][]
+  ).map(
+    ([scopes, fields, applies]): Row => [
+      `a quota with ${JSON.stringify(scopes)} and a pod with ${JSON.stringify(fields)}`,
+      [quota({ cpu: '150m' }, scopes)],
+      { ...fields, containers: [{ ...app, ...resources('100m') }, proxy(resources('100m'))] },
+      applies ? [/one pod has requests.cpu 200m/] : [],
+    ],
+  ),
+  [
+    'a quota that applies only because the proxy has resources',
+    [quota({ cpu: '10' }, { scopes: ['NotBestEffort'] })],
+    { containers: [app, proxy(resources('100m'))] },
+    [/: app must specify requests.cpu/],
+  ],
   [
     'baseline',
     [level('baseline')],

@@ -9,33 +9,30 @@ import {
   remainingResources,
   specProblems,
 } from '../lifecycle/index.ts';
-import { limitRangeRefusals, quotaRefusals } from './limits.ts';
+import { limitRangeRefusals, quotaRefusals, withDefaultResources } from './limits.ts';
 import { missingVolumes, mountRefusals } from './mounts.ts';
-import type { Injection, NamespaceRules } from './rules.ts';
+import { addedContainers, containersOf, type Injection, type NamespaceRules } from './rules.ts';
 import { securityRefusals } from './security.ts';
 
 /** One sentence for each reason. */
 export function refusals(
-  injection: Injection,
+  written: Injection,
   rules: NamespaceRules,
   version?: PolicyOptions['version'],
 ): readonly string[] {
-  const { before, after } = injection;
-  const known = new Set(containersOf(before).map(nameOf));
-  const added = containersOf(after).filter((container) => !known.has(nameOf(container)));
+  const before = withDefaultResources(written.before, rules.limitRanges);
+  const after = withDefaultResources(written.after, rules.limitRanges);
+  const injection = { before, after };
+  const added = addedContainers(injection);
   return [
     ...invalidFields(injection, version),
     ...containersOf(after).flatMap(requestRefusals),
     ...new Set(containerRefusals(after)).difference(new Set(containerRefusals(before))),
     ...mountRefusals(after, added),
     ...limitRangeRefusals(rules.limitRanges, added, injection),
-    ...quotaRefusals(rules, added, injection),
+    ...quotaRefusals(rules, injection),
     ...securityRefusals(rules.securityLevel, added, after),
   ];
-}
-
-function containersOf(spec: JsonObject): readonly JsonObject[] {
-  return [...objectsAt(spec, 'initContainers'), ...objectsAt(spec, 'containers')];
 }
 
 /** They also concern a proxy that the pod had before, because the injector merges it with the template. */

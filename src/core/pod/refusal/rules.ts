@@ -1,6 +1,6 @@
 // The input of the checks: the pod before and after its injection, and the rules of its namespace.
 
-import { type JsonObject, nameOf, objectAt, textAt } from '../../std/json.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 
 /** What restricts the pods of one namespace. */
 export interface NamespaceRules {
@@ -29,4 +29,13 @@ export interface Injection {
   /** The specs of the original pod and of the injected one. */
   readonly before: JsonObject;
   readonly after: JsonObject;
+}
+
+export function addedContainers({ before, after }: Injection): readonly JsonObject[] {
+  const known = new Set(containersOf(before).map(nameOf));
+  return containersOf(after).filter((container) => !known.has(nameOf(container)));
+}
+
+export function containersOf(spec: JsonObject): readonly JsonObject[] {
+  return [...objectsAt(spec, 'initContainers'), ...objectsAt(spec, 'containers')];
 }
