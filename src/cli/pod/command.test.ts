@@ -157,6 +157,13 @@ for (const [what, volume, containers, expected] of [
     assert.match(stdout.split('Findings\n')[1] ?? '', expected);
   });
 
+test('pod explain: a container that was not running at the deletion is a finding', async () => {
+  const gated = { containers: [{ name: 'app', image: 'x' }], schedulingGates: [{ name: 'a' }] };
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec: gated });
+  const { stdout } = await capture(['pod', 'explain', '-'], { cwd, stdin });
+  assert.match(stdout, /Findings\n +warning: the termination of app is not simulated.*\[drain-unknown\]/s);
+});
+
 test('pod explain: a folder is not a manifest', async () => {
   const { code, stderr } = await run('explain', '.');
   assert.deepEqual([code, stderr.includes('EISDIR')], [2, false]);

@@ -43,7 +43,7 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   const termination = budgetOf(manifest.spec, hookTime);
   const simulated = simulateTermination({ manifest, scenario, policy });
   const unknown = unknownFileFindings(manifest, scenario);
-  const findings = [...risksOf(manifest.spec, termination), ...terminationFindings(simulated, termination), ...unknown];
+  const findings = [...risksOf(manifest.spec, termination), ...unknown, ...terminationFindings(simulated, termination)];
   const assumptions = assumptionsOf(manifest, scenario);
   if (findings.some(({ severity }) => severity === 'error')) io.exitCode = 1;
   if (flags.output !== 'text')

@@ -1,6 +1,7 @@
 // Describes a simulated termination: how each container ended, and why containers were killed.
 import type { Budget } from '../../../core/pod/forecast/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
+import { listNames } from '../../../core/std/list-names.ts';
 import type { ContainerTermination, Termination } from '../termination.ts';
 import { hookWords, timeText } from './timeline.ts';
 
@@ -31,12 +32,24 @@ function describeEnd({ hook, signal, killMs, exit }: ContainerTermination): stri
   return parts.filter((part) => part !== undefined).join(', ');
 }
 
-/** One finding for each container that was killed, with the reason. */
+/** One finding for each container that was killed, with the reason, and one for the containers that were not running. */
 export function terminationFindings(termination: Termination, budget: Budget): readonly Problem[] {
   if (termination.kind === 'finished') return [];
-  return termination.ends.flatMap((end) =>
+  const killed = termination.ends.flatMap((end) =>
     end.killMs === undefined || end.exit?.atMs !== end.killMs ? [] : [finding(end, end.killMs, termination, budget)],
   );
+  const stopped = new Set(termination.ends.map(({ container }) => container));
+  const absent = budget.steps.map(({ container }) => container).filter((name) => !stopped.has(name));
+  return absent.length === 0 ? killed : [...killed, unknownDrain(absent)];
+}
+
+function unknownDrain(containers: readonly string[]): Problem {
+  return {
+    code: 'drain-unknown',
+    severity: 'warning',
+    message: `the termination of ${listNames(containers)} is not simulated, because ${containers.length === 1 ? 'it was' : 'they were'} not running at the deletion`,
+    hint: '`fairway pod simulate` shows why. Describe probes and init containers in a scenario, for example `containers: { NAME: { probes: { liveness: success } } }`',
+  };
 }
 
 type Drilled = Extract<Termination, { kind: 'drilled' }>;

@@ -32,6 +32,7 @@ const unsupported: readonly (readonly [command: readonly string[], reason: strin
     (list) =>
       [['bash', '-c', `for i in "*" ${list}; do sleep 1; done`], `the number of words in ${list} is unknown`] as const,
   ),
+  [['sh', '-c', 'trap "sleep 60" EXIT'], 'trap for EXIT is not supported'],
   [['sleep', '1m30s'], 'sleep does not support "1m30s"'],
 ];
 

@@ -190,6 +190,8 @@ function trap({ args, parseScript }: Call): Statement {
   const text = literal(body);
   const names = signals.map((signal) => signalName(literal(signal)));
   if (names.length === 0) throw new UnsupportedSyntax('trap without a signal');
+  if (names.some((name) => name === 'EXIT' || name === '0'))
+    throw new UnsupportedSyntax('trap for EXIT is not supported');
   if (text === '-') return { kind: 'trap', signals: names, does: 'default' };
   return { kind: 'trap', signals: names, does: text === '' ? 'ignore' : parseScript(text) };
 }
