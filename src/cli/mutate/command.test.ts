@@ -430,6 +430,8 @@ test('--krm: the functionConfig may contain fairway.yml and rollouts.lock, which
   assert.deepEqual(await run({}, { rollouts: { production: { 'd-4': 100 } } }), ['d-4', 'd-4']);
   assert.deepEqual(await run({ ...rollouts, ...fleet, ...lock }), ['', 'b-2']);
   assert.deepEqual(await run({ revision: 'c-3', ...fleet }), ['', 'c-3']);
+  const [unusable = ''] = await run({ ...rollouts, revison: 'c-3' }, { revision: 126 });
+  assert.match(unusable, /unknown or are not texts: spec.revision, data.revison/);
   rmSync(cwd, { recursive: true });
 });
 

@@ -1,6 +1,7 @@
 // `fairway mutate --krm`: a KRM function for kustomize and kpt. The functionConfig contains the revision, or a rollouts.yml and the files beside it. The list is returned with
 // results, also if it cannot be mutated.
 import {
+  type FunctionConfig,
   type FunctionResult,
   type MutateResult,
   mutatedText,
@@ -9,6 +10,7 @@ import {
 } from '../../core/rollout/mutate/index.ts';
 import { formatProblem, ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import { escapeLines } from '../../core/std/escape-controls.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
 import { type MutateFlags, mutateAll } from './all.ts';
 import { loadRevisions } from './revisions.ts';
@@ -22,11 +24,7 @@ export async function runFunction(flags: MutateFlags, io: Io): Promise<void> {
   if (problems.length > 0) throw new ManifestError(problems.map((problem) => ({ ...problem, file: source.name })));
   if (config === undefined) throw new UsageError('standard input is not one ResourceList');
   try {
-    const revisions = await loadRevisions(
-      { ...flags, ...(config.revision === undefined ? {} : { revision: config.revision }) },
-      io,
-      config.files,
-    );
+    const revisions = await loadRevisions({ ...flags, ...flagsOf(config) }, io, config.files);
     const [mutated] = await mutateAll([source], { revisions, flags, io });
     const results = mutated === undefined ? [] : resultsOf(mutated.result);
     const failed =
@@ -40,6 +38,13 @@ export async function runFunction(flags: MutateFlags, io: Io): Promise<void> {
     for (const { message } of failuresOf(error)) io.stderr.write(`${escapeLines(message)}\n`);
     io.exitCode = 2;
   }
+}
+
+function flagsOf({ revision, unusable }: FunctionConfig): Pick<MutateFlags, 'revision'> {
+  if (unusable.length === 0) return revision === undefined ? {} : { revision };
+  throw new UsageError(`the functionConfig has settings that are unknown or are not texts: ${listNames(unusable)}`, {
+    hint: 'it may have `revision` or `rollouts`; quote a revision that is a number',
+  });
 }
 
 function resultsOf({ changed, remarks }: MutateResult): readonly FunctionResult[] {

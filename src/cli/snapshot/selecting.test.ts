@@ -53,6 +53,7 @@ for (const [selector, revision, warns, label = '1-25-2'] of rows)
     assert.equal(snapshot.code, 0, snapshot.stderr);
     await writeFile(join(cwd, 'snapshot.json'), snapshot.stdout);
     const { stdout, stderr } = await capture(['plan', '--from=none', '--snapshot=snapshot.json'], { cwd });
-    const warning = 'shop/Service/front depends on the revision, and will not apply to the pods of shop/Deployment/web';
+    const warning =
+      'shop/Service/front depends on the revision, and will not apply as before to the pods of shop/Deployment/web';
     assert.equal((stdout + stderr).includes(warning), warns, stdout + stderr);
   });

@@ -33,6 +33,8 @@ export interface LostSelection<S extends Selecting, P extends ChangedPods> {
   readonly selecting: S;
   /** The first of the pods that it loses. */
   readonly pods: P;
+  /** The selector excludes the old revision with `NotIn`, so it starts to select the pods. A policy may then cut them off. */
+  readonly isGained: boolean;
 }
 
 /** The selectors that lose pods. An EnvoyFilter is reported once, also if several of its patches lose pods. */
@@ -49,7 +51,7 @@ export function lostSelections<S extends Selecting, P extends ChangedPods>(
     const pods = changed.find((each) => losesPods(selecting, each, others));
     if (pods === undefined) return [];
     if (selecting.versions !== undefined) filters.add(filter);
-    return [{ selecting, pods }];
+    return [{ selecting, pods, isGained: gains(selecting.selector, pods) }];
   });
 }
 
@@ -97,8 +99,9 @@ function stemFinder(all: readonly Selecting[], versions: ProxyVersions): Others[
 
 function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boolean {
   if (selecting.isTooLarge === true) return isNear(selecting, pods.namespace);
-  if (!isNear(selecting, pods.namespace) || !loses(withRevisions(selecting, pods, others.versions), pods)) return false;
-  return !isReplaced(selecting, pods, others);
+  if (!isNear(selecting, pods.namespace)) return false;
+  if (gains(selecting.selector, pods)) return true;
+  return loses(withRevisions(selecting, pods, others.versions), pods) && !isReplaced(selecting, pods, others);
 }
 
 /**
@@ -159,6 +162,15 @@ function isNear(selecting: Selecting, ofPods: string | undefined): boolean {
 function loses(selector: Selector, { before, after }: ChangedPods): boolean {
   const known = before[revisionKey] === undefined ? withoutRevision(selector) : selector;
   return selects(known, before) && !selects(selector, after);
+}
+
+/** A selector that names the new revision is meant for these pods, so only `NotIn` counts. */
+function gains(selector: Selector, { before, after }: ChangedPods): boolean {
+  const excludesOld = selector.matchExpressions?.some(
+    ({ key, operator, values = [] }) =>
+      key === revisionKey && operator === 'NotIn' && values.includes(before[revisionKey] ?? ''),
+  );
+  return excludesOld === true && selects(selector, after);
 }
 
 function withoutRevision({ matchLabels = {}, matchExpressions = [] }: Selector): Selector {

@@ -74,7 +74,7 @@ function* selectorsBelow(value: unknown, path: readonly string[], isCalico: bool
     const inner = value[key];
     const at = [...path, key];
     if (ofPeers.has(key)) yield* peerSelectors(inner, at);
-    else if (isCalico && key === 'selector' && typeof inner === 'string')
+    else if (isCalico && (key === 'selector' || key === 'notSelector') && typeof inner === 'string')
       yield { path: at, selector: calicoSelector(inner), crossesNamespaces };
     else if (!isObject(inner) || !isSelector(at)) yield* selectorsBelow(inner, at, isCalico);
     else yield { path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) };

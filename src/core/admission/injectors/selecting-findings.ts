@@ -72,7 +72,7 @@ export function leanSelectingOf(object: SelectingObject): readonly Selecting[] {
 
 /** `pods` says which pods it loses. */
 export function lostProblem(
-  { selecting, pods: { after } }: LostSelection<Selecting, ChangedPods>,
+  { selecting, pods: { after }, isGained }: LostSelection<Selecting, ChangedPods>,
   versions: ProxyVersions,
   pods: string,
 ): Problem {
@@ -90,7 +90,7 @@ export function lostProblem(
     const message = `its label ${revisionKey} limits it to one revision, so it does not apply to ${pods}`;
     return { ...place, code: 'config-loses-pods', message, hint: `remove ${revisionKey} from its labels` };
   }
-  const message = `its selector contains ${revisionKey} and does not select ${pods}`;
+  const message = `its selector contains ${revisionKey} and ${isGained ? 'starts to' : 'does not'} select ${pods}`;
   return { ...place, code: 'selector-loses-pods', message, hint: `remove ${revisionKey} from the selector` };
 }
 

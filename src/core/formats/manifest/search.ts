@@ -21,11 +21,11 @@ export function newFinder(source: ByteText, text: ByteString): Finder {
 }
 
 /**
- * Searches only for six characters of the text, from its first capital or slash on, and then compares the rest. For so
+ * Searches only for six characters of the text, from its first capital, slash or backslash on, and then compares the rest. For so
  * short a text, engines scan for its first character. That is several times as fast if the character is rare.
  */
 function searchFor({ bytes, indexOf }: ByteText, text: ByteString): (from: number) => number {
-  const rare = text.search(/[A-Z/]/);
+  const rare = text.search(/[A-Z/\\]/);
   if (rare === -1) return (from) => indexOf(text, from);
   const part = text.slice(rare, rare + 6);
   return (from) => {

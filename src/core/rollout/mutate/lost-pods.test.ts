@@ -49,6 +49,19 @@ const losing: readonly (readonly [what: string, text: string, path: string])[] =
     }),
     'spec.selector',
   ],
+  ...['\\/', '\\u002f'].map(
+    (slash) =>
+      [
+        `a slash as ${slash}`,
+        object('v1 Service', `{selector: {"istio.io${slash}rev": 1-25-2}}`),
+        'spec.selector',
+      ] as const,
+  ),
+  [
+    'an exception of Calico',
+    object('projectcalico.org/v3 NetworkPolicy', `{ingress: [{source: {notSelector: 'istio.io/rev == "1-25-2"'}}]}`),
+    'spec.ingress.0.source.notSelector',
+  ],
   ['a budget', object('policy/v1 PodDisruptionBudget', `{selector: ${matching}}`), 'spec.selector'],
   ['a NetworkPolicy', object('networking.k8s.io/v1 NetworkPolicy', `{podSelector: ${matching}}`), 'spec.podSelector'],
   [
@@ -115,6 +128,21 @@ for (const [what, text, path] of losing) {
     assert.match(found?.hint ?? '', /remove istio.io\/rev from this selector/);
   });
 }
+
+for (const [operator, values, expected] of [
+  ['NotIn', '1-25-2', ['will start to select']],
+  ['NotIn', '1-25-2, 1-26-0', []],
+  ['NotIn', '1-24-0', []],
+  ['In', '1-26-0', []],
+] as const)
+  test(`a policy that starts to select the pods is reported only if it excludes the old revision: ${operator} ${values}`, () => {
+    const selector = `{matchExpressions: [{key: istio.io/rev, operator: ${operator}, values: [${values}]}]}`;
+    const found = warnings(object('networking.k8s.io/v1 NetworkPolicy', `{podSelector: ${selector}}`));
+    assert.deepEqual(
+      found.map(({ message }) => /will .* select/.exec(message)?.[0]),
+      expected,
+    );
+  });
 
 const bound = (type: string, { labels = 'istio.io/rev: 1-25-2', namespace = 'shop', spec = '{}' } = {}) =>
   object(type, spec, `${namespace}, labels: {${labels}}`);

@@ -68,14 +68,14 @@ function movedOf(
 type Text = Pick<PlacedRemark, 'code' | 'message' | 'hint'>;
 
 function warningOf(
-  { selecting, pods: { workload, after } }: LostSelection<RevisionSelector, Moved>,
+  { selecting, pods: { workload, after }, isGained }: LostSelection<RevisionSelector, Moved>,
   versions: ProxyVersions,
 ): PlacedRemark {
   const { path, versions: wanted, namespace, apiVersion, kind, name, document, offset } = selecting;
   const [revision, pods] = [after[revisionKey] ?? '', `the pods of ${nameOf(workload)}`];
   const text =
     wanted === undefined
-      ? selectorText(path, `${pods}, which get ${revision}`)
+      ? selectorText(path, `${pods}, which get ${revision}`, isGained)
       : patchText(`${path.slice(1, 3).join('.')} applies only to proxies whose version matches ${wanted.pattern}`, {
           pods,
           revision,
@@ -84,13 +84,13 @@ function warningOf(
   return { severity: 'warning', ...text, namespace, apiVersion, kind, name, document, offset };
 }
 
-function selectorText(path: readonly string[], pods: string): Text {
+function selectorText(path: readonly string[], pods: string, isGained: boolean): Text {
   const isBound = path === boundPath;
   return {
     code: isBound ? 'config-loses-pods' : 'selector-loses-pods',
     message: isBound
       ? `its label ${revisionKey} limits it to one revision, so it will not apply to ${pods}`
-      : `${path.join('.')} contains ${revisionKey} and will not select ${pods}`,
+      : `${path.join('.')} contains ${revisionKey} and will ${isGained ? 'start to' : 'not'} select ${pods}`,
     hint: `remove ${revisionKey} from ${isBound ? 'its labels' : 'this selector'} and apply that first`,
   };
 }

@@ -22,6 +22,8 @@ export interface FunctionConfig {
   readonly revision: string | undefined;
   /** The texts of rollouts.yml and of the files beside it, by name. */
   readonly files: Readonly<Record<string, string>>;
+  /** Settings that are unknown or have a wrong type, such as `spec.revison`. */
+  readonly unusable: readonly string[];
 }
 
 /** One entry of `results`. */
@@ -64,7 +66,19 @@ function readConfig(config: Value | undefined): FunctionConfig {
   return {
     revision: text(['spec', 'revision'], ['data', 'revision']),
     files: { ...Object.fromEntries(files), ...(rollouts === undefined ? {} : { 'rollouts.yml': rollouts }) },
+    unusable: unusableSettings(config),
   };
+}
+
+/** Keys of `data` with a dot are names of files. */
+function unusableSettings(config: Value | undefined): readonly string[] {
+  return ['spec', 'data'].flatMap((part) =>
+    Object.entries(asObject(valueAt(config, [part]))).flatMap(([key, value]) => {
+      const isKnown = key === 'revision' || key === 'rollouts' || (part === 'data' && key.includes('.'));
+      const isMap = part === 'spec' && key === 'rollouts' && isObject(value);
+      return isKnown && (typeof value === 'string' || isMap) ? [] : `${part}.${key}`;
+    }),
+  );
 }
 
 /** The list with these results after its existing ones. */

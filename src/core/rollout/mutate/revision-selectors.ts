@@ -1,17 +1,19 @@
 // Finds the selectors of a stream that name the revision label. Most objects name it only in their labels, so their
 // other values are not read.
 import {
+  type ByteText,
   endOf,
   type Finder,
   locate,
   type ManifestObject,
+  newFinder,
   type ParsedDocument,
   pathAt,
   readValue,
   startOf,
 } from '../../formats/manifest/index.ts';
 import { asObject } from '../../std/json.ts';
-import { isEnvoyFilter, mayBeBound, type PodSelector, selectorsByRevision } from '../../workload/index.ts';
+import { isEnvoyFilter, mayBeBound, type PodSelector, revisionKey, selectorsByRevision } from '../../workload/index.ts';
 import { readIdentity } from '../../workload/manifests/index.ts';
 import type { Named } from './named.ts';
 
@@ -23,6 +25,12 @@ export interface RevisionSelector extends Named, PodSelector {
 }
 
 const none: readonly RevisionSelector[] = [];
+
+/** Finds the revision label, also with an escaped slash, as some writers of JSON have it. The offsets are not sorted. */
+export function revisionFinder(source: ByteText): Finder {
+  const [plain, escaped] = [newFinder(source, revisionKey), newFinder(source, 'istio.io\\')];
+  return (from, to) => [...plain(from, to), ...escaped(from, to)];
+}
 
 /** `find` finds the revision label in the stream. */
 export function revisionSelectors(

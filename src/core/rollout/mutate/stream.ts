@@ -15,7 +15,7 @@ import {
   transformStream,
 } from '../../formats/manifest/index.ts';
 import type { Problem } from '../../std/errors.ts';
-import { type KindRule, type KindTable, kindTable, revisionKey, ruleFor } from '../../workload/index.ts';
+import { type KindRule, type KindTable, kindTable, ruleFor } from '../../workload/index.ts';
 import { documentSubject } from './document-subject.ts';
 import { duplicatesOf } from './duplicates.ts';
 import { leftEncrypted } from './encrypted.ts';
@@ -25,7 +25,7 @@ import type { RevisionOf } from './mutators/revision-label.ts';
 import { type Named, nameOf } from './named.ts';
 import { objectRemark, type PlacedRemark } from './object-remark.ts';
 import { type Failure, runMutators } from './pipeline.ts';
-import { type RevisionSelector, revisionSelectors } from './revision-selectors.ts';
+import { type RevisionSelector, revisionFinder, revisionSelectors } from './revision-selectors.ts';
 import type { Subject } from './subject.ts';
 import { unlistedTemplate } from './unlisted-kind.ts';
 
@@ -105,7 +105,7 @@ function newRun(source: ByteText, options: MutateOptions): Run {
     problems: [],
     counts: { workloads: 0, unknown: 0 },
     unlistedKinds: new Set(),
-    findRevision: newFinder(source, revisionKey),
+    findRevision: revisionFinder(source),
     findContainers: newFinder(source, 'containers'),
   };
 }

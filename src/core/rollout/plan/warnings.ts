@@ -128,7 +128,7 @@ export function lostPodWarnings(
     Map.groupBy(lost, ({ object }) => object),
     ([object, some]) => {
       const names = listNames(some.map(({ workload }) => workloadKey(workload)));
-      const message = `${object} depends on the revision, and will not apply to the pods of ${names} when they move`;
+      const message = `${object} depends on the revision, and will not apply as before to the pods of ${names} when they move`;
       const hint = `first remove ${revisionKey} from its selector and its labels, or add a patch for the new version to an EnvoyFilter`;
       return { code: 'selector-loses-pods', severity: 'warning', message, hint };
     },
