@@ -84,6 +84,18 @@ const rows: readonly (readonly [
   ['injection is off', { 'istio-injection': 'disabled' }, { templates: [labelled] }, undefined],
   ['ambient', ambient, { templates: [labelled] }, undefined],
   ['ambient with sidecars', { ...ambient, ...enabled }, { templates: [labelled] }, 'ambient'],
+  [
+    'ambient with a Gateway that follows its label',
+    { ...ambient, 'istio.io/rev': '1-25-2' },
+    { unlabelledGateways: ['shop/Gateway/edge'] },
+    'gateway',
+  ],
+  [
+    'ambient with a selector of its label',
+    { ...ambient, ...enabled },
+    { selections: [{ by: 'edge/Gateway/edge', selectors: [{ matchLabels: enabled }] }] },
+    'select',
+  ],
   ['ambient with injection off', { ...ambient, 'istio-injection': 'disabled' }, {}, undefined],
   ['ambient pods that would lose their sidecar', enabled, ambientPods(), 'ambient'],
   ['ambient pods that keep it by their own label', enabled, ambientPods('1-26-0'), 'remove'],

@@ -61,7 +61,7 @@ function adoptionOf(
     { name, labels, revisionsNow, revisionsThen },
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
-  const step = ambientStep(change, facts) ?? withConfiguration(nextStep(progress), templates, change, facts);
+  const step = ambientStep(change, progress, facts) ?? withConfiguration(nextStep(progress), templates, change, facts);
   const revisions = { now: unique(templates.flatMap(revisionsNow)), after: unique(templates.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;
   return { namespace: name, namespaceLabels, workloads: templates.length, labelled, ...step, coverage, ...revisions };

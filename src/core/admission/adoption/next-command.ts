@@ -1,7 +1,13 @@
 // The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
 import { listNames } from '../../std/list-names.ts';
 import { shellWord } from '../../std/shell-flag.ts';
-import { dataplaneModeKey, labelGatewaysArguments, reselectHint, revisionKey } from '../../workload/index.ts';
+import {
+  dataplaneModeKey,
+  injectKey,
+  labelGatewaysArguments,
+  reselectHint,
+  revisionKey,
+} from '../../workload/index.ts';
 import type { Adoption, Step } from './adoption.ts';
 
 /** The next step as a command, or as a sentence if there is no command for it. */
@@ -10,8 +16,12 @@ export function nextCommand(adoption: Adoption): string {
   const names = adoption.affected.map((key) => key.slice(namespace.length + 1));
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
+  const ambientChoice =
+    names.length === 0
+      ? `, or ${namespaceLabels.join(' and ')}`
+      : ` of ${listNames(names)}, or label their pods ${injectKey}=false`;
   const texts: Readonly<Record<Step, string>> = {
-    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}${names.length === 0 ? '' : ` of ${listNames(names)}`}, or ${namespaceLabels.join(' and ')}`,
+    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}${ambientChoice}`,
     label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
     gateway: `kubectl ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,

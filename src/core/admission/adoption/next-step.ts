@@ -15,9 +15,15 @@ interface Change {
   readonly revisionsThen: (template: PodTemplate) => readonly string[];
 }
 
-export function ambientStep(change: Change, { ambientTemplates = [] }: AdoptionFacts): NextStep | undefined {
+/** An ambient namespace may lose its labels with this step, so nothing may depend on them. */
+export function ambientStep(
+  change: Change,
+  progress: Progress,
+  { ambientTemplates = [] }: AdoptionFacts,
+): NextStep | undefined {
   const { name, labels, revisionsNow, revisionsThen } = change;
-  if (membershipOf({ namespace: { name, labels } }).because === 'ambient') return { step: 'ambient', affected: [] };
+  if (membershipOf({ namespace: { name, labels } }).because === 'ambient')
+    return dependentStep(progress) ?? { step: 'ambient', affected: [] };
   const losing = ambientTemplates.filter(
     (each) => each.namespace === name && revisionsNow(each).length > revisionsThen(each).length,
   );
@@ -62,14 +68,20 @@ interface Progress {
 }
 
 export function nextStep(progress: Progress): NextStep {
-  const { templates, unserved, gateways, selecting, isLabelled, coverage } = progress;
+  const { templates, unserved, isLabelled, coverage } = progress;
   const unlabelled = templates.filter((each) => !hasRevision(each));
   if (unlabelled.length > 0) return { step: 'label', affected: workloadsOf(unlabelled) };
   if (unserved.length > 0) return { step: 'serve', affected: workloadsOf(unserved) };
-  if (gateways.length > 0) return { step: 'gateway', affected: gateways };
-  if (selecting.length > 0) return { step: 'select', affected: selecting };
+  const dependent = dependentStep(progress);
+  if (dependent !== undefined) return dependent;
   if (!isLabelled) return { step: coverage.kind === 'failing' ? 'cover' : 'done', affected: [] };
   return { step: coverage.kind === 'covered' ? 'remove' : 'cover', affected: [] };
+}
+
+/** The step for objects that depend on the labels of the namespace. */
+function dependentStep({ gateways, selecting }: Progress): NextStep | undefined {
+  if (gateways.length > 0) return { step: 'gateway', affected: gateways };
+  return selecting.length > 0 ? { step: 'select', affected: selecting } : undefined;
 }
 
 export function hasRevision({ labels }: PodTemplate): boolean {
