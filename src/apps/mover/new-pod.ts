@@ -4,6 +4,7 @@ import { type Problem, TransientError, UsageError } from '../../core/std/errors.
 import {
   injectedRevision,
   type Labels,
+  overridingLabel,
   relabelHint,
   revisionKey,
   revisionName,
@@ -99,12 +100,9 @@ export async function sourceOf(
 ): Promise<Refusal & { readonly hint: string }> {
   const label = metadata.labels?.[revisionKey];
   if (label !== asked) return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
-  if (label !== undefined && label === injectedRevision(metadata))
-    return {
-      because: `their workload has the label ${revisionKey}=${label}`,
-      hint: 'change it in rollouts.yml or the manifest, and deploy',
-    };
+  if (label !== undefined && label === injectedRevision(metadata)) return workloadSource(label);
   const labels = await readNamespaceLabels(cluster, namespace);
+  if (labels !== undefined && overridingLabel(labels) === undefined) return workloadSource(label);
   return {
     cause: 'namespace-label',
     because: 'the label of the namespace says so',
@@ -112,8 +110,15 @@ export async function sourceOf(
   };
 }
 
+function workloadSource(label: string | undefined): Refusal & { readonly hint: string } {
+  if (label === undefined)
+    return { because: `their workload has no label ${revisionKey}`, hint: 'add it to the manifest, and deploy' };
+  const hint = 'change it in rollouts.yml or the manifest, and deploy';
+  return { because: `their workload has the label ${revisionKey}=${label}`, hint };
+}
+
 /** Undefined if the user may not read the namespace. */
 async function readNamespaceLabels(cluster: Cluster, namespace: string): Promise<Labels | undefined> {
   const { status, body } = await cluster.send({ method: 'GET', path: `/api/v1/namespaces/${namespace}` });
-  return status === 200 ? (body as { readonly metadata?: { readonly labels?: Labels } }).metadata?.labels : undefined;
+  return status === 200 ? ((body as Pick<Pod, 'metadata'>).metadata.labels ?? {}) : undefined;
 }

@@ -83,6 +83,12 @@ test('a pod can go back although new pods get another revision, with a warning',
   );
 });
 
+test('a namespace without a label is not named as the source of a revision', async () => {
+  const prepared = await prepare(moved, 'b-2', { isBack: true, namespaceLabels: {} });
+  assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
+  assert.match(prepared.warnings[0]?.message ?? '', /^new pods get b-2, because their workload has /);
+});
+
 for (const [namespaceLabels, change] of [
   [{ 'istio.io/rev': 'a-1' }, 'istio.io/rev=b-2'],
   [{ 'istio-injection': 'enabled' }, 'istio-injection- istio.io/rev=b-2'],
