@@ -231,7 +231,7 @@ test('a workload is not changed if the stream contains its Namespace object with
     'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop, labels: {istio.io/dataplane-mode: ambient}}\n---\n';
   const { stdout, stderr } = await capture(revision, { stdin: namespace + deployment });
   assert.equal(stdout, namespace + deployment);
-  assert.match(stderr, /namespace shop is ambient/);
+  assert.match(stderr, /its pods or its namespace are ambient/);
 });
 
 test('anchors: an alias is overridden, and a shared map is an error', async () => {

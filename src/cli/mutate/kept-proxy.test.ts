@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { capture } from '../testing/capture.ts';
 
@@ -45,3 +48,13 @@ for (const [what, stdin, code] of cases)
     const { stderr } = await capture(['mutate', '--revision', '1-26-0'], { stdin });
     assert.equal(/warning: .*\[(.*)\]/.exec(stderr)?.[1], code);
   });
+
+test('mutate reports an ambient namespace that fairway.yml does not exclude', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-ambient-'));
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
+  const run = () => capture(['mutate', '--strict'], { cwd, stdin: ambient + pod('') });
+  assert.match((await run()).stderr, /warning: .*namespace shop is ambient, but .*\[ambient-proxy\]/);
+  writeFileSync(join(cwd, 'fairway.yml'), 'exclude: [shop]\n');
+  assert.equal((await run()).code, 0);
+  rmSync(cwd, { recursive: true });
+});

@@ -37,7 +37,7 @@ function outside(because: OutReason, namespace = ''): Verdict {
     case 'injection-off':
       return skips('injection-off', `the label istio-injection of namespace ${namespace} switches injection off`);
     case 'ambient':
-      return skips('ambient', `namespace ${namespace} is ambient`);
+      return skips('ambient', 'its pods or its namespace are ambient');
     case 'windows':
       return skips('windows', 'no proxy runs on Windows');
     default:

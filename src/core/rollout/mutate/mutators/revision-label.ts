@@ -20,6 +20,7 @@ import type { Assignment } from '../../spec/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type Remark, setMember, type Verdict } from '../mutator.ts';
 import { membersOf, type Subject, textOf } from '../subject.ts';
+import { withAmbientWarning } from './ambient.ts';
 
 /** The revision of a workload's namespace, or why it has none. */
 export type NamespaceRevision =
@@ -73,7 +74,7 @@ function verdictOf(subject: Subject, settings: Required<RevisionLabelOptions>): 
   const selector = selectorOf(subject);
   const outside =
     outsideMesh(subject, settings.labelsOf) ?? selectorProblem(selector) ?? defaultedSelector(subject, selector);
-  if (outside !== undefined) return withAmbientProxy(outside, subject, settings.revisionOf);
+  if (outside !== undefined) return withAmbientWarning(outside, subject, settings);
   const assignment = settings.revisionOf(subject.namespace);
   const invalid = hasBuckets(assignment) ? invalidNamespace(subject.namespace) : undefined;
   if (invalid !== undefined) return invalid;
@@ -81,18 +82,6 @@ function verdictOf(subject: Subject, settings: Required<RevisionLabelOptions>): 
   const { revision } = assignment;
   const kept = settings.overwriteJobs ? undefined : keptJob(subject, revision);
   return kept ?? { kind: 'applies', remarks: remarksOf(subject, selector, { ...settings, revision }) };
-}
-
-/** Injectors ignore the ambient mode, so a workload with a revision label has a proxy there too. Gateways are such workloads. */
-function withAmbientProxy(verdict: Verdict, subject: Subject, revisionOf: RevisionOf): Verdict {
-  if (verdict.kind !== 'skips' || verdict.remark.code !== 'ambient') return verdict;
-  const present = textOf(subject.at('template', path)) ?? '';
-  const assignment = revisionOf(subject.namespace);
-  if (present === '' || assignment.kind !== 'assigned' || assignment.revision === present) return verdict;
-  if (textOf(subject.at('template', injectPath)) === 'false') return verdict;
-  const message = `ambient workloads are not changed, but its label ${revisionKey} requests a proxy of ${present}`;
-  const hint = `set the label to ${assignment.revision} yourself, or remove it if the pods need no proxy`;
-  return { kind: 'skips', remark: { ...warning('ambient-proxy', message), hint } };
 }
 
 /** Whether the name of the namespace decides. */
