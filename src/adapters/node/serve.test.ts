@@ -22,17 +22,19 @@ test('idle connections do not block other clients', async () => {
   server.end();
 });
 
-test('a connection closes if a second request arrives before the answer to the first', async () => {
-  let requests = 0;
-  const answer = () => {
-    requests++;
-    return new Promise<never>(() => {});
-  };
-  const server = await serve(0, answer);
-  const socket = connect(server.port, '127.0.0.1').on('error', () => {});
-  await once(socket, 'connect');
-  socket.write('GET / HTTP/1.1\r\nhost: x\r\n\r\n'.repeat(900));
-  await once(socket, 'close');
-  assert.equal(requests, 1);
-  server.end();
-});
+const get = 'GET / HTTP/1.1\r\nhost: x\r\n';
+for (const [what, text, answers] of [
+  ['several requests', `${get}\r\n`.repeat(100), 1],
+  ['a small body', `${get}content-length: 2\r\n\r\n{}`, 1],
+  ['chunks without an end', `${get}transfer-encoding: chunked\r\n\r\n${'1\r\nx\r\n'.repeat(1000)}`, 1],
+  ['many empty lines', '\r\n'.repeat(10_000), 0],
+] as const)
+  test(`a connection with ${what} closes after ${answers} answers`, async () => {
+    const server = await serve(0, () => Promise.resolve({ status: 200, body: 'ready' }));
+    const socket = connect(server.port, '127.0.0.1').on('error', () => {});
+    let received = '';
+    socket.on('data', (piece) => (received += String(piece))).write(text);
+    await new Promise((closed) => socket.on('close', closed));
+    assert.equal(received.split('ready').length - 1, answers);
+    server.end();
+  });

@@ -16,51 +16,58 @@ import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGzip, createZstdCompress } from 'node:zlib';
 import { limitConnections } from '../../core/std/limit-connections.ts';
-import { limitPipelining } from '../../core/std/limit-pipelining.ts';
 import type { RequestHandler, Server, ServerRequest } from '../../ports/host.ts';
 import { delayFloods } from './delay-floods.ts';
+import { firstRequestOf } from './first-request.ts';
 import { processUsage } from './usage.ts';
 
 /** Limits for slow clients, because each connection uses memory of the application's pod. */
-const limits = {
-  headersTimeout: 10_000,
-  requestTimeout: 30_000,
-  keepAliveTimeout: 120_000,
-  connectionsCheckingInterval: 5000,
-};
-/** Then the connection closes, because the client does not read the answer. */
+const longestRequestMs = 10_000;
 const longestAnswerMs = 60_000;
 /** A connection uses up to 8 KB. */
 const maxConnections = 4000;
 
-/** Listens on a port of all addresses; port 0 selects a free one. Rejects if the port is in use. */
+/**
+ * Listens on a port of all addresses; port 0 selects a free one. Each connection gets one answer. Rejects if the port is in use.
+ * @param options.isShared other programs may listen on the port too
+ */
 export async function serve(
   port: number,
   answer: RequestHandler,
   { isShared = false, mostConnections = maxConnections } = {},
 ): Promise<Server> {
-  const server = createServer(limits, limitPipelining(delayFloods(handlerOf(answer, isShared))));
+  const server = createServer(delayFloods(handlerOf(answer)));
   // Leaves half of the file descriptors for the responses.
   limitConnections(server, Math.min(mostConnections, Math.floor(processUsage().maxOpenFiles / 2)));
   server.on('clientError', (_, socket) => rejectMalformed(socket));
-  const listener = isShared ? acceptFor(server) : server;
+  const deadlines = new Map<Duplex, NodeJS.Timeout>();
+  const listener = acceptFor(server, deadlines);
   await listenEverywhere(listener, { port, reusePort: isShared });
   return {
     port: (listener.address() as AddressInfo).port,
     close: () => listener.close(),
     end: () => {
       listener.close();
-      server.closeAllConnections();
+      for (const connection of deadlines.keys()) connection.destroy();
     },
   };
 }
 
-/** Bun's HTTP server ignores `reusePort`. A TCP server also keeps connections whose request has not arrived when it closes. */
-function acceptFor(server: NodeServer): TcpServer {
-  return createTcpServer({ allowHalfOpen: true }, (socket) => {
-    const limit = setTimeout(() => socket.destroy(), longestAnswerMs).unref();
-    socket.once('close', () => clearTimeout(limit));
-    server.emit('connection', socket);
+/** Unlike an HTTP server, a TCP server keeps connections whose request has not arrived when it closes. */
+function acceptFor(server: NodeServer, deadlines: Map<Duplex, NodeJS.Timeout>): TcpServer {
+  const limit = (connection: Duplex, ms: number): void => {
+    clearTimeout(deadlines.get(connection));
+    deadlines.set(connection, setTimeout(() => connection.destroy(), ms).unref());
+  };
+  server.on('request', ({ socket }) => limit(socket, longestAnswerMs));
+  return createTcpServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    const connection = firstRequestOf(socket);
+    limit(connection, longestRequestMs);
+    connection.once('close', () => {
+      clearTimeout(deadlines.get(connection));
+      deadlines.delete(connection);
+    });
+    server.emit('connection', connection);
   });
 }
 
@@ -73,10 +80,9 @@ async function listenEverywhere(server: TcpServer, at: ListenOptions): Promise<v
   server.on('error', () => undefined);
 }
 
-function handlerOf(answer: RequestHandler, isShared: boolean): RequestListener {
+function handlerOf(answer: RequestHandler): RequestListener {
   return (request, response) => {
-    // A kept connection could not move to the other server.
-    if (isShared) response.setHeader('connection', 'close');
+    response.setHeader('connection', 'close');
     reply(answer, request, response).catch(() => response.destroy());
   };
 }
@@ -98,7 +104,6 @@ function listen(server: TcpServer, at: ListenOptions): Promise<void> {
 }
 
 async function reply(answer: RequestHandler, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  request.resume();
   const { status, headers = {}, body, afterwards } = await answer(requestOf(request));
   const isText = typeof body === 'string' || body instanceof Uint8Array;
   if (isText && body.length < smallBytes) {
