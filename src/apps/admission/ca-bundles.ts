@@ -14,6 +14,8 @@ interface Options {
   readonly configurations: readonly string[];
   /** Whether every replica runs with the current settings. */
   readonly isSettled: boolean;
+  /** The configurations that had webhooks at an earlier call, so that all replicas can answer them. Each call adds to it. */
+  readonly active: Set<string>;
   /** Whether this replica can answer the webhooks of a configuration. */
   readonly isServed: (configuration: string) => boolean;
   readonly log: Log;
@@ -43,13 +45,20 @@ async function updateConfiguration(name: string, caBundle: string, options: Opti
   const { status, body } = await cluster.send({ method: 'GET', path });
   if (status === 404) return undefined;
   if (status !== 200) return `${name}: reading it: HTTP ${status}`;
-  const missing = options.isSettled && options.isServed(name) ? missingWebhooks(body, caBundle) : undefined;
+  const missing = mayAddWebhooks(name, body, options) ? missingWebhooks(body, caBundle) : undefined;
   const change = missing === undefined ? newBundles(path, body, caBundle, options) : replacement(path, body, missing);
   if (change === undefined) return undefined;
   const changed = await cluster.send(change);
   if (changed.status >= 300) return `${name}: changing it: HTTP ${changed.status}`;
   log.info({ configuration: name }, missing === undefined ? 'caBundle updated' : 'webhooks added');
   return undefined;
+}
+
+/** `helm upgrade --force` removes all webhooks. They cannot wait for the roll-out, because pods start without a sidecar meanwhile. */
+function mayAddWebhooks(name: string, read: unknown, { isSettled, isServed, active }: Options): boolean {
+  const { webhooks = [] } = read as { webhooks?: readonly Webhook[] };
+  if (webhooks.length > 0) active.add(name);
+  return isServed(name) && (isSettled || (webhooks.length === 0 && active.has(name)));
 }
 
 /** Undefined if all webhooks of the service have the caBundle. */

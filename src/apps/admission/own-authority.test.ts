@@ -207,6 +207,9 @@ describe('the authority', () => {
     unserved.clear();
     await until(() => webhooks().length === 1);
     assert.equal(webhooks()[0]?.clientConfig.caBundle, webhooksOf(kept)[0]?.clientConfig.caBundle);
+    // As `helm upgrade --force` does.
+    setStatus({ ...counts, updatedReplicas: 1 });
+    await runs(3);
     kept.put(path, { ...kept.get(path), webhooks: [] });
     await until(() => webhooks().length === 1);
   });

@@ -49,7 +49,7 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
   const secret = { namespace: options.namespace, name: options.secret };
   const first = Promise.withResolvers<void>();
   let leaf: Certificate | undefined;
-  const isSettled = followRollout(options);
+  const [isSettled, active] = [followRollout(options), new Set<string>()];
   /** Undefined before the first check. */
   let problems: readonly string[] | undefined;
   const run = async (): Promise<void> => {
@@ -59,7 +59,7 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
       const isNextTrusted = problems?.length === 0;
       certificates = await performSteps(stored, isNextTrusted, options);
       if (certificates !== stored) await writeSecret(cluster, secret, { certificates, version });
-      problems = await writeRoots(certificates, problems, { ...options, isSettled: await isSettled() });
+      problems = await writeRoots(certificates, problems, { ...options, active, isSettled: await isSettled() });
     } else problems = undefined;
     leaf = certificates.leaf ?? leaf;
     if (leaf !== undefined) first.resolve();
