@@ -17,7 +17,7 @@ interface Server {
   readonly open: (options?: ConnectionOptions) => Promise<TLSSocket>;
 }
 
-type Options = Pick<ListenOptions, 'timeLimits'> & Pick<Certificate, 'clientCa'>;
+type Options = Pick<ListenOptions, 'timeLimits' | 'onCut'> & Pick<Certificate, 'clientCa'>;
 
 /** Listens until `use` has ended; reads requests, but does not answer them. */
 async function whileListening(use: (server: Server) => Promise<void>, options: Options = {}): Promise<void> {
@@ -76,6 +76,22 @@ test('a body that does not end in time gets 408', () =>
     },
     { timeLimits: { headersTimeout: 20, requestTimeout: 20, connectionsCheckingInterval: 10 } },
   ));
+
+for (const [what, text] of [
+  ['a body of tiny chunks', `${post}transfer-encoding: chunked\r\n\r\n${'1\r\nx\r\n'.repeat(100)}`],
+  ['empty lines', '\r\n'.repeat(50_000)],
+  ['empty lines after a request', `${post}content-length: 2\r\n\r\n{}${'\r\n'.repeat(100_000)}`],
+] as const)
+  test(`a connection is closed after ${what}`, () => {
+    const causes: string[] = [];
+    const use = async ({ open }: Server): Promise<void> => {
+      const client = (await open()).on('error', () => {}).resume();
+      client.write(text);
+      await new Promise((closed) => client.on('close', closed));
+      assert.deepEqual(causes, ['input']);
+    };
+    return whileListening(use, { onCut: (because) => causes.push(because) });
+  });
 
 test('with client roots, only clients with a certificate from them are accepted', async () => {
   const [clients, others] = [await clientAuthority(), await clientAuthority()];

@@ -10,6 +10,7 @@ import { UsageError } from '../../core/std/errors.ts';
 import { limitConnections } from '../../core/std/limit-connections.ts';
 import { limitPipelining } from '../../core/std/limit-pipelining.ts';
 import type { Address } from '../shared/health.ts';
+import { limitInput } from './limit-input.ts';
 
 export interface Certificate {
   /** PEM, the leaf first. */
@@ -32,7 +33,7 @@ export interface ListenOptions {
   readonly certificate: Certificate;
   readonly onRequest: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** Called when a connection closes because of a limit. */
-  readonly onCut?: (because: 'connections' | 'pipelining') => void;
+  readonly onCut?: (because: 'connections' | 'pipelining' | 'input') => void;
   readonly timeLimits?: Partial<typeof defaultTimeLimits>;
 }
 
@@ -63,6 +64,7 @@ export async function listen(options: ListenOptions): Promise<Listener> {
   // An answer could otherwise wait up to 40 ms for an acknowledgement of the handshake.
   server.on('connection', (socket: Socket) => void socket.setNoDelay());
   limitConnections(server, maxConnections, () => onCut?.('connections'));
+  limitInput(server, () => onCut?.('input'));
   const unused = trackUnused(server);
   return {
     port: await open(server, address),

@@ -1,8 +1,9 @@
 // The port for Prometheus and the kubelet: /metrics, /healthz and /readyz.
-import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { once, setMaxListeners } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { limitConnections } from '../../core/std/limit-connections.ts';
-import { limitPipelining } from '../../core/std/limit-pipelining.ts';
+import { type Answer, answerOnce } from './answer-once.ts';
 
 interface Metrics {
   readonly scrape: () => Promise<{ readonly type: string; readonly text: string }>;
@@ -20,29 +21,26 @@ export interface HealthServer {
   readonly stop: () => Promise<void>;
 }
 
-const timeLimits = { headersTimeout: 5000, requestTimeout: 5000, connectionsCheckingInterval: 1000 };
 const maxConnections = 100;
 
 export async function serveHealth(address: Address, metrics: Metrics, isReady: () => boolean): Promise<HealthServer> {
   const scrape = shared(() => metrics.scrape());
-  const answer: RequestListener = (request, response) => {
-    const path = (request.url ?? '').split('?')[0];
-    if (path === '/healthz') return void response.end('ok\n');
-    if (path === '/readyz')
-      return void response.writeHead(isReady() ? 200 : 503).end(isReady() ? 'ok\n' : 'not ready\n');
-    if (path !== '/metrics') return void response.writeHead(404).end();
-    return void scrape().then(({ type, text }) => response.writeHead(200, { 'content-type': type }).end(text));
+  const answer = async (path: string): Promise<Answer> => {
+    if (path === '/healthz') return { status: 200, text: 'ok\n' };
+    if (path === '/readyz') return isReady() ? { status: 200, text: 'ok\n' } : { status: 503, text: 'not ready\n' };
+    return path === '/metrics' ? { status: 200, ...(await scrape()) } : { status: 404, text: '' };
   };
-  const server = createServer(timeLimits, limitPipelining(answer));
+  const stopping = new AbortController();
+  setMaxListeners(0, stopping.signal);
+  const server = createServer({ allowHalfOpen: true }, (socket) =>
+    answerOnce(addAbortSignal(stopping.signal, socket), answer),
+  );
   limitConnections(server, maxConnections);
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
-  server.once('error', reject);
-  server.listen({ ...address }, resolve);
-  await promise;
+  await once(server.listen({ ...address }), 'listening');
   return {
     port: (server.address() as AddressInfo).port,
     stop: async () => {
-      server.closeAllConnections();
+      stopping.abort();
       await new Promise((closed) => server.close(closed));
     },
   };

@@ -75,7 +75,8 @@ export async function succeeds(
   stdin?: string,
 ): Promise<boolean> {
   const { status, stderr } = await host.processes.run(program, args, stdin);
-  if (status !== 0)
-    log('error', 'a command failed', { command: [program, ...args].join(' '), status, problem: stderr.trim() });
+  const command = [program, ...args].join(' ');
+  const hint = status === 127 ? { hint: `this image has no ${program}: use one that is not distroless` } : {};
+  if (status !== 0) log('error', 'a command failed', { command, status, problem: stderr.trim(), ...hint });
   return status === 0;
 }

@@ -32,6 +32,7 @@ import { connectCluster } from '../../shared/connect-cluster.ts';
 import { processElector } from '../../shared/elector.ts';
 import type { Io } from '../../shared/io.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
+import { shortFields } from '../../shared/short-fields.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 import type { Mode } from '../flags.ts';
 
@@ -245,7 +246,7 @@ function authorityOptions(
 }
 
 function logger({ logLevel }: ServeFlags, io: Io): Log {
-  const lines = pino({ level: logLevel, base: null }, io.stderr);
+  const lines = pino({ level: logLevel, base: null, formatters: { log: shortFields } }, io.stderr);
   return {
     debug: (fields, message) => lines.debug(fields, message),
     info: (fields, message) => lines.info(fields, message),
