@@ -389,6 +389,7 @@ test('plan: one cluster with its own rules', async () => {
 const twoClusters = 'clusters: {eu: {}, test: {rollouts: test.yml}}\n';
 for (const [what, old, edited, args, expected] of [
   ['fairway.yml no longer lists clusters', twoClusters, '{}\n', [], /moves? in 1 of 2 clusters/],
+  ['a cluster is added', 'clusters: {eu: {}}\n', twoClusters, [], /note: the cluster test is new in fairway.yml/],
   ['its only cluster is removed', 'clusters: {test: {rollouts: test.yml}}\n', '{}\n', [], /shop +1-26-0 +1-25-2/],
   ['one of its clusters is removed', twoClusters, 'clusters: {eu: {}}\n', [], /no longer lists test/],
   [

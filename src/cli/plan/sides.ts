@@ -2,8 +2,9 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RolloutTexts, rolloutPaths } from '../../core/rollout/index.ts';
-import { formatProblem, SpecError } from '../../core/std/errors.ts';
+import { formatProblem, type Problem, SpecError } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
+import { writeLine } from '../shared/print.ts';
 import type { ReadFile } from '../shared/read-rollouts.ts';
 import { readText } from '../shared/read-text.ts';
 import { findRolloutFiles, missingRollouts, type RolloutFiles } from '../shared/rollout-files.ts';
@@ -73,10 +74,19 @@ async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: I
     return await loadSide({ path: place.path, placeOf, hint, tolerated }, companions, io);
   } catch (error) {
     if (!(error instanceof SpecError)) throw error;
-    for (const problem of error.problems) io.stderr.write(`${formatProblem({ ...problem, severity: 'warning' })}\n`);
-    io.stderr.write('note: the old version is invalid, so every namespace is treated as new\n');
+    reportIgnored(error.problems, flags, io);
     return undefined;
   }
+}
+
+function reportIgnored(problems: readonly Problem[], { cluster }: SideFlags, io: Io): void {
+  if (problems.some(({ code }) => code === 'cluster-unknown'))
+    return writeLine(
+      io.stderr,
+      `note: the cluster ${cluster} is new in fairway.yml, so its namespaces are treated as new`,
+    );
+  for (const problem of problems) io.stderr.write(`${formatProblem({ ...problem, severity: 'warning' })}\n`);
+  io.stderr.write('note: the old version is invalid, so every namespace is treated as new\n');
 }
 
 /** If the folder of the old file has no fairway.yml or lock, those of the new file are used. */

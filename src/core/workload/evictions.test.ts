@@ -26,6 +26,12 @@ for (const [spec, replicas, isStuck] of rows)
     assert.equal(unevictable(workloads, [budget]).size, isStuck ? workloads.length : 0);
   });
 
+test('pods with two PodDisruptionBudgets cannot be evicted', () => {
+  const workload = { namespace: 'shop', pod: { labels: { app: 'web' } }, replicas: 3 };
+  const budgets = [selector, {}].map((each) => ({ metadata: {}, spec: { selector: each, maxUnavailable: 1 } }));
+  assert.equal(unevictable([workload], budgets, 'shop').size, 1);
+});
+
 test('a PodDisruptionBudget counts in its namespace only', () => {
   const workload = { namespace: 'shop', pod: undefined, replicas: 1 };
   assert.equal(unevictable([workload], [{ metadata: {}, spec: { selector: {}, maxUnavailable: 0 } }]).size, 0);

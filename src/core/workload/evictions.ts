@@ -19,22 +19,34 @@ export function unevictable<Each extends Evictable>(
   budgets: readonly JsonObject[],
   usual?: string,
 ): ReadonlySet<Each> {
+  const [budgeted, kept] = [new Set<Each>(), new Set<Each>()];
+  for (const { spec, covered } of coverage(workloads, budgets, usual)) {
+    const keepsAll = allowsNone(spec, podsOf(covered));
+    // The API server does not evict a pod that has two budgets.
+    for (const each of covered) (keepsAll || budgeted.has(each) ? kept : budgeted).add(each);
+  }
+  return kept;
+}
+
+/** The workloads that each budget selects. */
+function coverage<Each extends Evictable>(
+  workloads: readonly Each[],
+  budgets: readonly JsonObject[],
+  usual: string | undefined,
+) {
   const neighbours = Map.groupBy(workloads, ({ namespace }) => namespace);
   const comparisons = new Map<string | undefined, number>();
-  return new Set(
-    budgets.flatMap((budget) => {
-      const spec = asObject(budget['spec']);
-      if (!isObject(spec['selector'])) return [];
-      const selector = workloadSelector(spec['selector']);
-      const namespace = textAt(asObject(budget['metadata']), 'namespace') ?? usual;
-      const candidates = neighbours.get(namespace) ?? [];
-      const count = (comparisons.get(namespace) ?? 0) + sizeOf(selector) * candidates.length;
-      comparisons.set(namespace, count);
-      if (count > mostComparisons) return [];
-      const covered = candidates.filter(({ pod }) => selects(selector, pod?.labels ?? {}));
-      return allowsNone(spec, podsOf(covered)) ? covered : [];
-    }),
-  );
+  return budgets.flatMap((budget) => {
+    const spec = asObject(budget['spec']);
+    if (!isObject(spec['selector'])) return [];
+    const selector = workloadSelector(spec['selector']);
+    const namespace = textAt(asObject(budget['metadata']), 'namespace') ?? usual;
+    const candidates = neighbours.get(namespace) ?? [];
+    const count = (comparisons.get(namespace) ?? 0) + sizeOf(selector) * candidates.length;
+    comparisons.set(namespace, count);
+    if (count > mostComparisons) return [];
+    return { spec, covered: candidates.filter(({ pod }) => selects(selector, pod?.labels ?? {})) };
+  });
 }
 
 /** An empty selector counts too. */

@@ -26,6 +26,8 @@ const rows: readonly (readonly [name: string, objects: readonly object[], worklo
   ['kubectl get all', [...pods, deployment, ...sets], 'Deployment/web 2'],
   ['Deployments and pods', [...pods, deployment], 'Deployment/web 2'],
   ['only pods', pods, 'Deployment/web 2'],
+  ['pods and ReplicaSets', [...pods, ...sets], 'Deployment/web 2'],
+  ['those of a Rollout', [...pods, object('ReplicaSet', 'web-5d4f', 'Rollout/web', { replicas: 2 })], 'Rollout/web 2'],
   ['only ReplicaSets', sets, 'Deployment/web 2'],
   ['a pod without an owner', [object('Pod', 'probe')], 'Pod/probe 1 bare-pod'],
   ['pods of a custom kind', [object('Pod', 'k-0', 'Set/k'), object('Pod', 'k-1', 'Set/k')], 'Set/k 2'],

@@ -4,7 +4,7 @@ import { type Workload, workloadKey } from '../../workload/manifests/index.ts';
 /** The workloads without those that another one of them controls. If the controller is not among them, its pods stand for it. */
 export function topWorkloads(workloads: readonly Workload[]): readonly Workload[] {
   const listed = new Set(workloads.map(workloadKey));
-  const top = workloads.filter((workload) => !listed.has(workloadKey(controllerOf(workload) ?? nothing)));
+  const top = workloads.filter((workload) => controllersOf(workload).every((each) => !listed.has(workloadKey(each))));
   const groups = Map.groupBy(top, (workload) => workloadKey(controllerOf(workload) ?? workload));
   return [...groups.values()].flatMap((some) => {
     const [first] = some;
@@ -14,8 +14,13 @@ export function topWorkloads(workloads: readonly Workload[]): readonly Workload[
   });
 }
 
-const nothing = { namespace: undefined, kind: '', name: '' };
 const controlledKinds: readonly string[] = ['Pod', 'ReplicaSet', 'Job'];
+
+/** The controller for which a workload stands, and the one that it names. */
+function controllersOf(workload: Workload): readonly Pick<Workload, 'namespace' | 'kind' | 'name'>[] {
+  const top = controllerOf(workload);
+  return top === undefined ? [] : [top, { ...top, ...workload.controller }];
+}
 
 /** For a pod of a Deployment that is the Deployment, because the ReplicaSet between them is often not listed. */
 function controllerOf({

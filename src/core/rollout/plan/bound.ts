@@ -33,7 +33,9 @@ export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets,
   const groups = machineGroups(inventory.machines?.filter(({ namespace }) => names.has(namespace)));
   const hasPods = groups.length === 0 || workloads.length > 0 || arriving.some((move) => move.machines === undefined);
   const upgrade = {
-    unaided: hasPods ? completionBound(fleet, leaving, longestDrainMs(inventory, names)) : undefined,
+    unaided: hasPods
+      ? completionBound(fleet, [...leaving, ...labelledPods(arriving, inventory)], longestDrainMs(inventory, names))
+      : undefined,
     pods: sizes && { sizes, isBack },
     machines: { sizes: groups.map(countMachines), isBack },
   };
@@ -44,6 +46,15 @@ type Leaving = MovingPods & { readonly to: string | undefined };
 
 function podsOfMove({ from, to, bucket }: Move): Leaving {
   return { bucket: bucket?.to ?? bucket?.from ?? '', revision: from, to };
+}
+
+/** Workloads that still have the label of an earlier revision. Krispr uses the setting of that one. */
+function labelledPods(arriving: readonly Move[], inventory: Inventory): readonly MovingPods[] {
+  const moves = new Map(arriving.map((move) => [move.namespace, podsOfMove(move)]));
+  return meshedIn(inventory, new Set(moves.keys())).flatMap(({ namespace, revision }) => {
+    const pods = moves.get(namespace);
+    return pods === undefined || revision === undefined || revision === pods.to ? [] : { ...pods, revision };
+  });
 }
 
 function podsOfBucket({ bucket, moved }: BucketChange): readonly Leaving[] {

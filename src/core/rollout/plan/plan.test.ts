@@ -303,6 +303,21 @@ for (const [setting, expected] of dates)
   test(`plan: a rollback takes at most ${expected} days with "${setting}"`, () =>
     assert.equal(days(setting), expected));
 
+test('plan: the setting of the revision in the label of a workload counts', () => {
+  const fleet = 'revisions: {1-24-5: {remutateAfter: 90d}, 1-25-2: {remutateAfter: 0}, 1-26-0: {}}\n';
+  const [from, to] = [side('production: {1-25-2: 100}'), side('production: {1-26-0: 100}', undefined, fleet)];
+  const workload = {
+    namespace: 'shop',
+    kind: 'Deployment',
+    name: 'web',
+    pods: 1,
+    outsideMesh: false,
+    revision: '1-24-5',
+  };
+  const namespaces = [{ name: 'shop', labels: new Map() }];
+  assert.equal(plan({ from, to, inventory: { namespaces, workloads: [workload] }, nowMs: 0 }).bound.ageMs, 90 * dayMs);
+});
+
 test('plan: if the old revisions are unknown, the longest setting counts', () => {
   const to = side('production: {1-24-5: 100}\n', undefined, 'revisions: {1-24-5: {}, 1-25-2: {remutateAfter: 60d}}\n');
   assert.equal(planOf(undefined, to).bound.ageMs, 60 * dayMs);
