@@ -143,9 +143,22 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
   assert.equal(injectors(), `${name}:a.b.c`);
   await runHelm('Helm 3', 'helm rollback fairway 1 --namespace fairway-system');
   assert.equal(injectors(), `${name}:a.b.c`);
+  await rejectsMissingDefault(name);
   await uninstall('Helm 3', 'helm uninstall fairway --namespace fairway-system');
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
+
+/** Makes the injector look like the default one after a take-over. */
+async function rejectsMissingDefault(name: string): Promise<void> {
+  const rename = [{ op: 'replace', path: '/webhooks/0/name', value: 'namespace.inject.fairway.dev' }];
+  kubectl(['patch', 'mutatingwebhookconfiguration', name, '--type=json', '-p', JSON.stringify(rename)]);
+  const annotate = ['annotate', 'mutatingwebhookconfiguration', `istio-sidecar-injector-${revision}`];
+  kubectl([...annotate, 'fairway.dev/selectors-before-take-over={}']);
+  const values = `--set 'inject={${revision},1-27-0},defaultRevision=1-27-0'`;
+  const { stderr } = await run(withHelm('Helm 3', `helm upgrade fairway ${chart} --reuse-values ${values}`));
+  kubectl([...annotate, 'fairway.dev/selectors-before-take-over-']);
+  assert.match(stderr, /defaultRevision 1-27-0 is not installed/);
+}
 
 const sameObjects: readonly (readonly [flags: string, values: string])[] = [
   ['--config .', ''],
@@ -194,7 +207,8 @@ test('the server can read an existing ConfigMap', async () => {
 });
 
 const postRenderers: Readonly<Record<HelmVersion, string>> = {
-  'Helm 3': '--post-renderer fairway --post-renderer-args mutate --post-renderer-args --post-renderer',
+  'Helm 3':
+    '--post-renderer fairway --post-renderer-args mutate --post-renderer-args --post-renderer --post-renderer-args --strict',
   'Helm 4': '--post-renderer fairway',
 };
 test('fairway mutate is a post-renderer of both versions, and its messages are visible', async () => {
