@@ -164,6 +164,13 @@ test('pod explain: a container that was not running at the deletion is a finding
   assert.match(stdout, /Findings\n +warning: the termination of app is not simulated.*\[drain-unknown\]/s);
 });
 
+test('pod simulate: Kubernetes 1.33 accepts a sleep of 0 seconds', async () => {
+  const containers = [{ name: 'app', image: 'x', lifecycle: { preStop: { sleep: { seconds: 0 } } } }];
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec: { containers } });
+  const { code, stderr } = await capture(['pod', 'simulate', '--kubelet-version', '1.33', '-'], { cwd, stdin });
+  assert.equal(code, 0, stderr);
+});
+
 test('pod explain: a folder is not a manifest', async () => {
   const { code, stderr } = await run('explain', '.');
   assert.deepEqual([code, stderr.includes('EISDIR')], [2, false]);

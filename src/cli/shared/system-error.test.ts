@@ -16,7 +16,7 @@ test('an error of a system call becomes a message with the path', () => {
   const missing = describeSystemError(caught(() => openSync('/nowhere/at/all', 'r')));
   assert.deepEqual(missing, { message: 'cannot open /nowhere/at/all: no such file or directory (ENOENT)', code: 2 });
   const folder = describeSystemError(caught(() => readFileSync('/')));
-  assert.deepEqual(folder, { message: 'cannot read: illegal operation on a directory (EISDIR)', code: 2 });
+  assert.deepEqual(folder, { message: 'cannot read: it is a folder', code: 2 });
 });
 
 test('a full disk has exit code 69', () => {

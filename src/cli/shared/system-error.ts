@@ -23,6 +23,7 @@ export function describeFailure(error: unknown, action: string): SystemError | u
   if (!(error instanceof Error)) return undefined;
   const { code, syscall, message } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined || !/^E[A-Z0-9]+$/.test(code)) return undefined;
+  if (code === 'EISDIR') return { message: `cannot ${action}: it is a folder`, code: 2 };
   const words = message.slice(`${code}: `.length).split(`, ${syscall}`)[0] ?? message;
   return { message: `cannot ${action}: ${words} (${code})`, code: usageCodes.has(code) ? 2 : 69 };
 }

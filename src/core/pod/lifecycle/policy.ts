@@ -82,7 +82,7 @@ export const defaultSince: Readonly<Record<keyof Gates, KubeletVersion | undefin
   KubeletCrashLoopBackOffMax: '1.35',
   ContainerStopSignals: undefined,
   PodLifecycleSleepAction: '1.33',
-  PodLifecycleSleepActionAllowZero: '1.34',
+  PodLifecycleSleepActionAllowZero: '1.33',
   PodReadyToStartContainersCondition: '1.33',
   PodObservedGenerationTracking: '1.34',
   InPlacePodVerticalScaling: '1.33',

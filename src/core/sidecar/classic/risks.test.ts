@@ -29,6 +29,11 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
   ['a Job', { restartPolicy: 'Never', containers: [proxy(), worker] }, ['proxy-never-ends']],
   ['a Job that ends its proxy', { restartPolicy: 'Never', containers: [proxy(), quits] }, []],
   ['a worker', { containers: [worker, proxy()] }, ['proxy-stops-first']],
+  [
+    'a worker with a UDP port',
+    { containers: [{ ...worker, ports: [{ containerPort: 8125, protocol: 'UDP' }] }, proxy()] },
+    ['proxy-stops-first'],
+  ],
   ['a worker whose processes are visible', { shareProcessNamespace: true, containers: [worker, proxy()] }, []],
   ['a worker whose proxy waits in its preStop hook', { containers: [worker, proxy(sleeps)] }, []],
   [

@@ -62,11 +62,15 @@ interface Place {
 
 /** The agent recognises the end of an application by its ports or its processes. */
 function earlyStopRisk(spec: JsonObject, proxy: JsonObject, { apps, at }: Place): readonly Problem[] {
-  const isVisible = spec['shareProcessNamespace'] === true || apps.some((app) => objectsAt(app, 'ports').length > 0);
+  const isVisible = spec['shareProcessNamespace'] === true || apps.some(hasTcpPort);
   if (apps.length === 0 || isVisible || objectAt(proxy, 'lifecycle')['preStop'] !== undefined) return [];
   const message =
-    'no container of the application declares a port, so the proxy cannot see when the application has ended, and may stop before its last requests';
+    'no container of the application declares a TCP port, so the proxy cannot see when the application has ended, and may stop before its last requests';
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint, path: at }];
+}
+
+function hasTcpPort(container: JsonObject): boolean {
+  return objectsAt(container, 'ports').some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
 }
 
 function shortDrainRisk(proxy: JsonObject, { apps, at }: Place): readonly Problem[] {
