@@ -3,6 +3,15 @@ export { inspectArchive } from './inspect.ts';
 export { metadataFolder, targetFile } from './layout.ts';
 export { currentTargets } from './metadata.ts';
 export { listFolder, packArtifact, readStart, type SourceEntry } from './pack.ts';
-export { type Part, type Place, placeAt, reasonOf, withoutPassword } from './place.ts';
-export { artifactSource } from './source.ts';
+export {
+  isAccessFailure,
+  type Part,
+  type Place,
+  placeAt,
+  reasonOf,
+  statusFailure,
+  watchDownload,
+  withoutPassword,
+} from './place.ts';
+export { artifactSource, installArtifact } from './source.ts';
 export { RefusedArchive } from './unpack.ts';

@@ -6,11 +6,10 @@ import { basename, join } from 'node:path';
 import { Metadata, MetadataKind, type TargetFile } from '@tufjs/models';
 import { type Fetcher, Updater } from 'tuf-js';
 import { DownloadHTTPError, DownloadLengthMismatchError } from 'tuf-js/dist/error.js';
-import { TransientError } from '../../core/std/errors.ts';
 import { isObject, parseObject } from '../../core/std/json.ts';
 import { compareCodePoints } from '../../core/std/order.ts';
 import { metadataFolder } from './layout.ts';
-import type { Place } from './place.ts';
+import { isAccessFailure, type Place } from './place.ts';
 
 export interface Trust {
   /** The root metadata that came with the machine. */
@@ -20,8 +19,8 @@ export interface Trust {
 }
 
 /**
- * The artifacts in the store's current metadata, by name. Rejects if the metadata is not valid, or with a TransientError if the
- * store does not answer.
+ * The artifacts in the store's current metadata, by name. Rejects if the metadata is not valid, or if the store cannot be read
+ * (`isAccessFailure`).
  */
 export async function currentTargets(place: Place, trust: Trust): Promise<Readonly<Record<string, TargetFile>>> {
   await forgetOtherRoot(trust);
@@ -39,7 +38,7 @@ export async function currentTargets(place: Place, trust: Trust): Promise<Readon
     const verified = JSON.parse(await readFile(join(trust.folder, 'targets.json'), 'utf8'));
     return Metadata.fromJSON(MetadataKind.Targets, verified).signed.targets;
   } catch (error) {
-    if (error instanceof TransientError || 'syscall' in (error as Error)) throw error;
+    if (isAccessFailure(error)) throw error;
     const message = `the metadata in ${place.name} is not valid: ${(error as Error).message}${hintFor(String(error))}`;
     throw new Error(message, { cause: error });
   } finally {
@@ -97,7 +96,9 @@ function fetcherOf(place: Place): Fetcher {
         if (bytes > maxBytes) throw new DownloadLengthMismatchError(`${name} has more than ${maxBytes} bytes`);
         chunks.push(chunk);
       }
-      return Buffer.concat(chunks);
+      const content = Buffer.concat(chunks);
+      if (parseObject(content.toString()) === undefined) throw new Error(`${name} is not a JSON object`);
+      return content;
     },
     downloadFile: () => Promise.reject(new Error('artifacts are downloaded by download.ts')),
   };

@@ -2,14 +2,14 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TransientError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
 
 export interface Place {
   /** For messages. */
   readonly name: string;
   /**
    * The bytes of a file from an offset on, or from its start if the server cannot do that. Undefined if there is no such
-   * file. Rejects with a TransientError if there is no answer.
+   * file. A connection that fails, also within the bytes, is a TransientError. For an error response, see `statusFailure`.
    */
   readonly get: (path: string, from?: number) => Promise<Part | undefined>;
 }
@@ -57,10 +57,23 @@ function webPlace(base: URL, idleMs: number): Place {
       if (status === 200) return { from: 0, bytes };
       if (status === 206) return { from: startOf(response), bytes };
       await response.body?.cancel();
+      // S3 answers with 403 for a missing file if the reader may not list the bucket.
       if (status === 404 || status === 403) return undefined;
-      throw new TransientError(`${url.href}: HTTP ${status}`);
+      const hint = 'check the address; a name and a password can be in it';
+      throw statusFailure(status, `${url.href}: HTTP ${status}`, { hint });
     },
   };
+}
+
+/** A TransientError if the same request can succeed later, else a UsageError with the details. */
+export function statusFailure(status: number, message: string, details: { readonly hint?: string } = {}): Error {
+  const isTransient = status === 408 || status === 429 || status >= 500;
+  return isTransient ? new TransientError(message) : new UsageError(message, details);
+}
+
+/** Whether a store or a disk could not be used. Such an error does not mean that the content of the store is wrong. */
+export function isAccessFailure(error: unknown): boolean {
+  return error instanceof TransientError || error instanceof UsageError || 'syscall' in (error as Error);
 }
 
 /** The offset of a partial response; NaN if the server does not send it. */
@@ -85,32 +98,42 @@ async function request(
   headers: Readonly<Record<string, string>>,
   idleMs: number,
 ): Promise<{ readonly response: Response; readonly bytes: AsyncIterable<Uint8Array> }> {
-  const silence = new AbortController();
-  const timer = setTimeout(() => silence.abort(new Error(`no data for ${idleMs / 1000} s`)), idleMs).unref();
-  try {
-    const response = await fetch(url, {
-      headers,
-      signal: AbortSignal.any([silence.signal, AbortSignal.timeout(longestMs)]),
-    });
-    return { response, bytes: untilSilent(response.body ?? [], timer) };
-  } catch (error) {
-    clearTimeout(timer);
-    throw new TransientError(`${url.href}: ${reasonOf(error)}`, { cause: error });
-  }
+  const { signal, watch } = watchDownload(url.href, idleMs);
+  const response = await fetch(url, { headers, signal }).catch((cause: unknown) => {
+    throw connectionFailure(url.href, cause);
+  });
+  return { response, bytes: watch(response.body ?? []) };
 }
 
-async function* untilSilent(
-  body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  timer: NodeJS.Timeout,
-): AsyncGenerator<Uint8Array> {
-  try {
-    for await (const chunk of body) {
-      timer.refresh();
-      yield chunk;
-    }
-  } finally {
-    clearTimeout(timer);
-  }
+interface Download {
+  /** Aborts the request if the server is silent or too slow. */
+  readonly signal: AbortSignal;
+  /** Passes the body on. @throws TransientError if the connection breaks */
+  readonly watch: (body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+}
+
+export function watchDownload(address: string, idleMs = defaultIdleMs): Download {
+  const silence = new AbortController();
+  const timer = setTimeout(() => silence.abort(new Error(`no data for ${idleMs / 1000} s`)), idleMs).unref();
+  return {
+    signal: AbortSignal.any([silence.signal, AbortSignal.timeout(longestMs)]),
+    async *watch(body) {
+      try {
+        for await (const chunk of body) {
+          timer.refresh();
+          yield chunk;
+        }
+      } catch (cause) {
+        throw connectionFailure(address, cause);
+      } finally {
+        clearTimeout(timer);
+      }
+    },
+  };
+}
+
+function connectionFailure(address: string, cause: unknown): TransientError {
+  return new TransientError(`${address}: ${reasonOf(cause)}`, { cause });
 }
 
 /** `fetch` hides the reason of a failed connection in the cause. */

@@ -29,7 +29,7 @@ export function artifactSource(settings: SourceSettings): ArtifactSource {
     install: async (request): Promise<ArtifactResult> => {
       const { folder } = request;
       try {
-        if (!existsSync(folder)) await install(settings, request);
+        if (!existsSync(folder)) await installArtifact(settings, request);
         return { kind: 'installed', folder };
       } catch (error) {
         if (existsSync(folder)) return { kind: 'installed', folder }; // by another process
@@ -53,7 +53,11 @@ async function removeVersion(folder: string, name: string): Promise<void> {
   await rm(hidden, { recursive: true });
 }
 
-async function install(settings: SourceSettings, { revision, folder, onDownloaded }: ArtifactRequest): Promise<void> {
+/** Like `install` of the source, but the folder must not exist, and a failure rejects. */
+export async function installArtifact(
+  settings: SourceSettings,
+  { revision, folder, onDownloaded }: ArtifactRequest,
+): Promise<void> {
   const artifact = { revision, platform: settings.platform };
   const { store, rootFile, cacheFolder, idleMs } = settings;
   const place = typeof store === 'string' ? placeAt(store, idleMs) : store;

@@ -333,7 +333,7 @@ test('a store can be on a web server that accepts PUT', async () => {
       assert.doesNotMatch(printed, /secret/);
     }
     const { code, stderr } = await run(`publish --store http://${address} --keys new-keys`, folder);
-    assert.equal(code, 69);
+    assert.equal(code, 2);
     assert.match(stderr, /HTTP 401/);
   } finally {
     server.close();

@@ -150,7 +150,7 @@ describe('an installation', () => {
 
   test('a web page in the place of the store is an error that names the store', async () => {
     answer = (_, response) => response.end('<html>Log in</html>');
-    await assertFails(/^the metadata in http:.* is not valid: Unexpected token/);
+    await assertFails(/^the metadata in http:.* is not valid: metadata\/2.root.json is not a JSON object/);
   });
 
   test('metadata with signatures of other keys is refused', async () => {

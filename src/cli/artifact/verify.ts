@@ -2,8 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { artifactSource, currentTargets } from '../../adapters/artifacts/index.ts';
-import { TransientError } from '../../core/std/errors.ts';
+import { currentTargets, installArtifact, isAccessFailure } from '../../adapters/artifacts/index.ts';
 import { artifactAt } from '../../core/vm/artifact/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
@@ -26,17 +25,24 @@ export async function verifyStore(flags: VerifyFlags, io: Io): Promise<void> {
     for (const path of Object.keys(targets).toSorted()) {
       const { revision, platform } = artifactAt(path) ?? {};
       if (revision === undefined || platform === undefined) continue;
-      const source = artifactSource({ store, platform, rootFile, cacheFolder: folder });
-      const result = await source.install({ revision, folder: join(folder, revision, platform) });
-      writeLine(io.stdout, `${path} ${result.kind === 'installed' ? 'ok' : `FAILED: ${result.because}`}`);
-      if (result.kind === 'failed') io.exitCode = 1;
+      const settings = { store, platform, rootFile, cacheFolder: folder };
+      const result = await installArtifact(settings, { revision, folder: join(folder, revision, platform) }).then(
+        () => 'ok',
+        (error: unknown) => `FAILED: ${recordFinding(error, io)}`,
+      );
+      writeLine(io.stdout, `${path} ${result}`);
       await rm(join(folder, revision), { recursive: true, force: true });
     }
   } catch (error) {
-    if (error instanceof TransientError || 'syscall' in (error as Error)) throw error;
-    writeLine(io.stderr, `error: ${(error as Error).message}`);
-    io.exitCode = 1;
+    writeLine(io.stderr, `error: ${recordFinding(error, io)}`);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** Sets exit code 1 and returns the message. Throws an error again that says nothing about the content of the store. */
+function recordFinding(error: unknown, io: Io): string {
+  if (isAccessFailure(error)) throw error;
+  io.exitCode = 1;
+  return (error as Error).message;
 }
