@@ -14,19 +14,18 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
 import { sha256Hex } from '../../core/std/sha256.ts';
 import type { Io } from '../shared/io.ts';
 import { capture } from '../testing/capture.ts';
 import { readRepository } from './repository/read.ts';
-import { s3Store } from './repository/s3-store.ts';
 import { writeSnapshot } from './repository/write.ts';
 import { artifact, publishOne, publishRevision, signing, writeArtifactFiles } from './testing/published.ts';
+import { serveFolder } from './testing/serve-folder.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'fairway-artifact-'));
 const original = join(top, 'original');
@@ -283,26 +282,6 @@ test('publish without the targets key renews the other signatures, and then fail
   assert.match(stderr, /^renewed [^]*error: the list of artifacts expires at .*\n.*hint: .* targets key/);
 });
 
-/** A web server, or an S3 bucket, with its files in a folder. */
-async function serveFolder(folder: string, authorization: RegExp): Promise<Server> {
-  const server = createServer((request, response) => {
-    const path = join(folder, new URL(request.url ?? '', 'http://x').pathname);
-    if (!authorization.test(request.headers.authorization ?? '')) return response.writeHead(401).end();
-    if (request.method === 'GET')
-      return existsSync(path) ? response.end(readFileSync(path)) : response.writeHead(404).end();
-    if (request.headers['if-none-match'] === '*' && existsSync(path)) return response.writeHead(412).end();
-    mkdirSync(dirname(path), { recursive: true });
-    const chunks: Buffer[] = [];
-    request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    return request.on('end', () => {
-      writeFileSync(path, Buffer.concat(chunks));
-      response.writeHead(200).end();
-    });
-  });
-  await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
-  return server;
-}
-
 /** Publishes to a new store, and installs from it. */
 async function publishTo(place: string, folder: string): Promise<void> {
   const [file = ''] = readdirSync(join(folder, 'artifacts'));
@@ -336,28 +315,6 @@ test('a store can be on a web server that accepts PUT', async () => {
     assert.equal(code, 2);
     assert.match(stderr, /HTTP 401/);
   } finally {
-    server.close();
-  }
-});
-
-test('a store can be in an S3 bucket, and a second process cannot publish at the same time', async () => {
-  const folder = copy();
-  const server = await serveFolder(join(folder, 'served'), /^AWS4-HMAC-SHA256 Credential=id\//);
-  const environment = {
-    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    AWS_REGION: 'eu-central-1',
-    AWS_ACCESS_KEY_ID: 'id',
-    AWS_SECRET_ACCESS_KEY: 'secret',
-  };
-  Object.assign(process.env, environment);
-  try {
-    await publishTo('s3://bucket/mesh', folder);
-    assert.ok(existsSync(join(folder, 'served/bucket/mesh/metadata/2.targets.json')));
-    const store = s3Store(new URL('s3://bucket/mesh'), environment);
-    const again = store.create('metadata/2.targets.json', { text: '{}' });
-    await assert.rejects(again, /another process has just written metadata\/2.targets.json/);
-  } finally {
-    for (const name of Object.keys(environment)) delete process.env[name];
     server.close();
   }
 });

@@ -1,5 +1,5 @@
-// `fairway artifact init`: creates keys, root.json and a store without artifacts.
-import { existsSync } from 'node:fs';
+// `fairway artifact init`: creates keys, root.json and a store without artifacts. An interrupted run can be repeated.
+import { existsSync, renameSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { Metadata, Root } from '@tufjs/models';
 import { UsageError } from '../../../core/std/errors.ts';
@@ -8,9 +8,11 @@ import { writeLine } from '../../shared/print.ts';
 import { replaceFile } from '../../shared/replace-file.ts';
 import { createKey, type KeyKind, readKeys, rolesOf, signFor } from './keys.ts';
 import { recordList } from './list-version.ts';
-import type { StoreFlags } from './read.ts';
+import { newestFrom, pathOf, readText } from './metadata-files.ts';
+import { readRootFile, type StoreFlags } from './read.ts';
+import type { Store } from './store.ts';
 import { storeAt } from './store-at.ts';
-import { commonFields, contentOf, fileOf, writeTargets } from './write.ts';
+import { commonFields, contentOf, createMetadata, writeSnapshot, writeTargets } from './write.ts';
 
 export interface InitFlags extends StoreFlags {
   readonly rootKeys: number;
@@ -20,17 +22,22 @@ export interface InitFlags extends StoreFlags {
 export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   const store = await storeAt(flags.store, io);
   const folder = resolve(io.cwd, flags.keys);
-  const rootFile = join(folder, 'root.json');
+  const [rootFile, unfinishedFile] = [join(folder, 'root.json'), join(folder, 'root.json.unfinished')];
   if (existsSync(rootFile)) throw new UsageError(`${flags.keys} already has the keys of a store`);
-  if ((await store.get('metadata/1.root.json')) !== undefined) throw new UsageError(`${store.name} already is a store`);
-  const nowMs = io.nowMs();
-  const root = createRoot(folder, flags, nowMs);
-  const keys = readKeys(folder);
-  signFor(root, 'root', root, keys);
-  await store.create(...fileOf(root));
+  const unfinished = existsSync(unfinishedFile) ? await readRootFile(unfinishedFile) : undefined;
+  const stored = await readText(store, '1.root');
+  if (stored !== undefined && stored !== (unfinished && contentOf(unfinished).text))
+    throw new UsageError(`${store.name} already is a store`);
+  const root = unfinished ?? createRoot(folder, flags, io.nowMs());
+  if (unfinished) writeLine(io.stderr, `continuing with the keys that an interrupted init has left in ${flags.keys}`);
+  else replaceFile(unfinishedFile, contentOf(root).text, io);
+  if (stored === undefined) await createMetadata(store, root);
+  await requireConditionalWrites(store, root);
+  const versions = { targets: await newestFrom(store, 0, 'targets'), snapshot: await newestFrom(store, 0, 'snapshot') };
   const onList = (version: number): void => recordList(version, flags.keys, io);
-  await writeTargets({ store, keys, root, onList, versions: { targets: 0, snapshot: 0 } }, {}, nowMs);
-  replaceFile(rootFile, contentOf(root).text, io);
+  const signing = { store, keys: readKeys(folder), root, onList, versions };
+  await (versions.targets === 0 ? writeTargets(signing, {}, io.nowMs()) : writeSnapshot(signing, io.nowMs()));
+  renameSync(unfinishedFile, rootFile);
   writeLine(io.stdout, relative(io.cwd, rootFile));
   writeLine(io.stderr, `machines need ${flags.keys}/root.json; keep each root key in another safe place`);
 }
@@ -46,5 +53,15 @@ function createRoot(folder: string, { rootKeys, threshold }: InitFlags, nowMs: n
       for (const role of rolesOf[kind]) root.addKey(key, role);
     }
   Object.assign(root.roles['root'] ?? {}, { threshold });
-  return new Metadata(root);
+  const metadata = new Metadata(root);
+  signFor(metadata, 'root', metadata, readKeys(folder));
+  return metadata;
+}
+
+/** Creates the root a second time, which must fail. */
+async function requireConditionalWrites(store: Store, root: Metadata<Root>): Promise<void> {
+  if (!(await store.create(pathOf('1.root'), contentOf(root)))) return;
+  throw new UsageError(`${store.name} ignores \`If-None-Match: *\`, so simultaneous commands would lose artifacts`, {
+    hint: 'use a server that supports this header for PUT, or use a folder as the store and serve that folder',
+  });
 }

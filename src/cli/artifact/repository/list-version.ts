@@ -10,10 +10,19 @@ import type { Store } from './store.ts';
 
 const fileIn = (keys: string): string => join(keys, 'list-version');
 
-/** Also records a newer version. @throws UsageError if the store had a newer list before */
-export function requireNewestList(store: Store, version: number, keys: string, io: Io): void {
+/** 0 if there is none. Read it before the store, because another process can record a newer list at any time. */
+export function readListVersion(keys: string, io: Io): number {
   const path = resolve(io.cwd, fileIn(keys));
-  const known = existsSync(path) ? Number(readFileSync(path, 'utf8')) : 0;
+  return existsSync(path) ? Number(readFileSync(path, 'utf8')) : 0;
+}
+
+/** Also records a newer version. @throws UsageError if the store had a newer list before */
+export function requireNewestList(
+  store: Store,
+  { version, known }: { readonly version: number; readonly known: number },
+  keys: string,
+  io: Io,
+): void {
   if (version < known)
     throw new UsageError(`${store.name} has version ${version} of the list of artifacts, but it had version ${known}`, {
       hint: `restore the folder \`metadata\` from the newest backup; to accept the older list, delete ${fileIn(keys)}. Then run \`fairway artifact rotate online\``,

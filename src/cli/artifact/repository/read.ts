@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Metadata, MetadataKind, type Root, type Targets } from '@tufjs/models';
-import { metadataFolder } from '../../../adapters/artifacts/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { asList } from '../../../core/std/json.ts';
 import type { Io } from '../../shared/io.ts';
@@ -12,7 +11,8 @@ import { writeLine } from '../../shared/print.ts';
 import { replaceFile } from '../../shared/replace-file.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 import { readKeys } from './keys.ts';
-import { recordList, requireNewestList } from './list-version.ts';
+import { readListVersion, recordList, requireNewestList } from './list-version.ts';
+import { newestFrom, pathOf, readText } from './metadata-files.ts';
 import type { Store } from './store.ts';
 import { storeAt } from './store-at.ts';
 import { contentOf, type Signing } from './write.ts';
@@ -35,35 +35,51 @@ export interface Repository extends Signing {
  */
 export const carriedOverField = 'x-fairway-carried-over';
 
-/** @throws UsageError if metadata is missing or has wrong signatures */
-export async function readRepository(flags: StoreFlags, io: Io): Promise<Repository> {
+/**
+ * With `replacesOnlineKey`, the timestamp and the snapshot need no valid signature. They only lead to the list, and a job may
+ * have signed them with the old key during an earlier `rotate online`.
+ * @throws UsageError if metadata is missing or has wrong signatures
+ */
+export async function readRepository(
+  flags: StoreFlags,
+  io: Io,
+  { replacesOnlineKey = false } = {},
+): Promise<Repository> {
   const store = await storeAt(flags.store, io);
   const folder = resolve(io.cwd, flags.keys);
-  const trusted = await readTrustedRoot(folder);
-  const root = await readNewestRoot(store, trusted);
+  const trusted = await readRootFile(join(folder, 'root.json'));
+  const known = readListVersion(flags.keys, io);
+  const { timestamp, snapshot, targets, versions, root } = await readNewest(store, trusted);
   if (root !== trusted) trustRoot(root, flags, io);
-  const timestamp = await readMetadata(store, 'timestamp', (json) => Metadata.fromJSON(MetadataKind.Timestamp, json));
-  requireSignature(store, root, timestamp);
   await requireRoot(store, trusted);
-  const { version } = timestamp.signed.snapshotMeta;
-  const snapshot = await readMetadata(store, `${version}.snapshot`, (json) =>
-    Metadata.fromJSON(MetadataKind.Snapshot, json),
-  );
-  requireSignature(store, root, snapshot);
-  requireVersion(store, snapshot, version);
-  const targets = await readNewestList(store, root, snapshot.signed.meta['targets.json']?.version ?? 1);
-  const versions = { targets: targets.signed.version, snapshot: await newestFrom(store, version, 'snapshot') };
-  requireNewestList(store, versions.targets, flags.keys, io);
+  requireSignature(store, root, targets, restoreHint);
+  if (!replacesOnlineKey) for (const each of [timestamp, snapshot]) requireSignature(store, root, each, rotateHint);
+  requireNewestList(store, { version: versions.targets, known }, flags.keys, io);
   const onList = (written: number): void => recordList(written, flags.keys, io);
   const hashes = [timestamp, snapshot, targets].map(hashOf);
   return { store, keys: readKeys(folder), root, targets, versions, hashes, onList };
 }
 
-async function readTrustedRoot(folder: string): Promise<Metadata<Root>> {
+/** Reads in the reverse order of writing. So the list and the root are never older than the newest snapshot of another process. */
+async function readNewest(store: Store, trusted: Metadata<Root>) {
+  const timestamp = await readMetadata(store, 'timestamp', (json) => Metadata.fromJSON(MetadataKind.Timestamp, json));
+  const { version } = timestamp.signed.snapshotMeta;
+  const snapshot = await readMetadata(store, `${version}.snapshot`, (json) =>
+    Metadata.fromJSON(MetadataKind.Snapshot, json),
+  );
+  requireVersion(store, snapshot, version);
+  const newestSnapshot = await newestFrom(store, version, 'snapshot');
+  const targets = await readNewestList(store, snapshot.signed.meta['targets.json']?.version ?? 1);
+  const versions = { targets: targets.signed.version, snapshot: newestSnapshot };
+  return { timestamp, snapshot, targets, versions, root: await readNewestRoot(store, trusted) };
+}
+
+/** @throws UsageError */
+export async function readRootFile(file: string): Promise<Metadata<Root>> {
   try {
-    return Metadata.fromJSON(MetadataKind.Root, JSON.parse(await readFile(join(folder, 'root.json'), 'utf8')));
+    return Metadata.fromJSON(MetadataKind.Root, JSON.parse(await readFile(file, 'utf8')));
   } catch (error) {
-    throw systemFailure(error, `read ${folder}/root.json`);
+    throw systemFailure(error, `read ${file}`);
   }
 }
 
@@ -73,7 +89,7 @@ export function trustRoot(root: Metadata<Root>, { keys }: StoreFlags, io: Io): v
     replaceFile(join(keys, 'root.json'), contentOf(root).text, io);
   } catch (error) {
     // A job may have its keys in a read-only folder, and must still renew the store.
-    const newer = `${metadataFolder}/${root.signed.version}.root.json`;
+    const newer = pathOf(`${root.signed.version}.root`);
     writeLine(io.stderr, `warning: ${(error as Error).message}; replace it with ${newer} of the store`);
   }
 }
@@ -81,37 +97,42 @@ export function trustRoot(root: Metadata<Root>, { keys }: StoreFlags, io: Io): v
 /** Machines with an older root need this file to follow the change of keys. */
 async function requireRoot(store: Store, { signed: { version } }: Metadata<Root>): Promise<void> {
   if ((await readText(store, `${version}.root`)) !== undefined) return;
-  throw new UsageError(`${store.name} has no ${metadataFolder}/${version}.root.json`, { hint: restoreHint });
+  throw new UsageError(`${store.name} has no ${pathOf(`${version}.root`)}`, { hint: restoreHint });
 }
 
 const restoreHint =
   'check that --keys belongs to this --store. If so, the store is damaged or was changed by others: restore the folder `metadata` from a backup, and then run `fairway artifact rotate online`';
+
+const rotateHint =
+  'a replaced or unknown key has signed it. Find out who has used that key, and run `fairway artifact rotate online`';
+const initHint = 'check the address, and that you may read the store; `fairway artifact init` creates a store';
 
 /** Each root is signed by the keys of the one before it. */
 async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Metadata<Root>> {
   const name = `${trusted.signed.version + 1}.root`;
   if ((await readText(store, name)) === undefined) return trusted;
   const next = await readMetadata(store, name, (json) => Metadata.fromJSON(MetadataKind.Root, json));
-  requireSignature(store, trusted, next);
+  requireSignature(store, trusted, next, restoreHint);
   requireVersion(store, next, trusted.signed.version + 1);
   return await readNewestRoot(store, next);
 }
 
-async function readNewestList(store: Store, root: Metadata<Root>, listed: number): Promise<Metadata<Targets>> {
+async function readNewestList(store: Store, listed: number): Promise<Metadata<Targets>> {
   const version = await newestFrom(store, listed, 'targets');
   const targets = await readMetadata(store, `${version}.targets`, (json) =>
     Metadata.fromJSON(MetadataKind.Targets, json),
   );
-  requireSignature(store, root, targets);
   requireVersion(store, targets, version);
   return targets;
 }
 
 type Signed = Parameters<Metadata<Root>['verifyDelegate']>[1];
 
-function requireSignature(store: Store, root: Metadata<Root>, metadata: Signed): void {
+function requireSignature(store: Store, root: Metadata<Root>, metadata: Signed, hint: string): void {
   const carriedOver = asList(root.signed.unrecognizedFields[carriedOverField]);
-  if (!(isSignedFor(root, metadata) || carriedOver.includes(hashOf(metadata)))) throw notSigned(store, metadata);
+  if (isSignedFor(root, metadata) || carriedOver.includes(hashOf(metadata))) return;
+  const message = `${metadata.signed.type}.json in ${store.name} is not signed by the keys that root.json names`;
+  throw new UsageError(message, { hint });
 }
 
 /** An old file that is copied to a newer name has valid signatures too. */
@@ -125,12 +146,6 @@ function hashOf(metadata: Signed): string {
   return createHash('sha256').update(contentOf(metadata).text).digest('hex');
 }
 
-function notSigned(store: Store, { signed }: Signed): UsageError {
-  return new UsageError(`${signed.type}.json in ${store.name} is not signed by the keys that root.json names`, {
-    hint: restoreHint,
-  });
-}
-
 /** Whether enough keys of this root have signed the metadata. */
 export function isSignedFor(root: Metadata<Root>, metadata: Signed): boolean {
   try {
@@ -141,32 +156,17 @@ export function isSignedFor(root: Metadata<Root>, metadata: Signed): boolean {
   }
 }
 
-/** Starts from 0 after a huge version, which a thief of the online key can sign: 2 ** 53 + 1 is not a number of JavaScript. Machines accept a small one after `rotate online`. */
-async function newestFrom(store: Store, first: number, role: string): Promise<number> {
-  let version = first < 2 ** 40 ? first : 0;
-  while ((await readText(store, `${version + 1}.${role}`)) !== undefined) version++;
-  return version;
-}
-
 async function readMetadata<T>(
   store: Store,
   name: string,
   parse: (json: ReturnType<Signed['toJSON']>) => T,
 ): Promise<T> {
-  const [text, path] = [await readText(store, name), `${metadataFolder}/${name}.json`];
+  const [text, path] = [await readText(store, name), pathOf(name)];
   if (text === undefined)
-    throw new UsageError(`${store.name} has no ${path}`, { hint: '`fairway artifact init` creates a store' });
+    throw new UsageError(`${store.name} has no ${path}`, { hint: name === 'timestamp' ? initHint : restoreHint });
   try {
     return parse(JSON.parse(text));
   } catch (cause) {
     throw new UsageError(`${path} in ${store.name} is not valid metadata`, { hint: restoreHint, cause });
   }
-}
-
-async function readText(store: Store, name: string): Promise<string | undefined> {
-  const part = await store.get(`${metadataFolder}/${name}.json`);
-  if (part === undefined) return undefined;
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of part.bytes) chunks.push(chunk);
-  return Buffer.concat(chunks).toString('utf8');
 }

@@ -6,7 +6,7 @@ import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { createKey, type KeyKind, keyName, readKeys, rolesOf, signFor } from './keys.ts';
 import { carriedOverField, type Repository, readRepository, type StoreFlags, trustRoot } from './read.ts';
-import { commonFields, fileOf, writeSnapshot, writeTargets } from './write.ts';
+import { commonFields, createMetadata, writeSnapshot, writeTargets } from './write.ts';
 
 /** A key that is replaced. */
 interface Old {
@@ -15,7 +15,7 @@ interface Old {
 }
 
 export async function rotateKeys(names: readonly string[], flags: StoreFlags, io: Io): Promise<void> {
-  const repository = await readRepository(flags, io);
+  const repository = await readRepository(flags, io, { replacesOnlineKey: names.includes('online') });
   const before = repository.root;
   const old = names.flatMap((name) => keysCalled(before.signed, name));
   // The folder must have enough old keys before it gets new ones.
@@ -25,7 +25,7 @@ export async function rotateKeys(names: readonly string[], flags: StoreFlags, io
   const root = new Metadata(withKeys(repository, created, io.nowMs()));
   const keys = readKeys(folder);
   for (const signer of [before, root]) signFor(signer, 'root', root, keys);
-  await repository.store.create(...fileOf(root));
+  await createMetadata(repository.store, root);
   trustRoot(root, flags, io);
   await signAgain({ ...repository, root, keys }, old, io.nowMs());
   for (const { kind, id, file } of created)

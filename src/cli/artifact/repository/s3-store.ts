@@ -2,11 +2,11 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { unescape } from 'node:querystring';
-import { GetObjectCommand, PutObjectCommand, S3Client, S3ServiceException } from '@aws-sdk/client-s3';
-import type { Part } from '../../../adapters/artifacts/index.ts';
+import { GetObjectCommand, PutObjectCommand, S3Client, type S3ServiceException } from '@aws-sdk/client-s3';
+import { type Part, statusFailure, watchDownload } from '../../../adapters/artifacts/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
-import { type Content, conflict, type Store } from './store.ts';
+import type { Content, Store } from './store.ts';
 
 interface Bucket {
   readonly client: S3Client;
@@ -25,6 +25,8 @@ export function s3Store(address: URL, env: Io['env']): Store {
     ...(region && { region }),
     forcePathStyle,
     requestChecksumCalculation: 'WHEN_REQUIRED',
+    // By default, the SDK waits without a limit.
+    requestHandler: { socketTimeout: 60_000 },
   });
   const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
   const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');
@@ -33,16 +35,17 @@ export function s3Store(address: URL, env: Io['env']): Store {
   return {
     name,
     get: (path, from = 0) => getObject(bucket, path, from),
-    put: (path, content) => putObject(bucket, path, content),
+    put: async (path, content) => void (await putObject(bucket, path, content)),
     create: (path, content) => putObject(bucket, path, content, '*'),
   };
 }
 
 async function getObject({ client, name, at }: Bucket, path: string, from: number): Promise<Part | undefined> {
   const range = from > 0 ? { Range: `bytes=${from}-` } : {};
+  const { signal, watch } = watchDownload(`${name}/${path}`);
   try {
-    const { Body } = await client.send(new GetObjectCommand({ ...at(path), ...range }));
-    return { from, bytes: Body as AsyncIterable<Uint8Array> };
+    const { Body } = await client.send(new GetObjectCommand({ ...at(path), ...range }), { abortSignal: signal });
+    return { from, bytes: watch(Body as AsyncIterable<Uint8Array>) };
   } catch (error) {
     if (statusOf(error) === 404 && (error as Error).name !== 'NoSuchBucket') return undefined;
     throw failure(error, `read ${name}/${path}`);
@@ -54,25 +57,31 @@ async function putObject(
   path: string,
   content: Content,
   IfNoneMatch?: '*',
-): Promise<void> {
+): Promise<boolean> {
   const body =
     'text' in content
       ? { Body: content.text }
       : { Body: createReadStream(content.file), ContentLength: (await stat(content.file)).size };
   try {
     await client.send(new PutObjectCommand({ ...at(path), ...body, ...(IfNoneMatch && { IfNoneMatch }) }));
+    return true;
   } catch (error) {
-    throw statusOf(error) === 412 ? conflict(name, path) : failure(error, `write ${name}/${path}`);
+    if (IfNoneMatch && statusOf(error) === 412) return false;
+    throw failure(error, `write ${name}/${path}`);
   }
 }
 
 function statusOf(error: unknown): number | undefined {
-  return error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
+  return (error as Partial<S3ServiceException>).$metadata?.httpStatusCode;
 }
 
-/** S3 answers with 4xx if the bucket, the rights or the credentials are wrong. */
-function failure(error: unknown, action: string): Error {
-  const message = `cannot ${action}: ${(error as Error).message}`;
-  const status = statusOf(error) ?? 500;
-  return status < 500 ? new UsageError(message, { cause: error }) : new TransientError(message, { cause: error });
+function failure(cause: unknown, action: string): Error {
+  const { name, message: reason } = cause as Error;
+  const status = statusOf(cause);
+  const message = `cannot ${action}: ${reason}${status === undefined ? '' : ` (HTTP ${status})`}`;
+  if (name === 'CredentialsProviderError' || reason.startsWith('Region '))
+    return new UsageError(message, { cause, hint: 'set AWS_REGION and the credentials, as for `aws`' });
+  // S3 answers with 409 to simultaneous conditional writes, and with 400 to a stalled upload.
+  const isTransient = status === undefined || status === 409 || name === 'RequestTimeout';
+  return isTransient ? new TransientError(message, { cause }) : statusFailure(status, message);
 }

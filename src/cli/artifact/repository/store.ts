@@ -1,25 +1,20 @@
-// Writes files of a store: a folder, or a web server that accepts PUT.
+// Writes files of a store: a folder, or a web server that accepts PUT and `If-None-Match`.
 import { openAsBlob } from 'node:fs';
 import { copyFile, link, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type Place, placeAt, reasonOf, withoutPassword } from '../../../adapters/artifacts/index.ts';
-import { TransientError, UsageError } from '../../../core/std/errors.ts';
+import { type Place, placeAt, reasonOf, statusFailure, withoutPassword } from '../../../adapters/artifacts/index.ts';
+import { TransientError } from '../../../core/std/errors.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 
 export interface Store extends Place {
   /** Creates a file, or replaces it. */
   readonly put: (path: string, content: Content) => Promise<void>;
-  /** Creates a file. @throws TransientError if it exists, because then another process publishes at the same time */
-  readonly create: (path: string, content: Content) => Promise<void>;
+  /** Creates a file. Returns false if it exists. */
+  readonly create: (path: string, content: Content) => Promise<boolean>;
 }
 
 /** A text, or the path of a file. */
 export type Content = { readonly text: string } | { readonly file: string };
-
-export function conflict(name: string, path: string): TransientError {
-  const hint = 'run the command again when the other one has ended';
-  return new TransientError(`${name}: another process has just written ${path}`, { hint });
-}
 
 export function folderStore(folder: string): Store {
   /** Readers never see a part of a file. */
@@ -31,41 +26,42 @@ export function folderStore(folder: string): Store {
       if ('text' in content) await writeFile(temporary, content.text);
       else await copyFile(content.file, temporary);
       await finish(temporary, target);
+      return true;
     } catch (error) {
-      throw (error as NodeJS.ErrnoException).code === 'EEXIST'
-        ? conflict(folder, path)
-        : systemFailure(error, `write ${target}`);
+      const { code, syscall } = error as NodeJS.ErrnoException;
+      if (code === 'EEXIST' && syscall === 'link') return false;
+      throw systemFailure(error, `write ${target}`);
     } finally {
       await rm(temporary, { force: true });
     }
   };
   return {
     ...placeAt(folder),
-    put: (path, content) => write(path, content, rename),
+    put: async (path, content) => void (await write(path, content, rename)),
     create: (path, content) => write(path, content, link),
   };
 }
 
 export function webStore(base: URL): Store {
   const { href, authorization } = withoutPassword(base);
-  const put = async (path: string, content: Content, headers: Readonly<Record<string, string>>): Promise<number> => {
+  const put = async (path: string, content: Content, isNew: boolean): Promise<boolean> => {
     const url = new URL(path, href);
     const body = 'text' in content ? content.text : await openAsBlob(content.file);
-    const request = { method: 'PUT', body, headers: { ...authorization, ...headers } };
-    const response = await fetch(url, request).catch((cause: unknown) => {
+    const headers = { ...authorization, ...(isNew && { 'if-none-match': '*' }) };
+    // A redirect can lead to a login page, which answers with 200.
+    const response = await fetch(url, { method: 'PUT', body, headers, redirect: 'manual' }).catch((cause: unknown) => {
       throw new TransientError(`cannot write ${url.href}: ${reasonOf(cause)}`, { cause });
     });
-    await response.body?.cancel();
-    if (response.ok || response.status === 412) return response.status;
-    const hint = 'the server must accept PUT; a name and a password can be in the address';
-    const message = `cannot write ${url.href}: HTTP ${response.status}`;
-    throw response.status < 500 ? new UsageError(message, { hint }) : new TransientError(message);
+    // Only the status counts, so a broken body is not an error.
+    await response.body?.cancel().catch(() => undefined);
+    const { ok, status } = response;
+    if (ok || (isNew && status === 412)) return ok;
+    const hint = 'the server must accept PUT without a redirect; a name and a password can be in the address';
+    throw statusFailure(status, `cannot write ${url.href}: HTTP ${status}`, { hint });
   };
   return {
     ...placeAt(base.href),
-    put: async (path, content) => void (await put(path, content, {})),
-    create: async (path, content) => {
-      if ((await put(path, content, { 'if-none-match': '*' })) === 412) throw conflict(href, path);
-    },
+    put: async (path, content) => void (await put(path, content, false)),
+    create: (path, content) => put(path, content, true),
   };
 }

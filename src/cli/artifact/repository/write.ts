@@ -1,8 +1,8 @@
-// Signs and writes metadata. Files with a version are only created, never replaced, so two processes cannot both publish.
+// Signs and writes metadata. Files with a version are only created, never replaced, so only one process gets each version.
 // timestamp.json comes last: until then, machines see the state before.
 import { Metadata, MetaFile, type Root, Snapshot, type TargetFile, Targets, Timestamp } from '@tufjs/models';
-import { metadataFolder } from '../../../adapters/artifacts/index.ts';
 import { type Keys, signFor } from './keys.ts';
+import { conflict, createFile, newestFrom, pathOf, readText } from './metadata-files.ts';
 import type { Store } from './store.ts';
 
 export interface Signing {
@@ -35,7 +35,7 @@ export async function writeTargets(signing: Signing, files: TargetFiles, nowMs: 
   const version = signing.versions.targets + 1;
   const targets = new Metadata(new Targets({ ...commonFields('targets', version, nowMs), targets: { ...files } }));
   signFor(signing.root, 'targets', targets, signing.keys);
-  await signing.store.create(...fileOf(targets));
+  await createMetadata(signing.store, targets);
   signing.onList(version);
   await writeSnapshot({ ...signing, versions: { ...signing.versions, targets: version } }, nowMs);
 }
@@ -49,16 +49,30 @@ export async function writeSnapshot({ store, keys, root, versions }: Signing, no
   const timestamp = new Metadata(new Timestamp({ ...commonFields('timestamp', version, nowMs), snapshotMeta }));
   signFor(root, 'snapshot', snapshot, keys);
   signFor(root, 'timestamp', timestamp, keys);
-  await store.create(...fileOf(snapshot));
-  await store.put(`${metadataFolder}/timestamp.json`, contentOf(timestamp));
+  await createMetadata(store, snapshot);
+  await store.put(pathOf(`${version}.timestamp`), contentOf(timestamp));
+  await putTimestamp(store, version, contentOf(timestamp).text);
+}
+
+/**
+ * A slow process can replace the timestamp.json of a newer snapshot. It then restores that file from its copy, because it may
+ * not have the newest key. If the copy is missing, the other process has yet to write timestamp.json.
+ */
+async function putTimestamp(store: Store, version: number, text: string): Promise<void> {
+  await store.put(pathOf('timestamp'), { text });
+  const newest = await newestFrom(store, version, 'snapshot');
+  if (newest <= version) return;
+  const copy = await readText(store, `${newest}.timestamp`);
+  if (copy !== undefined) await putTimestamp(store, newest, copy);
+  throw conflict(store, `${newest}.snapshot`);
 }
 
 type AnyMetadata = Parameters<typeof signFor>[2];
 
-/** The path of a file with a version, and its content. */
-export function fileOf(metadata: AnyMetadata): [path: string, content: { readonly text: string }] {
+/** @throws TransientError if another process has written this version */
+export function createMetadata(store: Store, metadata: AnyMetadata): Promise<void> {
   const { type, version } = metadata.signed;
-  return [`${metadataFolder}/${version}.${type}.json`, contentOf(metadata)];
+  return createFile(store, `${version}.${type}`, contentOf(metadata));
 }
 
 export function contentOf(metadata: AnyMetadata): { readonly text: string } {

@@ -1,0 +1,35 @@
+// Reads and creates the files in the folder `metadata` of a store, without verifying them. A name is like `2.snapshot`.
+import { text } from 'node:stream/consumers';
+import { metadataFolder } from '../../../adapters/artifacts/index.ts';
+import { TransientError } from '../../../core/std/errors.ts';
+import type { Store } from './store.ts';
+
+export function pathOf(name: string): string {
+  return `${metadataFolder}/${name}.json`;
+}
+
+export async function readText(store: Store, name: string): Promise<string | undefined> {
+  const part = await store.get(pathOf(name));
+  return part && (await text(part.bytes));
+}
+
+/** Starts from 0 after a huge version, which a thief of the online key can sign: 2 ** 53 + 1 is not a number of JavaScript. Machines accept a small one after `rotate online`. */
+export async function newestFrom(store: Store, first: number, role: string): Promise<number> {
+  let version = first < 2 ** 40 ? first : 0;
+  while ((await readText(store, `${version + 1}.${role}`)) !== undefined) version++;
+  return version;
+}
+
+/** Reads the file back, because a proxy can answer with 200 and a login page. @throws TransientError */
+export async function createFile(store: Store, name: string, content: { readonly text: string }): Promise<void> {
+  if (!(await store.create(pathOf(name), content))) throw conflict(store, name);
+  if ((await readText(store, name)) === content.text) return;
+  throw new TransientError(`${store.name} has accepted ${pathOf(name)}, but does not return it`, {
+    hint: 'check that no login page or cache answers in the place of the store',
+  });
+}
+
+export function conflict(store: Store, name: string): TransientError {
+  const hint = 'run the command again when the other one has ended';
+  return new TransientError(`${store.name}: another process has just written ${pathOf(name)}`, { hint });
+}
