@@ -257,6 +257,12 @@ for (const [what, [replay, message]] of Object.entries(replays))
     }
   });
 
+test('init rejects a store that has lost its root but has a list', async () => {
+  const folder = copy();
+  rmSync(join(folder, 'store/metadata/1.root.json'));
+  assert.match((await run('init --store store --keys other', folder)).stderr, /already is a store/);
+});
+
 test('publish warns before root.json expires, and rotate renews it', async () => {
   const folder = copy();
   const soonMs = Date.now() + 330 * dayMs;

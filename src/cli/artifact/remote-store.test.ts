@@ -96,12 +96,11 @@ for (const [kind, prefix] of Object.entries({ 'a web server': `${origin}/web`, '
       });
     }
 
-    test('rotate online can be repeated after a renewal with the old key has interrupted it', async () => {
+    test('a renewal with the old key during rotate online is not signed again, because a thief could have made it', async () => {
       once(/PUT .*2.root/, () => run('publish', 0, 'job'));
       await run('rotate online', 69);
-      assert.match(await run('publish', 2), /not signed by the keys .*\n.* run `fairway artifact rotate online`/);
-      await run('rotate online');
-      await run('verify');
+      for (const line of ['publish', 'rotate online'])
+        assert.match(await run(line, 2), /not signed by the keys .*\n.* backup/);
     });
 
     for (const [fault, action, code] of [

@@ -40,7 +40,7 @@ export async function verifyStore(flags: VerifyFlags, io: Io): Promise<void> {
   }
 }
 
-/** Sets exit code 1 and returns the message. Throws an error again that says nothing about the content of the store. */
+/** Sets exit code 1 and returns the message. @throws the error if the store could not be read */
 function recordFinding(error: unknown, io: Io): string {
   if (isAccessFailure(error)) throw error;
   io.exitCode = 1;

@@ -26,8 +26,11 @@ export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   if (existsSync(rootFile)) throw new UsageError(`${flags.keys} already has the keys of a store`);
   const unfinished = existsSync(unfinishedFile) ? await readRootFile(unfinishedFile) : undefined;
   const stored = await readText(store, '1.root');
-  if (stored !== undefined && stored !== (unfinished && contentOf(unfinished).text))
-    throw new UsageError(`${store.name} already is a store`);
+  const isForeign =
+    stored === undefined
+      ? (await readText(store, '1.targets')) !== undefined
+      : stored !== (unfinished && contentOf(unfinished).text);
+  if (isForeign) throw new UsageError(`${store.name} already is a store`);
   const root = unfinished ?? createRoot(folder, flags, io.nowMs());
   if (unfinished) writeLine(io.stderr, `continuing with the keys that an interrupted init has left in ${flags.keys}`);
   else replaceFile(unfinishedFile, contentOf(root).text, io);

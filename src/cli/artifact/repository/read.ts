@@ -35,16 +35,8 @@ export interface Repository extends Signing {
  */
 export const carriedOverField = 'x-fairway-carried-over';
 
-/**
- * With `replacesOnlineKey`, the timestamp and the snapshot need no valid signature. They only lead to the list, and a job may
- * have signed them with the old key during an earlier `rotate online`.
- * @throws UsageError if metadata is missing or has wrong signatures
- */
-export async function readRepository(
-  flags: StoreFlags,
-  io: Io,
-  { replacesOnlineKey = false } = {},
-): Promise<Repository> {
+/** @throws UsageError if metadata is missing or has wrong signatures */
+export async function readRepository(flags: StoreFlags, io: Io): Promise<Repository> {
   const store = await storeAt(flags.store, io);
   const folder = resolve(io.cwd, flags.keys);
   const trusted = await readRootFile(join(folder, 'root.json'));
@@ -52,8 +44,7 @@ export async function readRepository(
   const { timestamp, snapshot, targets, versions, root } = await readNewest(store, trusted);
   if (root !== trusted) trustRoot(root, flags, io);
   await requireRoot(store, trusted);
-  requireSignature(store, root, targets, restoreHint);
-  if (!replacesOnlineKey) for (const each of [timestamp, snapshot]) requireSignature(store, root, each, rotateHint);
+  for (const each of [timestamp, snapshot, targets]) requireSignature(store, root, each);
   requireNewestList(store, { version: versions.targets, known }, flags.keys, io);
   const onList = (written: number): void => recordList(written, flags.keys, io);
   const hashes = [timestamp, snapshot, targets].map(hashOf);
@@ -103,8 +94,6 @@ async function requireRoot(store: Store, { signed: { version } }: Metadata<Root>
 const restoreHint =
   'check that --keys belongs to this --store. If so, the store is damaged or was changed by others: restore the folder `metadata` from a backup, and then run `fairway artifact rotate online`';
 
-const rotateHint =
-  'a replaced or unknown key has signed it. Find out who has used that key, and run `fairway artifact rotate online`';
 const initHint = 'check the address, and that you may read the store; `fairway artifact init` creates a store';
 
 /** Each root is signed by the keys of the one before it. */
@@ -112,7 +101,7 @@ async function readNewestRoot(store: Store, trusted: Metadata<Root>): Promise<Me
   const name = `${trusted.signed.version + 1}.root`;
   if ((await readText(store, name)) === undefined) return trusted;
   const next = await readMetadata(store, name, (json) => Metadata.fromJSON(MetadataKind.Root, json));
-  requireSignature(store, trusted, next, restoreHint);
+  requireSignature(store, trusted, next);
   requireVersion(store, next, trusted.signed.version + 1);
   return await readNewestRoot(store, next);
 }
@@ -128,11 +117,11 @@ async function readNewestList(store: Store, listed: number): Promise<Metadata<Ta
 
 type Signed = Parameters<Metadata<Root>['verifyDelegate']>[1];
 
-function requireSignature(store: Store, root: Metadata<Root>, metadata: Signed, hint: string): void {
+function requireSignature(store: Store, root: Metadata<Root>, metadata: Signed): void {
   const carriedOver = asList(root.signed.unrecognizedFields[carriedOverField]);
   if (isSignedFor(root, metadata) || carriedOver.includes(hashOf(metadata))) return;
   const message = `${metadata.signed.type}.json in ${store.name} is not signed by the keys that root.json names`;
-  throw new UsageError(message, { hint });
+  throw new UsageError(message, { hint: restoreHint });
 }
 
 /** An old file that is copied to a newer name has valid signatures too. */

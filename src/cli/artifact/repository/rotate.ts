@@ -15,7 +15,7 @@ interface Old {
 }
 
 export async function rotateKeys(names: readonly string[], flags: StoreFlags, io: Io): Promise<void> {
-  const repository = await readRepository(flags, io, { replacesOnlineKey: names.includes('online') });
+  const repository = await readRepository(flags, io);
   const before = repository.root;
   const old = names.flatMap((name) => keysCalled(before.signed, name));
   // The folder must have enough old keys before it gets new ones.
