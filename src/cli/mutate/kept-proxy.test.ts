@@ -31,6 +31,11 @@ const cases: readonly (readonly [what: string, stdin: string, code: string | und
     injected('{"containers":[{"name":"istio-proxy","image":"p:1.22.1"}]}'),
     'proxy-pinned',
   ],
+  [
+    'its label before a merge key with an old one',
+    pod('annotations: &a {istio.io/rev: 1-25-2}, labels: {istio.io/rev: 1-26-0, <<: *a}'),
+    'duplicate-key',
+  ],
   ['a file of SOPS', `${pod('')}sops: {mac: x}\n`, 'encrypted'],
   [
     'a List of SOPS',
@@ -57,4 +62,10 @@ test('mutate reports an ambient namespace that fairway.yml does not exclude', as
   writeFileSync(join(cwd, 'fairway.yml'), 'exclude: [shop]\n');
   assert.equal((await run()).code, 0);
   rmSync(cwd, { recursive: true });
+});
+
+test('mutate does not change a label that a later merge key replaces', async () => {
+  const stdin = pod('labels: {istio.io/rev: 1-24-0, <<: {istio.io/rev: 1-25-2}}');
+  const { stderr } = await capture(['mutate', '--revision', '1-26-0'], { stdin });
+  assert.match(stderr, /error: .*kubectl reads "istio.io\/rev" from this merge key/);
 });

@@ -1,6 +1,6 @@
 // Finds duplicate keys, which YAML forbids. kubectl uses the last one and other parsers the first, so what they decide
 // is ambiguous.
-import { keyText } from './node.ts';
+import { inherited, isMergeKey, keyText, noNode } from './node.ts';
 import { endOf, isMap, kindOf, kinds, nextOf, startOf, type Tape } from './tape.ts';
 
 /** What to do about a duplicate key. */
@@ -37,11 +37,19 @@ function addDuplicates(tape: Tape, map: number, found: DuplicateKey[]): void {
     if (count++ === fewKeys) texts = textsBefore(tape, map, key);
     if (texts === undefined ? (marks & mark) !== 0 && isRepeated(tape, map, key) : texts.has(keyText(tape, key)))
       found.push({ map, key, text: keyText(tape, key) });
+    if (count > 1 && count < fewKeys && isMergeKey(tape, key)) found.push(...replacedByMerge(tape, map, key));
     texts?.add(keyText(tape, key));
     marks |= mark;
     if (isMap(tape, value)) addDuplicates(tape, value, found);
     key = nextOf(tape, value);
   }
+}
+
+/** For kubectl a merge key replaces the members before it. */
+function replacedByMerge(tape: Tape, map: number, merge: number): readonly DuplicateKey[] {
+  return [...textsBefore(tape, map, merge)]
+    .filter((text) => inherited(tape, map, text, { depth: 0, searched: new Set() }) !== noNode)
+    .map((text) => ({ map, key: merge, text }));
 }
 
 function textsBefore(tape: Tape, map: number, end: number): Set<string> {

@@ -89,7 +89,7 @@ function editMap(editor: Editor, place: Place, change: ChangeWithin): void {
     if (kindOf(editor.tape, place.node) === kinds.flowMap) insertIntoFlow(editor, place, added);
     else insertIntoBlock(editor, place, added);
   }
-  if (editor.tape.hasProperties) checkLaterMerge(editor, place.node, change);
+  checkLaterMerge(editor, place.node, change);
 }
 
 /** For kubectl a merge key replaces the members before it, for other parsers it does not. */
