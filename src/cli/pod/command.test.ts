@@ -171,6 +171,15 @@ test('pod simulate: Kubernetes 1.33 accepts a sleep of 0 seconds', async () => {
   assert.equal(code, 0, stderr);
 });
 
+test('pod explain: a classic proxy ends before an application that needs 20 s', async () => {
+  const command = ['sh', '-c', 'trap "sleep 20; exit 0" TERM; while true; do sleep 1; done'];
+  const app = { name: 'app', image: 'x', command, ports: [{ containerPort: 80 }] };
+  const spec = { containers: [app, { name: 'istio-proxy', image: 'istio/proxyv2:1.26.0' }] };
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+  const { stdout } = await capture(['pod', 'explain', '-'], { cwd, stdin });
+  assert.match(stdout, /termination takes 2[01] s, but .* ends the proxy 5 s.*\[proxy-stops-first\]/s);
+});
+
 test('pod explain: a folder is not a manifest', async () => {
   const { code, stderr } = await run('explain', '.');
   assert.deepEqual([code, stderr.includes('EISDIR')], [2, false]);

@@ -21,12 +21,13 @@ interface ClassicProxy {
 }
 
 /**
- * A warning if the proxy ends before the application's hook. An image with `fairway` in its name counts as having Fairway's agent, which
+ * A warning if the proxy ends before the application's hook, or its whole termination. An image with `fairway` in its name counts as having Fairway's agent, which
  * waits for the application.
  */
 export function shortDrain(
   hookSeconds: number,
   { image, preStop, proxyConfig, drainMs = usualDrainMs }: ClassicProxy,
+  what: 'preStop hook' | 'termination' = 'preStop hook',
 ): readonly (Problem & { readonly severity: 'warning' })[] {
   if (image.includes('fairway')) return [];
   const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
@@ -36,7 +37,7 @@ export function shortDrain(
   const neededSeconds = hookSeconds - delaySeconds;
   if (neededSeconds <= drainSeconds || /EXIT_ON_ZERO_ACTIVE_CONNECTIONS"?: *["']?true/.test(settings)) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
-  const message = `the application's preStop hook takes ${hookSeconds} s, but Istio's agent ends the proxy ${drainSeconds} s after ${start}, so the application has no network for the rest`;
+  const message = `the application's ${what} takes ${hookSeconds} s, but Istio's agent ends the proxy ${drainSeconds} s after ${start}, so the application has no network for the rest`;
   const hint = `${nativeSidecarHint}, or set terminationDrainDuration to at least ${neededSeconds}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
 }

@@ -42,8 +42,8 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   const start = startSteps(manifest.spec, hookTime);
   const termination = budgetOf(manifest.spec, hookTime);
   const simulated = simulateTermination({ manifest, scenario, policy });
-  const unknown = unknownFileFindings(manifest, scenario);
-  const findings = [...risksOf(manifest.spec, termination), ...unknown, ...terminationFindings(simulated, termination)];
+  const risks = [...risksOf(manifest.spec, termination, simulated), ...unknownFileFindings(manifest, scenario)];
+  const findings = [...risks, ...terminationFindings(simulated, termination)];
   const assumptions = assumptionsOf(manifest, scenario);
   if (findings.some(({ severity }) => severity === 'error')) io.exitCode = 1;
   if (flags.output !== 'text')
@@ -60,8 +60,15 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   });
 }
 
-function risksOf(spec: PodSpec, termination: Budget): readonly Finding[] {
-  return [...classicProxyRisks(asObject(spec)), ...bridgeRisks(spec), ...budgetFindings(spec, termination)];
+function risksOf(
+  spec: PodSpec,
+  termination: Budget,
+  simulated: ReturnType<typeof simulateTermination>,
+): readonly Finding[] {
+  // A container that is killed has its own finding.
+  const ends = simulated.kind === 'drilled' ? simulated.ends.filter(({ killMs }) => killMs === undefined) : [];
+  const endsMs = new Map(ends.map(({ container, exit }) => [container, exit?.atMs ?? 0]));
+  return [...classicProxyRisks(asObject(spec), endsMs), ...bridgeRisks(spec), ...budgetFindings(spec, termination)];
 }
 
 function describeFindings(findings: readonly Finding[]): readonly string[] {

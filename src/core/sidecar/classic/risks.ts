@@ -5,24 +5,28 @@ import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/
 import { nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
 import { preStopSeconds } from '../proxy/index.ts';
 
-/** The risks of a pod's spec after the injection; none if its proxy is a native sidecar. */
-export function classicProxyRisks(spec: JsonObject, path = 'spec'): readonly Problem[] {
+const path = 'spec';
+
+/**
+ * The risks of a pod's spec after the injection; none if its proxy is a native sidecar.
+ * @param endsMs how long after the deletion each container ends, as far as that is known
+ */
+export function classicProxyRisks(
+  spec: JsonObject,
+  endsMs: ReadonlyMap<string, number> = new Map(),
+): readonly Problem[] {
   const containers = objectsAt(spec, 'containers');
   const proxy = containers.find((container) => nameOf(container) === 'istio-proxy');
   if (proxy === undefined) return [];
   const apps = containers.filter((container) => container !== proxy);
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
-  const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, at })];
-  return [
-    ...lateStartRisks(spec, path),
-    ...holdRisk(spec, proxy, at),
-    ...(endless.length > 0 ? endless : early.slice(0, 1)),
-  ];
+  const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, at }, endsMs)];
+  return [...lateStartRisks(spec), ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
 }
 
 /** Istio's injector also sends the probes and hooks of native sidecars through the agent. */
-function lateStartRisks(spec: JsonObject, path: string): readonly Problem[] {
+function lateStartRisks(spec: JsonObject): readonly Problem[] {
   return objectsAt(spec, 'initContainers').flatMap((container, index): readonly Problem[] => {
     const handlers = [objectAt(container, 'startupProbe'), objectAt(objectAt(container, 'lifecycle'), 'postStart')];
     const paths = handlers.map((handler) => textAt(objectAt(handler, 'httpGet'), 'path') ?? '');
@@ -73,13 +77,21 @@ function hasTcpPort(container: JsonObject): boolean {
   return objectsAt(container, 'ports').some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
 }
 
-function shortDrainRisk(proxy: JsonObject, { apps, at }: Place): readonly Problem[] {
+function shortDrainRisk(
+  proxy: JsonObject,
+  { apps, at }: Place,
+  endsMs: ReadonlyMap<string, number>,
+): readonly Problem[] {
   const variables = new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
   if (variables.get('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') === 'true') return [];
   const lifecycle = objectAt(proxy, 'lifecycle');
-  return shortDrain(Math.max(0, ...apps.map(preStopSeconds)), {
+  const classic = {
     image: textAt(proxy, 'image') ?? '',
     preStop: lifecycle['preStop'] === undefined ? undefined : objectAt(lifecycle, 'preStop'),
     proxyConfig: variables.get('PROXY_CONFIG') ?? '',
-  }).map((problem) => ({ ...problem, path: at }));
+  };
+  const hookSeconds = Math.max(0, ...apps.map(preStopSeconds));
+  const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
+  const problems = shortDrain(endSeconds, classic, endSeconds > hookSeconds ? 'termination' : 'preStop hook');
+  return problems.map((problem) => ({ ...problem, path: at }));
 }
