@@ -15,6 +15,23 @@ export function calicoSelector(text: string): Selector {
   return { matchExpressions: [{ key: revisionKey, operator: 'In', values: quotedIn(text) }] };
 }
 
+/** A selector that changes its result in the same way as `notSelector` when the revision of a pod changes. */
+export function calicoNotSelector(text: string): Selector {
+  const { matchExpressions = [] } = calicoSelector(text);
+  return {
+    matchExpressions: matchExpressions.map((each) =>
+      each.key === revisionKey ? { ...each, operator: opposites[each.operator] ?? each.operator } : each,
+    ),
+  };
+}
+
+const opposites: Readonly<Record<string, string>> = {
+  In: 'NotIn',
+  NotIn: 'In',
+  Exists: 'DoesNotExist',
+  DoesNotExist: 'Exists',
+};
+
 function expressionOf(term: string): Expression | undefined {
   const [, not, tested] = /^(!?)\s*has\(\s*([\w./-]+)\s*\)$/.exec(term) ?? [];
   if (tested !== undefined) return { key: tested, operator: not === '' ? 'Exists' : 'DoesNotExist' };

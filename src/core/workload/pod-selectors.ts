@@ -2,7 +2,7 @@
 // monitors.
 import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
-import { calicoSelector } from './calico-selector.ts';
+import { calicoNotSelector, calicoSelector } from './calico-selector.ts';
 import { labelText, namespaceNameKey, revisionKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
@@ -75,7 +75,7 @@ function* selectorsBelow(value: unknown, path: readonly string[], isCalico: bool
     const at = [...path, key];
     if (ofPeers.has(key)) yield* peerSelectors(inner, at);
     else if (isCalico && (key === 'selector' || key === 'notSelector') && typeof inner === 'string')
-      yield { path: at, selector: calicoSelector(inner), crossesNamespaces };
+      yield { path: at, selector: (key === 'selector' ? calicoSelector : calicoNotSelector)(inner), crossesNamespaces };
     else if (!isObject(inner) || !isSelector(at)) yield* selectorsBelow(inner, at, isCalico);
     else yield { path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) };
   }

@@ -43,6 +43,15 @@ const rows: readonly Row[] = [
   ['a policy of the old revision, behind a revision tag', policy, 'prod', /^shop\/AuthorizationPolicy\/x: its label/],
   ['a filter for the old version', filter('^1\\.25'), undefined, /^shop\/EnvoyFilter\/x: it has a patch/],
   ['a filter for both versions', filter('^1\\.2'), undefined, /^replace$/],
+  [
+    'a policy that starts to select the pod',
+    {
+      ...named('networking.k8s.io/v1', 'NetworkPolicy'),
+      spec: { podSelector: { matchExpressions: [{ key: 'istio.io/rev', operator: 'NotIn', values: ['a'] }] } },
+    },
+    undefined,
+    /^replace$/,
+  ],
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
 for (const [what, object, tag, expected, isUrgent = false] of rows)

@@ -101,7 +101,7 @@ async function lossRefusal(
   const all = lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
   // As in place, a pod may lose configuration when it returns to the revision that it was created with.
   const isBack = goesBack(pod, request);
-  const lost = all.find(({ code }) => !isBack || code !== 'config-loses-pods');
+  const lost = all.find(({ code }) => code === 'selector-loses-pods' || (!isBack && code === 'config-loses-pods'));
   return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
 }
 

@@ -90,8 +90,13 @@ export function lostProblem(
     const message = `its label ${revisionKey} limits it to one revision, so it does not apply to ${pods}`;
     return { ...place, code: 'config-loses-pods', message, hint: `remove ${revisionKey} from its labels` };
   }
+  return { ...place, ...ofSelector(isGained, pods) };
+}
+
+function ofSelector(isGained: boolean, pods: string): Pick<Problem, 'code' | 'message' | 'hint'> {
   const message = `its selector contains ${revisionKey} and ${isGained ? 'starts to' : 'does not'} select ${pods}`;
-  return { ...place, code: 'selector-loses-pods', message, hint: `remove ${revisionKey} from the selector` };
+  const code = isGained ? 'selector-gains-pods' : 'selector-loses-pods';
+  return { code, message, hint: `remove ${revisionKey} from the selector` };
 }
 
 function tooLarge(selecting: Selecting, pods: string): Pick<Problem, 'code' | 'message' | 'hint'> {

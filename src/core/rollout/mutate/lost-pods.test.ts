@@ -59,7 +59,7 @@ const losing: readonly (readonly [what: string, text: string, path: string])[] =
   ),
   [
     'an exception of Calico',
-    object('projectcalico.org/v3 NetworkPolicy', `{ingress: [{source: {notSelector: 'istio.io/rev == "1-25-2"'}}]}`),
+    object('projectcalico.org/v3 NetworkPolicy', `{ingress: [{source: {notSelector: 'istio.io/rev == "1-26-0"'}}]}`),
     'spec.ingress.0.source.notSelector',
   ],
   ['a budget', object('policy/v1 PodDisruptionBudget', `{selector: ${matching}}`), 'spec.selector'],
@@ -130,7 +130,7 @@ for (const [what, text, path] of losing) {
 }
 
 for (const [operator, values, expected] of [
-  ['NotIn', '1-25-2', ['will start to select']],
+  ['NotIn', '1-25-2', ['selector-gains-pods']],
   ['NotIn', '1-25-2, 1-26-0', []],
   ['NotIn', '1-24-0', []],
   ['In', '1-26-0', []],
@@ -139,7 +139,7 @@ for (const [operator, values, expected] of [
     const selector = `{matchExpressions: [{key: istio.io/rev, operator: ${operator}, values: [${values}]}]}`;
     const found = warnings(object('networking.k8s.io/v1 NetworkPolicy', `{podSelector: ${selector}}`));
     assert.deepEqual(
-      found.map(({ message }) => /will .* select/.exec(message)?.[0]),
+      found.map(({ code }) => code),
       expected,
     );
   });

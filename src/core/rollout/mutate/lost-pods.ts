@@ -86,8 +86,9 @@ function warningOf(
 
 function selectorText(path: readonly string[], pods: string, isGained: boolean): Text {
   const isBound = path === boundPath;
+  const ofSelector = isGained ? 'selector-gains-pods' : 'selector-loses-pods';
   return {
-    code: isBound ? 'config-loses-pods' : 'selector-loses-pods',
+    code: isBound ? 'config-loses-pods' : ofSelector,
     message: isBound
       ? `its label ${revisionKey} limits it to one revision, so it will not apply to ${pods}`
       : `${path.join('.')} contains ${revisionKey} and will ${isGained ? 'start to' : 'not'} select ${pods}`,
