@@ -9,7 +9,7 @@ import { after, before, test } from 'node:test';
 import { buildAgent } from '../../scripts/build-agent.ts';
 import { version } from '../../src/cli/shared/version.ts';
 import { startLoad } from './load.ts';
-import { measureAgent } from './measure.ts';
+import { goalMb, measureAgent } from './measure.ts';
 import { startScene, timeLimit, until, waitUntilReady } from './scene.ts';
 import { frequentRenewal, nextCertificate, startSecureScene, waitForMtls } from './secure-scene.ts';
 import { startApp } from './servers.ts';
@@ -86,7 +86,7 @@ test('the built agent needs at most 150 ms of CPU time to start, and 64 MB of me
   process.stderr.write(`${JSON.stringify(found)}\n`);
   // CPU time, because other processes of the machine change the elapsed time. `npm run bench -- agent` checks that.
   assert.ok(found.startCpuMs <= 150, `start: ${found.startCpuMs} ms of CPU time`);
-  assert.ok(found.rss25kMb <= 64, `RSS ${found.rss25kMb} MB`);
+  assert.ok(found.rss25kMb <= goalMb, `RSS ${found.rss25kMb} MB`);
   assert.ok(
     found.rss25kMb <= found.rss5kMb * 1.05,
     `RSS ${found.rss5kMb} MB after 5,000 polls, ${found.rss25kMb} MB after 25,000`,

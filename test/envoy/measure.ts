@@ -12,6 +12,8 @@ import { getOnce } from './load.ts';
 import { freePorts, type Scene, type SceneOptions, startScene, until } from './scene.ts';
 
 const settlesWithinMs = 60_000;
+/** The goal for the resident memory of an agent. */
+export const goalMb = 64;
 
 export interface Measured {
   /** Time from the start of the process to the start of Envoy. */
@@ -43,7 +45,7 @@ export async function measureAgent(t: Pick<TestContext, 'after'>, options: Measu
   await poll(scene, 5000);
   const rss5kMb = memory(pid, 'Rss');
   await poll(scene, 20_000);
-  const rss25kMb = await settledRss(pid, rss5kMb);
+  const rss25kMb = await settledRss(pid, Math.min(rss5kMb * 1.02, goalMb));
   const pssMb = memory(pid, 'Pss');
   const second = await startScene(t, options);
   await answersReady(second);
@@ -118,9 +120,9 @@ async function poll({ ports }: Scene, times: number): Promise<void> {
 }
 
 /** The runtime returns unused memory within seconds after the readiness checks, so this waits for it. */
-async function settledRss(pid: number, beforeMb: number): Promise<number> {
+async function settledRss(pid: number, expectedMb: number): Promise<number> {
   const endMs = performance.now() + settlesWithinMs;
-  while (memory(pid, 'Rss') > beforeMb * 1.02 && performance.now() < endMs) await pause(500);
+  while (memory(pid, 'Rss') > expectedMb && performance.now() < endMs) await pause(500);
   return memory(pid, 'Rss');
 }
 

@@ -46,6 +46,7 @@
 {{- if and $value (not (get $.Values $value)) (or $isOnly (contains $ofIstiod $saved)) }}
 {{- fail (printf "without %s, some new pods would start without a sidecar: run `fairway admission give-back %s` first" $value $revision) }}
 {{- end }}
+{{- /* As `injectorConfigMaps` in src/core/admission/install/injector-config-maps.ts. */}}
 {{- $default := $.Values.defaultRevision }}
 {{- $configMap := ternary "istio-sidecar-injector" (printf "istio-sidecar-injector-%s" $default) (eq $default "default") }}
 {{- if and (eq $value "defaultRevision") $default (ne $default $revision) (not (lookup "v1" "ConfigMap" "istio-system" $configMap)) }}

@@ -31,7 +31,7 @@ export function limitInput(server: Server, onCut: () => void): void {
   server.on('close', () => clearInterval(timer));
 }
 
-/** Clients send more than this in a packet, except in a few. */
+/** Shorter pieces use up the credit, and longer ones restore it. */
 const leastBytes = 256;
 const mostCredit = 64 * leastBytes;
 

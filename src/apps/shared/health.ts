@@ -2,6 +2,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { addAbortSignal } from 'node:stream';
+import { setTimeout as wait } from 'node:timers/promises';
 import { limitConnections } from '../../core/std/limit-connections.ts';
 import { type Answer, answerOnce } from './answer-once.ts';
 
@@ -46,11 +47,18 @@ export async function serveHealth(address: Address, metrics: Metrics, isReady: (
   };
 }
 
-/** Requests that arrive together share one result, because a scrape takes milliseconds of the thread that also answers reviews. */
+/**
+ * A scrape takes milliseconds of the thread that also answers reviews and probes. So it starts after a delay, and all requests of that time
+ * share its result.
+ */
 function shared<T>(create: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | undefined;
   return () => {
-    running ??= new Promise<void>((resolve) => setImmediate(resolve)).then(create).finally(() => (running = undefined));
+    running ??= wait(scrapeDelayMs)
+      .then(create)
+      .finally(() => (running = undefined));
     return running;
   };
 }
+
+const scrapeDelayMs = 50;

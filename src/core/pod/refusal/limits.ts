@@ -29,7 +29,7 @@ export function limitRangeRefusals(
     const named = (problem: string): string => `${range} rejects the injected pod: ${problem}`;
     if (item['type'] === 'Container')
       return added.flatMap((container) =>
-        outside(item, effective(container, ranges)).map((problem) => named(`${nameOf(container)}: ${problem}`)),
+        outside(item, effective(container)).map((problem) => named(`${nameOf(container)}: ${problem}`)),
       );
     if (item['type'] !== 'Pod' || outside(item, containerTotals(before)).length > 0) return [];
     return outside(item, containerTotals(after)).map(named);
@@ -45,7 +45,7 @@ function itemsOf(ranges: readonly JsonObject[]): readonly (readonly [name: strin
 }
 
 /** A container's resources with the defaults of the API server and of the LimitRanges. */
-function effective(container: JsonObject, ranges: readonly JsonObject[]): Resources {
+function effective(container: JsonObject, ranges: readonly JsonObject[] = []): Resources {
   const own = objectAt(container, 'resources');
   const limits = objectAt(own, 'limits');
   const items = itemsOf(ranges).flatMap(([, item]) => (item['type'] === 'Container' ? [item] : []));
@@ -116,7 +116,7 @@ export function quotaRefusals({ quotas }: NamespaceRules, { before, after }: Inj
   return quotas.flatMap((quota) => {
     const spec = objectAt(quota, 'spec');
     if (!isInScope(after, spec)) return [];
-    // The proxy's resources end the class BestEffort, so that a quota can be new for the application too.
+    // With the proxy's resources, a pod is no longer BestEffort. A quota can then be new for the application too.
     const counted = { before: isInScope(before, spec) ? before : {}, after };
     return Object.entries(objectAt(spec, 'hard')).flatMap(([key, hard]) => {
       const problem = quotaProblem(tracked[key], text(hard), counted);
@@ -136,7 +136,7 @@ function quotaProblem(
   const [kind, resource] = entry;
   const { before, after } = injection;
   const missing = addedContainers(injection)
-    .filter((container) => effective(container, [])[kind][resource] === undefined)
+    .filter((container) => effective(container)[kind][resource] === undefined)
     .map(nameOf);
   if (missing.length > 0 && Object.keys(objectAt(after, 'resources')).length === 0)
     return `${missing.join(', ')} must specify ${kind}.${resource}`;

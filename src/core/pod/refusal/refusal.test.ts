@@ -176,6 +176,6 @@ for (const [name, objects, after, expected] of rows)
   });
 
 test('problems that the pod had before are not reported', () => {
-  const before = { containers: [{ name: 'app' }] };
-  assert.deepEqual(refusals({ before, after: { containers: [proxy(), { name: 'app' }] } }, rulesOf([], 'a')), []);
+  const before = { containers: [{ name: 'app', ...resources('2', '1') }] };
+  assert.deepEqual(refusals({ before, after: { containers: [proxy(), ...before.containers] } }, rulesOf([], 'a')), []);
 });

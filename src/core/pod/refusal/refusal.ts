@@ -26,7 +26,6 @@ export function refusals(
   const added = addedContainers(injection);
   return [
     ...invalidFields(injection, version),
-    ...containersOf(after).flatMap(requestRefusals),
     ...new Set(containerRefusals(after)).difference(new Set(containerRefusals(before))),
     ...mountRefusals(after, added),
     ...limitRangeRefusals(rules.limitRanges, added, injection),
@@ -37,7 +36,11 @@ export function refusals(
 
 /** They also concern a proxy that the pod had before, because the injector merges it with the template. */
 function containerRefusals(spec: JsonObject): readonly string[] {
-  return containersOf(spec).flatMap((container) => [...missingVolumes(spec, container), ...envRefusals(container)]);
+  return containersOf(spec).flatMap((container) => [
+    ...requestRefusals(container),
+    ...missingVolumes(spec, container),
+    ...envRefusals(container),
+  ]);
 }
 
 function envRefusals(container: JsonObject): readonly string[] {

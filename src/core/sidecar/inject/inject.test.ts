@@ -457,6 +457,8 @@ test('a classic sidecar of an application without ports, and a port of the proxy
   assert.match(warningsOf({ ports: [] }, false), /may stop before its last requests; use a native sidecar/);
   assert.equal(warningsOf({ ports: [] }, true), '');
   assert.match(warningsOf({ ports: [{ containerPort: 15_020 }] }, true), /app: the proxy needs port 15020 .* too/);
+  const initContainers = [{ name: 'log', image: 'x', restartPolicy: 'Always', ports: [{ containerPort: 15_020 }] }];
+  assert.match(run(podOf({ spec: { initContainers } })).warnings.join(), /log: the proxy needs port 15020/);
 });
 
 test('below Kubernetes 1.30, hold with a distroless image is a warning, because the hook needs a shell', () => {

@@ -18,7 +18,8 @@ export function podWarnings(pod: JsonObject, proxyConfig: JsonObject): readonly 
 
 /** Two programs cannot listen on the same port. */
 function portWarnings(pod: JsonObject): readonly string[] {
-  const others = containersOf(pod, 'containers').filter((each) => nameOf(each) !== proxyName);
+  const sidecars = containersOf(pod, 'initContainers').filter((each) => each['restartPolicy'] === 'Always');
+  const others = [...sidecars, ...containersOf(pod, 'containers')].filter((each) => nameOf(each) !== proxyName);
   return others.flatMap((container) =>
     objectsAt(container, 'ports').flatMap(({ containerPort }) => {
       const port = JSON.stringify(containerPort);
