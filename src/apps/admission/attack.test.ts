@@ -57,7 +57,6 @@ interface Sent {
 interface Reply {
   readonly status: number;
   readonly text: string;
-  readonly connection?: string | undefined;
 }
 
 const paths = ['/krispr', '/inject/b-2'];
@@ -71,11 +70,7 @@ function send({ path = '/krispr', method = 'POST', body, headers = {} }: Sent): 
     const chunks: Buffer[] = [];
     response.on('data', (chunk: Buffer) => chunks.push(chunk));
     response.on('end', () =>
-      resolve({
-        status: response.statusCode ?? 0,
-        text: Buffer.concat(chunks).toString('utf8'),
-        connection: response.headers.connection,
-      }),
+      resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString('utf8') }),
     );
     response.on('error', reject);
   });
@@ -244,14 +239,6 @@ const randomBody = fc.oneof(
   fc.record({ metadata: fc.jsonValue(), spec: fc.jsonValue() }).map((object) => review({ object })),
   fc.jsonValue({ maxDepth: 2 }).map((containers) => review({ object: { metadata: {}, spec: { containers } } })),
 );
-test('a connection is not used again after a long answer', async () => {
-  const connectionAfter = async (length: number) => {
-    const metadata = { ...pod.metadata, annotations: { 'sidecar.istio.io/logLevel': 'a'.repeat(length) } };
-    return (await send({ path: '/inject/b-2', body: review({ object: { ...pod, metadata } }) })).connection;
-  };
-  assert.deepEqual([await connectionAfter(4), await connectionAfter(50_000)], ['keep-alive', 'close']);
-});
-
 test('any body is rejected, or answered with the same uid', async () => {
   await fc.assert(
     fc.asyncProperty(fc.constantFrom(...paths), randomBody, async (path, body) => {

@@ -1,34 +1,53 @@
-// Closes connections whose input keeps the parser busy: bodies in tiny pieces, and empty lines between requests, which Node skips without end.
+// Closes connections whose input keeps the parser busy: bodies in tiny pieces, and empty lines, which Node skips without end. Node also
+// parses all that it has read after a connection was closed, which can be 2,000 requests. So the parser gets its input in slices.
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { maxBodyBytes } from './body.ts';
 
-/** Enough for the headers of the next request. */
-const spareBytes = 65_536;
-const intervalMs = 100;
+/** What a connection may send before its next request. */
+interface Allowance {
+  /** The rest of a body with a declared length, which needs no slices. */
+  bodyBytes: number;
+  otherBytes: number;
+}
+
+const sliceBytes = 512;
+/** Twice Node's limit for headers. */
+const headerBytes = 32_768;
 
 export function limitInput(server: Server, onCut: () => void): void {
-  /** The most that each connection may have read before its next request. */
-  const limits = new Map<Socket, number>();
+  const allowances = new WeakMap<Socket, Allowance>();
+  const cut = (socket: Socket): void => {
+    if (!socket.destroyed) onCut();
+    socket.destroy();
+  };
   server.on('secureConnection', (socket) => {
-    limits.set(socket, spareBytes);
-    socket.on('close', () => limits.delete(socket));
+    const allowance = { bodyBytes: 0, otherBytes: headerBytes };
+    allowances.set(socket, allowance);
+    parseInSlices(socket, allowance, cut);
   });
   server.on('request', (request: IncomingMessage) => {
-    const { socket, headers } = request;
-    limitPieces(request, onCut);
-    const length = Number(headers['content-length'] ?? 2 * maxBodyBytes);
-    if (limits.has(socket)) limits.set(socket, socket.bytesRead + length + spareBytes);
+    const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
+    const otherBytes = encoding === undefined ? headerBytes : 2 * maxBodyBytes;
+    Object.assign(allowances.get(request.socket) ?? {}, { bodyBytes: Number(length), otherBytes });
+    limitPieces(request, cut);
   });
-  const timer = setInterval(() => {
-    for (const [socket, limit] of limits) {
-      if (socket.bytesRead <= limit) continue;
-      onCut();
-      socket.destroy();
+}
+
+/** With a second listener for `data`, the HTTP server no longer reads the socket itself, but relies on its own listener. */
+function parseInSlices(socket: Socket, allowance: Allowance, cut: (socket: Socket) => void): void {
+  const [parse] = socket.listeners('data') as [(slice: Buffer) => void];
+  socket.off('data', parse).on('data', (piece: Buffer) => {
+    for (let rest = piece; rest.length > 0 && !socket.destroyed; ) {
+      if (socket.isPaused()) return socket.unshift(rest);
+      const slice = rest.subarray(0, Math.max(sliceBytes, allowance.bodyBytes));
+      allowance[allowance.bodyBytes > 0 ? 'bodyBytes' : 'otherBytes'] -= slice.length;
+      if (allowance.otherBytes < 0) return cut(socket);
+      rest = rest.subarray(slice.length);
+      parse(slice);
     }
-  }, intervalMs).unref();
-  server.on('close', () => clearInterval(timer));
+  });
 }
 
 /** Shorter pieces use up the credit, and longer ones restore it. */
@@ -36,12 +55,10 @@ const leastBytes = 256;
 const mostCredit = 64 * leastBytes;
 
 /** Starts to read the body, so other readers must listen in the same turn. */
-function limitPieces(request: IncomingMessage, onCut: () => void): void {
+function limitPieces(request: IncomingMessage, cut: (socket: Socket) => void): void {
   let credit = mostCredit;
   request.on('data', ({ length }: Buffer) => {
     credit = Math.min(credit + length - leastBytes, mostCredit);
-    if (credit >= 0 || request.socket.destroyed) return;
-    onCut();
-    request.socket.destroy();
+    if (credit < 0) cut(request.socket);
   });
 }

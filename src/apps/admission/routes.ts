@@ -153,13 +153,10 @@ interface Content {
   readonly text: string;
 }
 
-/** With 64 KiB of unconfirmed output, Node pauses its parser, and closes a TLS connection on which the next request arrives. */
-const longestKeptAnswer = 60_000;
-
 function send(response: ServerResponse, { type, text }: Content, { isDraining }: ServerContext): void {
   const bytes = Buffer.from(text);
-  // During a drain, this makes the client open its next connection to another replica.
-  if (isDraining() || bytes.length > longestKeptAnswer) response.setHeader('connection', 'close');
+  // Makes the client open its next connection to another replica.
+  if (isDraining()) response.setHeader('connection', 'close');
   response.setHeader('content-type', type);
   response.setHeader('content-length', bytes.length);
   response.end(bytes);
