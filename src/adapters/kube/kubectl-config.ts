@@ -26,6 +26,8 @@ export class KubectlConfig extends KubeConfig {
     const user: FullUser | null = this.getCurrentUser();
     if (user?.exec) setExecInfo(user.exec, this.getCurrentCluster());
     await super.applyToHTTPSOptions(options).catch(failWithoutOutput);
+    // As in Go, the cluster's CA may be an intermediate.
+    Object.assign(options, { allowPartialTrustChain: true });
     // Other programs renew the file.
     const token = user?.tokenFile ? (await readFile(user.tokenFile, 'utf8')).trim() : '';
     const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };

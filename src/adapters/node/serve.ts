@@ -24,7 +24,7 @@ import { processUsage } from './usage.ts';
 /** Limits for slow clients, because each connection uses memory of the application's pod. */
 const longestRequestMs = 10_000;
 const longestAnswerMs = 60_000;
-/** A connection uses up to 8 KB. */
+/** A connection uses up to 50 KB. */
 const maxConnections = 4000;
 
 /**

@@ -51,7 +51,9 @@ function optionsOf({
   verify = false,
 }: HttpRequest): ConnectionOptions & TcpNetConnectOpts {
   const versions = http2 === true ? ['h2', 'http/1.1'] : ['http/1.1'];
-  const trust = verify ? { ca: machineRoots(), ...(isIP(host) === 0 ? { servername: host } : {}) } : {};
+  const trust = verify
+    ? { ca: machineRoots(), allowPartialTrustChain: true, ...(isIP(host) === 0 ? { servername: host } : {}) }
+    : {};
   const options = { host, port, rejectUnauthorized: verify, ...trust, ALPNProtocols: versions };
   return localAddress === undefined ? options : { ...options, localAddress };
 }

@@ -70,6 +70,8 @@ function socketTo({ at, tls }: GrpcTarget): Socket | TLSSocket {
     port: at.port,
     ALPNProtocols: ['h2'],
     ca: tls.roots ?? machineRoots(),
+    // As in Go and Envoy, an intermediate or a cross-signed root can be the anchor.
+    allowPartialTrustChain: true,
     ...(isIP(name) === 0 ? { servername: name } : {}),
     ...(tls.client === undefined ? {} : { cert: tls.client.chain, key: tls.client.key }),
     ...(tls.limits === undefined ? {} : { minVersion: 'TLSv1.2' as const, ...tls.limits }),

@@ -10,6 +10,7 @@ import { nodeGrpc } from './index.ts';
 import { answerCalls, serverOptions } from './server.ts';
 
 let authority: Authority;
+let served = '';
 let port = 0;
 let end = (): void => undefined;
 const seen: {
@@ -23,6 +24,7 @@ const seen: {
 before(async () => {
   authority = await newAuthority();
   const pair = await authority.issue({ type: 'dns', value: 'istiod.test' }, { type: 'ip', value: '127.0.0.1' });
+  served = pair.cert;
   const options = { requestCert: true, rejectUnauthorized: false, ca: authority.root };
   const server = createSecureServer({ ...serverOptions, ...pair, ...options });
   server.on('secureConnection', (socket: TLSSocket) => {
@@ -61,6 +63,10 @@ test('uses the configured root, server name and authority', { timeout: 60_000 },
   assert.equal(await ask({ roots: authority.root, serverName: 'istiod.test' }, 'istiod.mesh:15012'), 'OK');
   assert.partialDeepStrictEqual(seen, { servername: 'istiod.test', client: undefined, authority: 'istiod.mesh:15012' });
   assert.equal(await ask({ roots: authority.root }), 'OK', 'an address in the certificate');
+});
+
+test('a trusted certificate need not be self-signed', { timeout: 60_000 }, async () => {
+  assert.equal(await ask({ roots: served }), 'OK');
 });
 
 test('a wrong root or name gives UNAVAILABLE with the reason', { timeout: 60_000 }, async () => {
