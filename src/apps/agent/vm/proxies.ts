@@ -4,6 +4,7 @@ import type { Host } from '../../../ports/host.ts';
 import { findDefect } from '../../shared/proxy-defects.ts';
 import { type Folders, portsOf, slotPath, slots } from './layout.ts';
 import {
+  fetchAdmin,
   findLastSlot,
   findRunning,
   isReady,
@@ -143,10 +144,10 @@ export class Proxies {
 
   /** If an agent was killed, its Envoy still serves. It drains when another proxy is ready. */
   #endOrphans(): void {
-    const { clock, net } = this.#host;
-    const request = { method: 'POST', host: '127.0.0.1', path: '/drain_listeners?graceful', timeoutMs: 2000 };
+    const { clock } = this.#host;
+    const request = { method: 'POST', path: '/drain_listeners?graceful', timeoutMs: 2000 };
     for (const slot of this.#unusedSlots()) {
-      void net.fetch({ ...request, port: portsOf(slot).admin });
+      void fetchAdmin(this.#host, slot, request);
       clock.after(orphanDrainMs, () => this.#unusedSlots().includes(slot) && this.#killIn(slot));
     }
   }

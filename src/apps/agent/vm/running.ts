@@ -2,7 +2,7 @@
 import { asObject, parseObject } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { reportPort } from '../../../core/vm/host/index.ts';
-import type { Host } from '../../../ports/host.ts';
+import type { FetchResult, Host, HttpRequest } from '../../../ports/host.ts';
 import type { ReadAdmin } from '../../shared/proxy-defects.ts';
 import { type Folders, portsOf, slotPath, slots, versionPath } from './layout.ts';
 
@@ -90,11 +90,23 @@ export async function isReady({ net }: Host, slot: number): Promise<boolean> {
   return response.kind === 'answer' && response.status === 200;
 }
 
-export function readAdmin({ net }: Host, slot: number): ReadAdmin {
+export function readAdmin(host: Host, slot: number): ReadAdmin {
   return async (path, onLines) => {
-    const at = { host: '127.0.0.1', port: portsOf(slot).admin, path };
-    const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 10_000, maxBytes: 64 * 2 ** 20 });
+    const response = await fetchAdmin(host, slot, { method: 'GET', path, timeoutMs: 10_000, maxBytes: 64 * 2 ** 20 });
     if (response.kind !== 'answer') throw new Error(response.problem);
     if (response.status === 200) onLines(new TextDecoder().decode(response.body));
   };
+}
+
+/** The bootstrap of a version decides where Envoy listens. Istio's uses ::1 on a machine without IPv4. */
+export async function fetchAdmin(
+  { net }: Host,
+  slot: number,
+  request: Omit<HttpRequest, 'host' | 'port'>,
+): Promise<FetchResult> {
+  const fetchFrom = (host: string) => net.fetch({ ...request, host, port: portsOf(slot).admin });
+  const first = await fetchFrom('127.0.0.1');
+  if (first.kind === 'answer') return first;
+  const second = await fetchFrom('::1');
+  return second.kind === 'answer' ? second : first;
 }

@@ -1,0 +1,12 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { answer, fakeHost, refused } from '../testing/fake-host.ts';
+import { readAdmin } from './running.ts';
+
+for (const address of ['127.0.0.1', '::1'])
+  test(`Envoy's admin port may be at ${address}`, async () => {
+    const host = fakeHost({ fetch: (request) => (request.host === address ? answer(200, 'LIVE') : refused) });
+    const texts: string[] = [];
+    await readAdmin(host, 0)('/ready', (text) => void texts.push(text));
+    assert.deepEqual(texts, ['LIVE']);
+  });
