@@ -45,7 +45,8 @@ export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io)
   if (snapshot !== undefined) parts.push(snapshot);
   const sources = flags.manifests === undefined ? [] : await readSources(flags.manifests, io);
   if (sources.length > 0) parts.push(...(await readManifests(sources, flags, fleet)));
-  const inventory = withOwners({ ...joinInventories(parts), revisions: snapshot?.revisions }, fleet.ownerLabel);
+  const { revisions, hasNoInjector } = snapshot ?? {};
+  const inventory = withOwners({ ...joinInventories(parts), revisions, hasNoInjector }, fleet.ownerLabel);
   return { inventory, clusters: snapshot?.clusters ?? new Map(), sources };
 }
 

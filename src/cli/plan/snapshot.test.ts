@@ -45,6 +45,13 @@ test('plan warns of a revision that a cluster does not have', async () => {
   }
 });
 
+test('plan warns of a cluster without any injector, unless the snapshot does not list revisions', async () => {
+  const stderrWith = async (more: object) =>
+    (await run(`${plan} --snapshot -`, JSON.stringify({ version: 1, namespaces: [{ name: 'shop' }], ...more }))).stderr;
+  assert.match(await stderrWith({ revisions: {} }), /revision-unserved/);
+  assert.doesNotMatch(await stderrWith({}), /revision-unserved/);
+});
+
 test('plan covers a cluster of fairway.yml that the snapshot lacks', async () => {
   for (const [folder, revision] of [
     ['before', '1-25-2'],

@@ -32,7 +32,13 @@ const route = (namespace: string) => {
   return { ...own, metadata: { ...own.metadata, namespace } };
 };
 
-type Row = readonly [what: string, object: typeof policy, tag: string | undefined, RegExp, isUrgent?: boolean];
+type Row = readonly [
+  what: string,
+  object: typeof policy & { readonly spec?: object },
+  tag: string | undefined,
+  RegExp,
+  isUrgent?: boolean,
+];
 const rows: readonly Row[] = [
   ['a route of another namespace', route('bank'), undefined, /^bank\/VirtualService/],
   ['no route of another namespace for a hold', route('bank'), undefined, /^replace$/, true],

@@ -58,6 +58,8 @@ export interface Inventory {
   readonly machines?: readonly Machines[];
   /** Absent or empty: unknown. */
   readonly revisions?: ReadonlyMap<string, InstalledRevision> | undefined;
+  /** A snapshot states that there are no `revisions`. */
+  readonly hasNoInjector?: boolean | undefined;
 }
 
 /** A revision whose injector is installed. */

@@ -139,7 +139,8 @@ function clusterOf(file: ClusterFile): ClusterInventory {
     },
   ]);
   const installed = Object.entries(revisions).map(([key, facts]) => [key, withoutUndefined(facts)] as const);
-  return { ...inventory, revisions: new Map(installed), ...(oldestNode === undefined ? {} : { oldestNode }) };
+  const hasNoInjector = file.revisions !== undefined && installed.length === 0 ? true : undefined;
+  return { ...inventory, revisions: new Map(installed), ...withoutUndefined({ hasNoInjector, oldestNode }) };
 }
 
 /** A snapshot contains no other labels than the revision. */

@@ -318,6 +318,19 @@ test('plan: the setting of the revision in the label of a workload counts', () =
   assert.equal(plan({ from, to, inventory: { namespaces, workloads: [workload] }, nowMs: 0 }).bound.ageMs, 90 * dayMs);
 });
 
+test('plan: objects that a Gateway loses are reported also in an excluded namespace', () => {
+  const lostWith = { '1-26-0': ['pay/AuthorizationPolicy/deny'] };
+  const gateways = [{ namespace: 'pay', kind: 'Gateway', name: 'waypoint', pods: 1, outsideMesh: false, lostWith }];
+  const to = side('production: {1-26-0: 100}', undefined, 'exclude: [pay]\n');
+  const { problems } = plan({
+    from: to,
+    to,
+    inventory: { namespaces: [{ name: 'pay', labels: new Map() }], workloads: gateways },
+    nowMs: 0,
+  });
+  assert.match(problems.map(({ message }) => message).join(), /AuthorizationPolicy\/deny depends on the revision/);
+});
+
 test('plan: if the old revisions are unknown, the longest setting counts', () => {
   const to = side('production: {1-24-5: 100}\n', undefined, 'revisions: {1-24-5: {}, 1-25-2: {remutateAfter: 60d}}\n');
   assert.equal(planOf(undefined, to).bound.ageMs, 60 * dayMs);

@@ -90,8 +90,8 @@ function newlyExcluded(moves: readonly Move[]): Problem[] {
 
 /** Only a warning, because the revision may have been installed after the snapshot. */
 function unserved({ following, revisions }: Findings): Problem[] {
-  const served = [...(revisions ?? [])].flatMap(([name, { tags = [] }]) => [name, ...tags]);
-  if (served.length === 0) return [];
+  if (revisions === undefined) return [];
+  const served = [...revisions].flatMap(([name, { tags = [] }]) => [name, ...tags]);
   const missing = [...following.values()]
     .filter((one) => one.kind === 'assigned')
     .filter(({ revision }) => !served.includes(revision));
@@ -121,8 +121,10 @@ export function lostPodWarnings(
 ): readonly Problem[] {
   const lost = workloads.flatMap((workload) => {
     const assignment = workload.lostWith && resolve(workload.namespace);
-    if (assignment?.kind !== 'assigned') return [];
-    return lostObjectKeys(workload, assignment.revision).map((object) => ({ object, workload }));
+    // A Gateway also has to move if its namespace is excluded, as ambient ones are. Its next revision is unknown then.
+    const ofGateway = workload.kind === 'Gateway' ? Object.values(workload.lostWith ?? {}).flat() : [];
+    const objects = assignment?.kind === 'assigned' ? lostObjectKeys(workload, assignment.revision) : ofGateway;
+    return Array.from(new Set(objects), (object) => ({ object, workload }));
   });
   return Array.from(
     Map.groupBy(lost, ({ object }) => object),
