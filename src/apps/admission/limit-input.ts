@@ -29,8 +29,10 @@ export function limitInput(server: Server, onCut: () => void): void {
   });
   server.on('request', (request: IncomingMessage) => {
     const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
-    const otherBytes = encoding === undefined ? headerBytes : 2 * maxBodyBytes;
-    Object.assign(allowances.get(request.socket) ?? {}, { bodyBytes: Number(length), otherBytes });
+    const allow = (otherBytes: number, bodyBytes = 0) =>
+      Object.assign(allowances.get(request.socket) ?? {}, { bodyBytes, otherBytes });
+    allow(encoding === undefined ? headerBytes : 2 * maxBodyBytes, Number(length));
+    if (encoding !== undefined) request.on('end', () => allow(headerBytes));
     limitPieces(request, cut);
   });
 }

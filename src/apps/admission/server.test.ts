@@ -77,8 +77,11 @@ test('a body that does not end in time gets 408', () =>
     { timeLimits: { headersTimeout: 20, requestTimeout: 20, connectionsCheckingInterval: 10 } },
   ));
 
-for (const [what, text] of [
+for (const [what, text, cause = 'input'] of [
+  ['requests without a host', 'GET / HTTP/1.1\r\n\r\n'.repeat(3), 'pipelining'],
+  ['unknown expectations', 'GET / HTTP/1.1\r\nhost: x\r\nexpect: x\r\n\r\n'.repeat(3), 'pipelining'],
   ['a body of tiny chunks', `${post}transfer-encoding: chunked\r\n\r\n${'1\r\nx\r\n'.repeat(100)}`],
+  ['empty lines after chunks', `${post}transfer-encoding: chunked\r\n\r\n0\r\n\r\n${'\r\n'.repeat(200_000)}`],
   ['empty lines', '\r\n'.repeat(50_000)],
   ['empty lines after a request', `${post}content-length: 2\r\n\r\n{}${'\r\n'.repeat(100_000)}`],
 ] as const)
@@ -88,7 +91,7 @@ for (const [what, text] of [
       const client = (await open()).on('error', () => {}).resume();
       client.write(text);
       await new Promise((closed) => client.on('close', closed));
-      assert.deepEqual(causes, ['input']);
+      assert.deepEqual(causes, [cause]);
     };
     return whileListening(use, { onCut: (because) => causes.push(because) });
   });

@@ -58,9 +58,11 @@ export async function listen(options: ListenOptions): Promise<Listener> {
   const requestCert = certificate.clientCa !== undefined;
   const answer = (request: IncomingMessage, response: ServerResponse): void => void onRequest(request, response);
   const server = createServer(
-    { ...tlsOptions(certificate), ...defaultTimeLimits, ...timeLimits, requestCert },
+    { ...tlsOptions(certificate), ...defaultTimeLimits, ...timeLimits, requestCert, requireHostHeader: false },
     limitPipelining(answer, () => onCut?.('pipelining')),
   );
+  // Node would answer requests without a host or with an unknown expectation by itself, so that no limit would count them.
+  server.on('checkExpectation', (request, response) => server.emit('request', request, response));
   // An answer could otherwise wait up to 40 ms for an acknowledgement of the handshake.
   server.on('connection', (socket: Socket) => void socket.setNoDelay());
   limitConnections(server, maxConnections, () => onCut?.('connections'));

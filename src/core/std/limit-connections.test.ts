@@ -29,3 +29,19 @@ test('the connection closes that has sent no request for longest', async () => {
   server.closeAllConnections();
   server.close();
 });
+
+test('the address with the most connections loses one, although another has an older one', async () => {
+  const server = createServer();
+  limitConnections(server, 2);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const accepted: Socket[] = [];
+  for (const localAddress of ['127.0.0.1', '127.0.0.2', '127.0.0.2', '127.0.0.2']) {
+    connect({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, localAddress }).on('error', () => {});
+    accepted.push(...((await once(server, 'connection')) as [Socket]));
+  }
+  assert.deepEqual(
+    accepted.map(({ destroyed }) => destroyed),
+    [false, true, true, false],
+  );
+  server.close().closeAllConnections();
+});

@@ -1,5 +1,5 @@
-// Limits the number of a server's connections. Beyond the limit, the connection that has not sent a request for longest
-// closes. A server that rejected new connections instead could be blocked by idle ones.
+// Limits the number of a server's connections. Beyond the limit, the address with the most connections loses the one that has not sent a
+// request for longest. A server that rejected new connections instead could be blocked by idle ones.
 
 /** The parts of Node's sockets and servers that this needs. */
 interface Connection {
@@ -14,29 +14,36 @@ interface Server {
   on(event: 'request', listener: (request: { readonly socket: Connection }) => void): unknown;
 }
 
+/** The connections of each address, by their port. The one that was used last is the last. */
+type Open = Map<string | undefined, Map<number | undefined, Connection>>;
+
 export function limitConnections(server: Server, limit: number, onCut: () => void = () => {}): void {
-  /** The one that was used last is the last. */
-  const open = new Map<string, Connection>();
+  const open: Open = new Map();
   server.on('connection', (connection) => {
-    const peer = peerOf(connection);
-    open.set(peer, connection);
-    connection.on('close', () => void open.delete(peer));
-    const [oldest] = open;
-    if (open.size <= limit || oldest === undefined) return;
-    open.delete(oldest[0]);
-    oldest[1].destroy();
-    onCut();
+    const { remoteAddress, remotePort } = connection;
+    const own = open.get(remoteAddress) ?? new Map();
+    open.set(remoteAddress, own.set(remotePort, connection));
+    connection.on('close', () => {
+      if (own.get(remotePort) === connection) own.delete(remotePort);
+      if (open.get(remoteAddress)?.size === 0) open.delete(remoteAddress);
+    });
+    if (closeExcess(open, limit)) onCut();
   });
-  server.on('request', ({ socket }) => {
-    const peer = peerOf(socket);
-    const used = open.get(peer);
-    if (used === undefined) return;
-    open.delete(peer);
-    open.set(peer, used);
+  // A TLS socket is another object than the socket below it, but has the same address and port.
+  server.on('request', ({ socket: { remoteAddress, remotePort } }) => {
+    const own = open.get(remoteAddress);
+    const used = own?.get(remotePort);
+    if (used !== undefined && own?.delete(remotePort)) own.set(remotePort, used);
   });
 }
 
-/** Identifies a connection, because a TLS socket is another object than the socket below it. */
-function peerOf({ remoteAddress, remotePort }: Connection): string {
-  return `${remoteAddress} ${remotePort}`;
+/** Returns whether it has closed a connection. */
+function closeExcess(open: Open, limit: number): boolean {
+  const all = [...open.values()];
+  if (all.reduce((count, { size }) => count + size, 0) <= limit) return false;
+  const largest = all.reduce((most, each) => (each.size > most.size ? each : most));
+  const [[port, oldest] = []] = largest;
+  largest.delete(port);
+  oldest?.destroy();
+  return true;
 }
