@@ -5,6 +5,8 @@ import { Duplex } from 'node:stream';
 
 /** A connection that sends more closes. It is Node's limit for headers. */
 const maxBytes = 16_384;
+/** Each piece costs a call of the parser. Clients send their headers in a few packets. */
+const maxPieces = 32;
 const endOfHeaders = '\r\n\r\n';
 
 /** The connection closes when the answer is written. */
@@ -25,13 +27,16 @@ export function firstRequestOf(socket: Socket): Duplex {
 }
 
 function headersTo(passed: Duplex): (piece: Buffer) => void {
-  let text = '';
+  let [bytes, pieces] = [0, 0];
+  /** The last characters of the headers so far; undefined after their end. */
+  let last: string | undefined = '';
   return (piece) => {
-    const before = text.length;
-    if (before + piece.length > maxBytes) return void passed.destroy();
-    text += piece.toString('latin1');
+    bytes += piece.length;
+    if (bytes > maxBytes || ++pieces > maxPieces) return void passed.destroy();
+    if (last === undefined) return;
+    const text: string = last + piece.toString('latin1');
     const end = text.indexOf(endOfHeaders);
-    const length = end === -1 ? piece.length : end + endOfHeaders.length - before;
-    if (length > 0) passed.push(piece.subarray(0, length));
+    passed.push(end === -1 ? piece : piece.subarray(0, end + endOfHeaders.length - last.length));
+    last = end === -1 ? text.slice(1 - endOfHeaders.length) : undefined;
   };
 }
