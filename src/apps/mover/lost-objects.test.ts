@@ -64,3 +64,10 @@ for (const [what, patterns, message] of costly)
     assert.ok(process.cpuUsage(start).user < 2e6);
     assert.match(found.map((each) => each.message).join(), message);
   });
+
+test("the Service of a StatefulSet's pod does not lose another pod", () => {
+  const spec = { selector: { ...old, 'statefulset.kubernetes.io/pod-name': 'db-0' } };
+  const service = { ...named('v1', 'Service'), spec };
+  const place = { namespace: 'shop', selecting: selectingOf(service) };
+  assert.deepEqual(lostObjects(podWith(old), { revision: 'b-2', image: 'proxyv2:1.26.0' }, place), []);
+});

@@ -34,7 +34,7 @@ export function lostObjects(
   const lostFrom = (some: readonly Selecting[], before: Labels, label: string | undefined) => {
     const { [revisionKey]: _, ...others } = labels;
     const after = label === undefined ? others : { ...others, [revisionKey]: label };
-    return lostSelections(some, [{ namespace, before, after }], versions);
+    return lostSelections(some, [{ namespace, before, after, areComplete: true }], versions);
   };
   // The label can be a revision tag, which istiod does not compare with its configuration.
   const [configuration, selectors] = [true, false].map((is) =>

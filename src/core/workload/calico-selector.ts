@@ -37,10 +37,12 @@ function expressionOf(term: string): Expression | undefined {
   if (tested !== undefined) return { key: tested, operator: not === '' ? 'Exists' : 'DoesNotExist' };
   const [, key, operator = '', operand = ''] = comparison.exec(term) ?? [];
   if (key === undefined) return undefined;
-  return { key, operator: /!|not/.test(operator) ? 'NotIn' : 'In', values: quotedIn(operand) };
+  const ofText = /starts|ends|contains/.exec(operator)?.[0];
+  return { key, operator: ofText ?? (/!|not/.test(operator) ? 'NotIn' : 'In'), values: quotedIn(operand) };
 }
 
-const comparison = /^([\w./-]+)(\s*[=!]=|\s+in|\s+not\s+in)\s*('[^']*'|"[^"]*"|\{[^{}]*\})$/;
+const comparison =
+  /^([\w./-]+)(\s*[=!]=|\s+in|\s+not\s+in|\s+(?:starts|ends)\s+with|\s+contains)\s*('[^']*'|"[^"]*"|\{[^{}]*\})$/;
 
 function quotedIn(text: string): readonly string[] {
   return Array.from(text.matchAll(/'[^']*'|"[^"]*"/g), ([quoted]) => quoted.slice(1, -1));

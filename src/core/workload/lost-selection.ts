@@ -1,4 +1,5 @@
 // Which objects lose pods that get another revision: a Service its endpoints, Istio's configuration its proxies.
+import { forTemplate } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { controlPlaneNamespace, type Labels, revisionKey } from './labels.ts';
 import { type PodSelector, type Selector, selects } from './selector.ts';
@@ -19,6 +20,8 @@ export interface ChangedPods {
   readonly namespace: string | undefined;
   readonly before: Labels;
   readonly after: Labels;
+  /** The labels are those of a running pod, and not of a template. */
+  readonly areComplete?: true;
 }
 
 /** The versions of the proxies of each revision. */
@@ -98,9 +101,8 @@ function stemFinder(all: readonly Selecting[], versions: ProxyVersions): Others[
 }
 
 function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boolean {
-  if (selecting.isTooLarge === true) return isNear(selecting, pods.namespace);
   if (!isNear(selecting, pods.namespace)) return false;
-  if (gains(selecting.selector, pods)) return true;
+  if (selecting.isTooLarge === true || gains(selecting.selector, pods)) return true;
   return loses(withRevisions(selecting, pods, others.versions), pods) && !isReplaced(selecting, pods, others);
 }
 
@@ -159,18 +161,23 @@ function isNear(selecting: Selecting, ofPods: string | undefined): boolean {
 }
 
 /** Pods without the label get the one of their injector, which is not known here, so only the other labels count. */
-function loses(selector: Selector, { before, after }: ChangedPods): boolean {
+function loses(written: Selector, pods: ChangedPods): boolean {
+  const [{ before, after }, selector] = [pods, applicable(written, pods)];
   const known = before[revisionKey] === undefined ? withoutRevision(selector) : selector;
   return selects(known, before) && !selects(selector, after);
 }
 
 /** A selector that names the new revision is meant for these pods, so only `NotIn` counts. */
-function gains(selector: Selector, { before, after }: ChangedPods): boolean {
+function gains(selector: Selector, pods: ChangedPods): boolean {
   const excludesOld = selector.matchExpressions?.some(
     ({ key, operator, values = [] }) =>
-      key === revisionKey && operator === 'NotIn' && values.includes(before[revisionKey] ?? ''),
+      key === revisionKey && operator === 'NotIn' && values.includes(pods.before[revisionKey] ?? ''),
   );
-  return excludesOld === true && selects(selector, after);
+  return excludesOld === true && selects(applicable(selector, pods), pods.after);
+}
+
+function applicable(selector: Selector, { before, areComplete }: ChangedPods): Selector {
+  return areComplete === true ? selector : forTemplate(selector, before);
 }
 
 function withoutRevision({ matchLabels = {}, matchExpressions = [] }: Selector): Selector {

@@ -69,6 +69,13 @@ function holds({ key, operator, values = [] }: Expression, labels: Labels): bool
       return value !== undefined;
     case 'DoesNotExist':
       return value === undefined;
+    // Only Calico has these.
+    case 'starts':
+      return values.some((each) => value?.startsWith(each));
+    case 'ends':
+      return values.some((each) => value?.endsWith(each));
+    case 'contains':
+      return values.some((each) => value?.includes(each));
     default:
       return false;
   }

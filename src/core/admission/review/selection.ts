@@ -1,7 +1,7 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
 import { asObject, textAt } from '../../std/json.ts';
-import { type Labels, revisionKey, selects, textMap } from '../../workload/index.ts';
+import { isInjectedLabel, type Labels, revisionKey, selects, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 
@@ -98,10 +98,11 @@ export function selectingKeys({
 
 const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);
 
-/** Undefined if the selector of this Service does not contain the revision label. */
+/** Undefined if the selector of this Service does not contain the revision label. Labels that an injector adds later are assumed to match. */
 export function selectingService(object: unknown): SelectingService | undefined {
   const { metadata, spec } = asObject(object);
-  const selector = textMap(asObject(spec)['selector']);
+  const labels = Object.entries(textMap(asObject(spec)['selector']));
+  const selector = Object.fromEntries(labels.filter(([key]) => !isInjectedLabel(key)));
   if (selector[revisionKey] === undefined) return undefined;
   const [namespace = '', name = ''] = ['namespace', 'name'].map((key) => textAt(asObject(metadata), key));
   return { namespace, name, selector };

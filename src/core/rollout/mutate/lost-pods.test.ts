@@ -62,6 +62,18 @@ const losing: readonly (readonly [what: string, text: string, path: string])[] =
     object('projectcalico.org/v3 NetworkPolicy', `{ingress: [{source: {notSelector: 'istio.io/rev == "1-26-0"'}}]}`),
     'spec.ingress.0.source.notSelector',
   ],
+  ...['statefulset.kubernetes.io/pod-name', 'pod-template-hash', 'service.istio.io/canonical-name'].map(
+    (key) =>
+      [`a Service with ${key}`, object('v1 Service', `{selector: {${key}: a, ${pinned}}}`), 'spec.selector'] as const,
+  ),
+  ...["starts with '1-25'", "ends with '-2'", "contains '25'"].map(
+    (condition) =>
+      [
+        `Calico's ${condition}`,
+        object('projectcalico.org/v3 NetworkPolicy', `{selector: "istio.io/rev ${condition}"}`),
+        'spec.selector',
+      ] as const,
+  ),
   ['a budget', object('policy/v1 PodDisruptionBudget', `{selector: ${matching}}`), 'spec.selector'],
   ['a NetworkPolicy', object('networking.k8s.io/v1 NetworkPolicy', `{podSelector: ${matching}}`), 'spec.podSelector'],
   [

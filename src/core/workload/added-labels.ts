@@ -1,0 +1,22 @@
+// Labels that pods have but their template lacks. A selector may name them beside the revision.
+import type { Labels } from './labels.ts';
+import type { Selector } from './selector.ts';
+
+/** An injector adds these, after Krispr has seen the pod. */
+export function isInjectedLabel(key: string): boolean {
+  return /^(?:service\.istio\.io\/canonical-|security\.istio\.io\/tlsMode$|topology\.istio\.io\/network$)/.test(key);
+}
+
+/** Controllers add these when they create a pod, and the API server those of the node's topology. */
+const ofCluster =
+  /^(?:(?:statefulset|apps|batch|topology)\.kubernetes\.io\/|(?:rollouts-)?pod-template-hash$|controller-revision-hash$|job-name$)/;
+
+/** The selector without conditions for such labels, unless the template has them. Their values are unknown, so they are assumed to match. */
+export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selector, template: Labels): Selector {
+  const isKnown = (key: string): boolean =>
+    Object.hasOwn(template, key) || !(isInjectedLabel(key) || ofCluster.test(key));
+  return {
+    matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
+    matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),
+  };
+}
