@@ -31,8 +31,8 @@ export function limitRangeRefusals(
       return added.flatMap((container) =>
         outside(item, effective(container)).map((problem) => named(`${nameOf(container)}: ${problem}`)),
       );
-    if (item['type'] !== 'Pod' || outside(item, containerTotals(before)).length > 0) return [];
-    return outside(item, containerTotals(after)).map(named);
+    if (item['type'] !== 'Pod' || outside(item, containerTotals(before), totalled).length > 0) return [];
+    return outside(item, containerTotals(after), totalled).map(named);
   });
 }
 
@@ -59,10 +59,14 @@ function effective(container: JsonObject, ranges: readonly JsonObject[] = []): R
 
 const bounds = ['min', 'max', 'maxLimitRequestRatio'] as const;
 
-/** How resources violate the bounds of an item. */
-function outside(item: JsonObject, { requests, limits }: Resources): readonly string[] {
+/** The resources of `containerTotals`. */
+const totalled = ['cpu', 'memory'];
+
+/** How resources violate the bounds of an item. With `names`, other resources are not checked. */
+function outside(item: JsonObject, { requests, limits }: Resources, names?: readonly string[]): readonly string[] {
   return bounds.flatMap((key) =>
     Object.entries(objectAt(item, key)).flatMap(([name, bound]) => {
+      if (names?.includes(name) === false) return [];
       const problem = violation(key, text(bound), { name, request: requests[name], limit: limits[name] });
       return problem === undefined ? [] : [problem];
     }),
@@ -84,7 +88,7 @@ function violation(key: (typeof bounds)[number], bound: string, { name, request,
       if (limit === undefined) return `it has no limit of ${name}, the maximum is ${bound}`;
       return most > allowed ? `its limit of ${name} is ${text(limit)}, the maximum is ${bound}` : undefined;
     case 'maxLimitRequestRatio':
-      return asked === 0n || most * unit > asked * allowed
+      return asked === 0n || most === 0n || most * unit > asked * allowed
         ? `its limit of ${name} is more than ${bound} times its request`
         : undefined;
   }

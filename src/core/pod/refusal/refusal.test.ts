@@ -88,8 +88,14 @@ const rows: readonly Row[] = [
     [/limit of cpu is more than 10 times its request/],
   ],
   [
+    'a ratio without a limit',
+    [range({ maxLimitRequestRatio: { cpu: '2' } })],
+    { containers: [app, proxy(resources('100m'))] },
+    [/limit of cpu is more than 2 times its request/],
+  ],
+  [
     'a LimitRange for whole pods',
-    [range({ max: { cpu: '1' } }, 'Pod')],
+    [range({ max: { cpu: '1' }, min: { 'ephemeral-storage': '1' } }, 'Pod')],
     { containers: [{ ...app, ...resources('1', '1') }, proxy(resources('100m', '2'))] },
     [/its limit of cpu is 3, the maximum is 1/],
   ],
