@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -384,6 +384,11 @@ test('plan: one cluster with its own rules', async () => {
   assert.match(snapshot.stdout, /shop +- +1-26-0/, snapshot.stderr);
   const listed = await capture([...args, '--namespaces', '-'], { cwd, stdin: 'shop\n' });
   assert.match(listed.stdout, /shop +- +1-26-0/);
+  cpSync(join(cwd, 'fairway.yml'), join(cwd, 'old/fairway.yml'));
+  cpSync(join(cwd, 'eu.yml'), join(cwd, 'old/eu.yml'));
+  writeFileSync(join(cwd, 'old/rollouts.yml'), 'production: {1-24-5: 100}\n');
+  const shared = await capture(['plan', '--from', 'old/rollouts.yml', '--namespaces', '-'], { cwd, stdin: 'shop\n' });
+  assert.match(shared.stdout, /^\(no --cluster\) +1 of 1 .*1-24-5 → 1-25-2/m);
 });
 
 const twoClusters = 'clusters: {eu: {}, test: {rollouts: test.yml}}\n';

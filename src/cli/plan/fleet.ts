@@ -1,7 +1,7 @@
 // Plans an edit for all clusters of a fleet: each has its own inventory, and may have its own rollouts file and excluded namespaces.
 import { dirname, join, normalize } from 'node:path';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
-import type { Plan } from '../../core/rollout/plan/index.ts';
+import { type Plan, plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
@@ -14,13 +14,31 @@ import { loadSides, type Sides } from './sides.ts';
 export function clustersToPlan(sides: Sides, read: ReadInventory): readonly string[] {
   const all = allClusters(sides, read);
   const readers = all.filter((name) => isOwnFile(sides.to, name));
-  return readers.length > 0 ? readers : all;
+  if (readers.length > 0) return readers;
+  return all.length > 0 && movesOnlyUnnamed(sides, all) ? [...all, unnamed] : all;
+}
+
+/** Stands for the clusters whose commands have no `--cluster`, and therefore use the shared file. */
+const unnamed = '(no --cluster)';
+
+/** Whether the shared file was edited, although each of these clusters has its own. */
+function movesOnlyUnnamed({ from, to }: Sides, clusters: readonly string[]): boolean {
+  if (from === undefined || !isAt(to, 'rollouts.yml')) return false;
+  if (clusters.some((name) => fileOf(to, name) === 'rollouts.yml')) return false;
+  return plan({ from, to, inventory: joinInventories([]), nowMs: 0 }).somethingMoves;
 }
 
 /** Whether this version is the cluster's own file, and not the shared one. */
-function isOwnFile({ fleet, paths }: Sides['to'], cluster: string): boolean {
-  const isAt = (name: string): boolean => join(dirname(paths.fleet), name) === normalize(paths.rollouts);
-  return isAt(fleet.clusters?.get(cluster)?.rollouts ?? 'rollouts.yml') && !isAt('rollouts.yml');
+function isOwnFile(to: Sides['to'], cluster: string): boolean {
+  return isAt(to, fileOf(to, cluster)) && !isAt(to, 'rollouts.yml');
+}
+
+function fileOf({ fleet }: Sides['to'], cluster: string): string {
+  return fleet.clusters?.get(cluster)?.rollouts ?? 'rollouts.yml';
+}
+
+function isAt({ paths }: Sides['to'], name: string): boolean {
+  return join(dirname(paths.fleet), name) === normalize(paths.rollouts);
 }
 
 /** Those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */
@@ -65,7 +83,7 @@ export async function planClusters(
 ): Promise<ReadonlyMap<string, Plan>> {
   const targets = new Map<string, Target>();
   for (const name of names) {
-    const sides = await loadSides({ ...flags, cluster: name }, io);
+    const sides = await loadSides(name === unnamed ? flags : { ...flags, cluster: name }, io);
     const isMissing = read.clusters.size > 0 && !read.clusters.has(name);
     const own = isMissing ? joinInventories([]) : (read.clusters.get(name) ?? read.inventory);
     targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing });
@@ -73,8 +91,8 @@ export async function planClusters(
   const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
   const plans = new Map<string, Plan>();
   for (const [name, { sides, inventory, isMissing }] of locked) {
-    const plan = await compare({ ...sides, inventory, sources: read.sources }, flags, io);
-    plans.set(name, isMissing ? { ...plan, problems: [missingCluster, ...plan.problems] } : plan);
+    const result = await compare({ ...sides, inventory, sources: read.sources }, flags, io);
+    plans.set(name, isMissing ? { ...result, problems: [missingCluster, ...result.problems] } : result);
   }
   return plans;
 }
