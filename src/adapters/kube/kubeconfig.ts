@@ -44,7 +44,8 @@ function read(config: KubeConfig, path?: string): KubeConfig {
     else config.loadFromFile(path);
     return config;
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const { code, message = String(cause) } = cause as Partial<NodeJS.ErrnoException>;
+    const reason = code === 'EISDIR' ? 'it is a folder' : message;
     throw new UsageError(`cannot read the kubeconfig ${path ?? '~/.kube/config'}: ${reason.split('\n')[0]}`, { cause });
   }
 }

@@ -19,6 +19,12 @@ test('an error of a system call becomes a message with the path', () => {
   assert.deepEqual(folder, { message: 'cannot read: it is a folder', code: 2 });
 });
 
+test('the message of a network error begins with the system call', () => {
+  const error = new Error('listen EADDRINUSE: address already in use :::80');
+  const described = describeSystemError(Object.assign(error, { code: 'EADDRINUSE', syscall: 'listen' }));
+  assert.equal(described?.message, 'cannot listen: address already in use :::80 (EADDRINUSE)');
+});
+
 test('a full disk has exit code 69', () => {
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC', syscall: 'write' });
   assert.deepEqual(describeSystemError(full), { message: 'cannot write: no space left on device (ENOSPC)', code: 69 });

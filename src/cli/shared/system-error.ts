@@ -24,7 +24,7 @@ export function describeFailure(error: unknown, action: string): SystemError | u
   const { code, syscall, message } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined || !/^E[A-Z0-9]+$/.test(code)) return undefined;
   if (code === 'EISDIR') return { message: `cannot ${action}: it is a folder`, code: 2 };
-  const words = message.slice(`${code}: `.length).split(`, ${syscall}`)[0] ?? message;
+  const words = message.split(`${code}: `).at(-1)?.split(`, ${syscall}`)[0] ?? message;
   return { message: `cannot ${action}: ${words} (${code})`, code: usageCodes.has(code) ? 2 : 69 };
 }
 
