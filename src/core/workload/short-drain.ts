@@ -4,7 +4,7 @@ import type { Problem } from '../std/errors.ts';
 import { asList, type JsonObject, objectAt } from '../std/json.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 
-/** Istio's default for terminationDrainDuration. */
+/** Istio's default for terminationDrainDuration and MINIMUM_DRAIN_DURATION. */
 const usualDrainMs = 5000;
 
 /** The preStop hook of a classic proxy with `hold` sleeps for this time. */
@@ -30,16 +30,28 @@ export function shortDrain(
   what: 'preStop hook' | 'termination' = 'preStop hook',
 ): readonly (Problem & { readonly severity: 'warning' })[] {
   if (image.includes('fairway')) return [];
-  const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
-  const [, configured = ''] = /terminationDrainDuration"?: *["']?([\w.]+)/.exec(settings) ?? [];
-  const drainSeconds = (parseDurationMs(configured) ?? drainMs) / 1000;
+  const { key, seconds, verb } = drainOf(proxyConfig, drainMs);
   const delaySeconds = preStop === undefined ? 0 : longestSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
-  if (neededSeconds <= drainSeconds || /EXIT_ON_ZERO_ACTIVE_CONNECTIONS"?: *["']?true/.test(settings)) return [];
+  if (neededSeconds <= seconds) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
-  const message = `the application's ${what} takes ${hookSeconds} s, but Istio's agent ends the proxy ${drainSeconds} s after ${start}, so the application has no network for the rest`;
-  const hint = `${nativeSidecarHint}, or set terminationDrainDuration to at least ${neededSeconds}s in the annotation proxy.istio.io/config`;
+  const message = `the application's ${what} takes ${hookSeconds} s, but Istio's agent ${verb} the proxy ${seconds} s after ${start}, so the application has no network for the rest`;
+  const hint = `${nativeSidecarHint}, or set ${key} to at least ${neededSeconds}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
+}
+
+/** The least time of the drain, and its setting. With exit on zero, the proxy ends after that time as soon as no connection is open. */
+function drainOf(proxyConfig: string, drainMs: number) {
+  const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
+  const valueOf = (key: string): string => new RegExp(`${key}"?: *["']?([\\w.]+)`).exec(settings)?.[1] ?? '';
+  const secondsOf = (key: string, usualMs: number): number => (parseDurationMs(valueOf(key)) ?? usualMs) / 1000;
+  if (valueOf('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') !== 'true')
+    return { key: 'terminationDrainDuration', seconds: secondsOf('terminationDrainDuration', drainMs), verb: 'ends' };
+  return {
+    key: 'proxyMetadata.MINIMUM_DRAIN_DURATION',
+    seconds: secondsOf('MINIMUM_DRAIN_DURATION', usualDrainMs),
+    verb: 'may end',
+  };
 }
 
 /** A hook that does more than sleep may wait for the application, so it has no limit. */

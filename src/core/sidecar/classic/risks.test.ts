@@ -58,9 +58,29 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
     [],
   ],
   [
-    'a proxy that waits for its connections',
+    'a proxy that ends when no connection is open',
     { containers: [{ ...server, ...longHook }, proxy(variable('EXIT_ON_ZERO_ACTIVE_CONNECTIONS', 'true'))] },
+    ['proxy-stops-first'],
+  ],
+  [
+    'the same with a least time',
+    {
+      containers: [
+        { ...server, ...longHook },
+        proxy({
+          env: [
+            { name: 'EXIT_ON_ZERO_ACTIVE_CONNECTIONS', value: 'true' },
+            { name: 'MINIMUM_DRAIN_DURATION', value: '20s' },
+          ],
+        }),
+      ],
+    },
     [],
+  ],
+  [
+    'a native sidecar with a long hook',
+    { initContainers: [{ name: 'log', restartPolicy: 'Always', ...longHook }], containers: [server, proxy()] },
+    ['proxy-stops-first'],
   ],
   [
     "Fairway's agent",

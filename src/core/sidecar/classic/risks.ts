@@ -19,9 +19,13 @@ export function classicProxyRisks(
   const proxy = containers.find((container) => nameOf(container) === 'istio-proxy');
   if (proxy === undefined) return [];
   const apps = containers.filter((container) => container !== proxy);
+  const sidecars = objectsAt(spec, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
-  const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, at }, endsMs)];
+  const early = [
+    ...earlyStopRisk(spec, proxy, { apps, at }),
+    ...shortDrainRisk(proxy, { apps: [...apps, ...sidecars], at }, endsMs),
+  ];
   return [...lateStartRisks(spec), ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
 }
 
@@ -83,12 +87,14 @@ function shortDrainRisk(
   endsMs: ReadonlyMap<string, number>,
 ): readonly Problem[] {
   const variables = new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
-  if (variables.get('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') === 'true') return [];
+  const ofDrain = ['EXIT_ON_ZERO_ACTIVE_CONNECTIONS', 'MINIMUM_DRAIN_DURATION'].filter((name) => variables.has(name));
   const lifecycle = objectAt(proxy, 'lifecycle');
   const classic = {
     image: textAt(proxy, 'image') ?? '',
     preStop: lifecycle['preStop'] === undefined ? undefined : objectAt(lifecycle, 'preStop'),
-    proxyConfig: variables.get('PROXY_CONFIG') ?? '',
+    proxyConfig: [...ofDrain.map((name) => `${name}: ${variables.get(name)}`), variables.get('PROXY_CONFIG')].join(
+      '\n',
+    ),
   };
   const hookSeconds = Math.max(0, ...apps.map(preStopSeconds));
   const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));

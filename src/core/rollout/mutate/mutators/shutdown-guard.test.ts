@@ -139,6 +139,13 @@ const drains: readonly (readonly [what: string, annotations: string, setting: Se
   ],
   ['hold', '', { seconds: 20, proxies: { ...classic, lifecycle: { hold: true } } }, false],
   ['hold and a longer sleep', '', { seconds: 21, proxies: { ...classic, lifecycle: { hold: true } } }, true],
+  ['exit on zero', '', { proxies: { ...classic, lifecycle: { exitOnZero: 'connections' } } }, true],
+  [
+    'exit on zero after a least time',
+    '',
+    { proxies: { ...classic, lifecycle: { exitOnZero: 'connections', minimumDrainDurationMs: 15_000 } } },
+    false,
+  ],
   ["Fairway's agent", '', { proxies: { ...classic, revisions: withAgent } }, false],
 ];
 for (const [what, annotations, setting, warns] of drains)

@@ -85,10 +85,10 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
 function drainRemarks(subject: Subject, revision: string, options: ShutdownGuardOptions): readonly Remark[] {
   if (options.proxies === undefined) return [];
   const { lifecycle, revisions, versionOf } = options.proxies;
-  const { hold = false, preStop, exitOnZero = 'off', terminationDrainDurationMs } = lifecycle ?? {};
+  const { hold = false, preStop, terminationDrainDurationMs } = lifecycle ?? {};
   const chosen = annotationOf(subject, nativeSidecarKey);
   const isNative = chosen === '' ? isNativeByDefault(versionOf(revision), options.kubernetesMinor) : chosen !== 'false';
-  if (isNative || exitOnZero !== 'off') return [];
+  if (isNative) return [];
   const containers = containersOf(subject, 'containers');
   const ownHook = containers.filter(isProxy).find(hasPreStop);
   const fleetHook = preStop ?? (hold ? { sleep: { seconds: holdSleepSeconds } } : undefined);
@@ -99,13 +99,19 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
       ownHook === undefined
         ? (fleetHook as JsonObject | undefined)
         : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
-    proxyConfig: annotationOf(subject, 'proxy.istio.io/config'),
+    proxyConfig: `${annotationOf(subject, 'proxy.istio.io/config')}\n${exitSettings(lifecycle)}`,
     drainMs: terminationDrainDurationMs,
   });
 }
 
 function annotationOf(subject: Subject, key: string): string {
   return textOf(subject.at('template', ['metadata', 'annotations', key])) ?? '';
+}
+
+/** As lines of a ProxyConfig. The first value of a setting counts, so these follow the pod's own. */
+function exitSettings({ exitOnZero = 'off', minimumDrainDurationMs: leastMs }: Fleet['lifecycle'] = {}): string {
+  const least = leastMs === undefined ? '' : `\nMINIMUM_DRAIN_DURATION: ${leastMs}ms`;
+  return `EXIT_ON_ZERO_ACTIVE_CONNECTIONS: ${exitOnZero !== 'off'}${least}`;
 }
 
 /** What an earlier run has added to the grace period. */
