@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { text as textOf } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { serve } from './serve.ts';
 
@@ -38,3 +39,23 @@ for (const [what, text, answers] of [
     assert.equal(received.split('ready').length - 1, answers);
     server.end();
   });
+
+test('an answer may take an hour, but the headers of a request may not', async (t) => {
+  const asked = Promise.withResolvers<void>();
+  const answer = Promise.withResolvers<{ status: number; body: string }>();
+  const server = await serve(0, () => {
+    asked.resolve();
+    return answer.promise;
+  });
+  t.after(server.end);
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const silent = connect(server.port, '127.0.0.1').resume();
+  await once(silent, 'connect');
+  const hook = connect(server.port, '127.0.0.1');
+  hook.write(`${get}\r\n`);
+  await asked.promise;
+  t.mock.timers.tick(3_600_000);
+  await once(silent, 'close');
+  answer.resolve({ status: 200, body: 'drained' });
+  assert.match(await textOf(hook), /drained/);
+});

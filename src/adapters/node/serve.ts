@@ -55,16 +55,14 @@ export async function serve(
 
 /** Unlike an HTTP server, a TCP server keeps connections whose request has not arrived when it closes. */
 function acceptFor(server: NodeServer, deadlines: Map<Duplex, NodeJS.Timeout>): TcpServer {
-  const limit = (connection: Duplex, ms: number): void => {
-    clearTimeout(deadlines.get(connection));
-    deadlines.set(connection, setTimeout(() => connection.destroy(), ms).unref());
-  };
-  server.on('request', ({ socket }) => limit(socket, longestAnswerMs));
+  // A hook of the application may take as long as the pod's grace period.
+  server.on('request', ({ socket }) => clearTimeout(deadlines.get(socket)));
   return createTcpServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     const connection = firstRequestOf(socket);
-    limit(connection, longestRequestMs);
+    const deadline = setTimeout(() => connection.destroy(), longestRequestMs);
+    deadlines.set(connection, deadline.unref());
     connection.once('close', () => {
-      clearTimeout(deadlines.get(connection));
+      clearTimeout(deadline);
       deadlines.delete(connection);
     });
     server.emit('connection', connection);
