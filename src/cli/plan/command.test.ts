@@ -372,6 +372,35 @@ test('plan: the edit that gives the last cluster the shared rules moves it', asy
   assert.match(stdout, /^1 of 2 namespaces moves? in 1 of 2 clusters/, stderr);
 });
 
+for (const [maxUnavailable, isStuck] of [
+  [0, true],
+  [1, false],
+] as const)
+  test(`plan: a budget with maxUnavailable ${maxUnavailable} that two other files repeat`, async () => {
+    const cwd = mkdtempSync(join(top, 'budget-'));
+    const metadata = { name: 'web', namespace: 'shop' };
+    const deployment = {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata,
+      spec: { replicas: 2, template: { spec: {} } },
+    };
+    const budget = {
+      apiVersion: 'policy/v1',
+      kind: 'PodDisruptionBudget',
+      metadata,
+      spec: { selector: {}, maxUnavailable },
+    };
+    writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
+    for (const [index, object] of [deployment, budget, budget].entries())
+      writeFileSync(join(cwd, `${index}.json`), JSON.stringify(object));
+    const { stdout } = await capture(
+      ['plan', '--from=none', '--output=json', '--manifests', '0.json', '1.json', '2.json'],
+      { cwd },
+    );
+    assert.equal(stdout.includes('undisrupted'), isStuck);
+  });
+
 test('plan: one cluster with its own rules', async () => {
   const cwd = mkdtempSync(join(top, 'one-cluster-'));
   writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {rollouts: eu.yml}}\n');

@@ -4,13 +4,13 @@ import {
   fromManifests,
   type Inventory,
   joinInventories,
+  joinManifests,
   machinesOf,
   parseSnapshot,
   type Snapshot,
   withOwners,
 } from '../../core/rollout/inventory/index.ts';
-import { ManifestError, type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
-import type { JsonObject } from '../../core/std/json.ts';
+import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import type { Source } from '../mutate/sources.ts';
 import type { Io } from '../shared/io.ts';
 import { loadNamespaces } from '../shared/namespace-list.ts';
@@ -80,16 +80,12 @@ async function readManifests(
   fleet: Fleet,
 ): Promise<Inventory[]> {
   const { readWorkloads } = await import('../../core/workload/manifests/index.ts');
-  const problems: Problem[] = [];
-  const parts: Inventory[] = [];
-  const entries: (readonly JsonObject[])[] = [];
-  for (const source of sources) {
-    const facts = readWorkloads(source, fleet.kinds);
-    const read = fromManifests(facts, { namespace, ownerLabel: fleet.ownerLabel });
-    problems.push(...[...facts.problems, ...read.problems].map((problem) => ({ ...problem, file: source.name })));
-    parts.push(read.inventory);
-    entries.push(facts.entries);
-  }
+  const options = { namespace, ownerLabel: fleet.ownerLabel };
+  const files = sources.map((source) => ({ ...readWorkloads(source, fleet.kinds), file: source.name }));
+  const problems = files.flatMap(({ file, ...facts }) =>
+    [...facts.problems, ...fromManifests(facts, options).problems].map((problem) => ({ ...problem, file })),
+  );
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);
-  return [...parts, { namespaces: [], workloads: [], machines: machinesOf(entries.flat(), namespace) }];
+  const all = joinManifests(files, namespace);
+  return [{ ...fromManifests(all, options).inventory, machines: machinesOf(all.entries, namespace) }];
 }

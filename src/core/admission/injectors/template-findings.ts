@@ -55,7 +55,7 @@ function unusable(label: string, workload: WorkloadFacts, injection: Injection):
   const isRetired = rules?.isRetired(revision) === true;
   const isNamed = namedRevisions(injectors).includes(label);
   if (isNamed && !isRetired) return [];
-  const name = revision === label ? `revision ${label}` : `revision tag ${label}, which stands for ${revision}`;
+  const name = revision === label ? `revision ${label || '""'}` : `revision tag ${label}, which stands for ${revision}`;
   const state = `its template has ${name}, ${isRetired ? 'which is retired' : 'which no injector serves'}`;
   const problem = { code: 'revision-in-use', severity: 'warning', message: state } as const;
   if (isCorrected(workload, injection))

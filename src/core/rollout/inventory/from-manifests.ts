@@ -44,6 +44,29 @@ export function fromManifests(
   return { inventory, problems };
 }
 
+/** The objects of several files as those of one, because a budget is often beside its workload. An object that is repeated counts once. */
+export function joinManifests(files: readonly ManifestFacts[], usual: string | undefined): ManifestFacts {
+  const once = <T>(all: readonly T[], keyOf: (each: T) => string): readonly T[] => [
+    ...new Map(all.map((each) => [keyOf(each), each])).values(),
+  ];
+  const budgetKey = ({ metadata }: JsonObject): string =>
+    `${textAt(asObject(metadata), 'namespace') ?? usual}/${textAt(asObject(metadata), 'name')}`;
+  return {
+    workloads: once(
+      files.flatMap(({ workloads }) => workloads),
+      (each) => workloadKey({ ...each, namespace: each.namespace ?? usual }),
+    ),
+    budgets: once(
+      files.flatMap(({ budgets }) => budgets),
+      budgetKey,
+    ),
+    namespaces: files.flatMap(({ namespaces }) => namespaces),
+    gateways: files.flatMap(({ gateways }) => gateways),
+    entries: files.flatMap(({ entries }) => entries),
+    problems: [],
+  };
+}
+
 function namespaceProblem(workload: Workload): readonly Problem[] {
   const { namespace, document } = workload;
   const place = { severity: 'error', document } as const;
