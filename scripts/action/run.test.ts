@@ -169,6 +169,7 @@ test('action: a link to a secret of the runner is not read, one within the repos
   const edit = 'production: {1-25-2: 100}\n';
   for (const [link, env] of [
     ['.git/config', { MANIFESTS: '.' }],
+    ['fleet/.git/config', { MANIFESTS: '.' }],
     ['/etc/hostname', { CLUSTER: 'eu-1' }],
     ['/etc/hostname', { MODE: 'validate' }],
     ['/etc/hostname', { MODE: 'validate', CONFIG: '.', ROLLOUTS: 'fleet/rollouts.yml' }],

@@ -78,6 +78,12 @@ for (const [name, text, problems] of broken) {
   });
 }
 
+test('scenario: aliases that repeat each other are rejected', () => {
+  const levels = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`);
+  const { problems } = readScenario(['a0: &a0 [x]', ...levels].join('\n'), 's.yaml');
+  assert.match(problems[0]?.message ?? '', /more than 100,000 values/);
+});
+
 const full = `
 kubelet: {version: "1.36", featureGates: {ContainerStopSignals: true}, maxContainerRestartPeriod: 4s}
 images: {"a:1": absent, "b:1": {fails: ErrImagePull, times: 2, takes: 3s}}

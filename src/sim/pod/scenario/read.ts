@@ -9,7 +9,7 @@ import type { Problem } from '../../../core/std/errors.ts';
 import { formatFieldPath } from '../../../core/std/field-path.ts';
 import { parseCommand } from '../shell/command.ts';
 import { type Scenario, scenarioSchema } from './format.ts';
-import { nodeAt, toValue } from './yaml-value.ts';
+import { expandedSize, nodeAt, toValue } from './yaml-value.ts';
 
 /**
  * Parses YAML or JSON. Returns the scenario, or all problems with their positions; `file` is the file name in the
@@ -18,6 +18,7 @@ import { nodeAt, toValue } from './yaml-value.ts';
 export function readScenario(text: string, file: string): Parsed<Scenario> {
   const { root, problems } = readSpecFile(text, { file });
   if (root === undefined || problems.length > 0) return parsed<Scenario>(undefined, problems);
+  if (expandedSize(root) > maxValues) return parsed<Scenario>(undefined, [problemAt(root, tooLarge, { file })]);
   const checked = scenarioSchema.safeParse(toValue(root));
   return checked.success
     ? parsed(checked.data, [...scriptProblems(root, file), ...gateProblems(checked.data, { root, file })])
@@ -26,6 +27,13 @@ export function readScenario(text: string, file: string): Parsed<Scenario> {
         checked.error.issues.flatMap((issue) => issueProblems(issue, [], { root, file })),
       );
 }
+
+const maxValues = 100_000;
+const tooLarge = {
+  code: 'scenario-invalid',
+  message: 'the scenario has more than 100,000 values, including those that aliases repeat',
+  hint: 'use fewer aliases inside of anchors',
+};
 
 type Issue = z.core.$ZodIssue;
 

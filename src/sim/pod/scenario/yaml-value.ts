@@ -13,6 +13,15 @@ export function toValue(node: SpecNode): unknown {
   }
 }
 
+/** The number of values with all aliases expanded. Aliases of one anchor share their node, so each is counted once. */
+export function expandedSize(node: SpecNode, known = new Map<SpecNode, number>()): number {
+  if (node.kind === 'scalar') return 1;
+  const children = node.kind === 'list' ? node.items : node.entries.map(({ value }) => value);
+  const size = known.get(node) ?? children.reduce((sum, child) => sum + expandedSize(child, known), 1);
+  known.set(node, size);
+  return size;
+}
+
 /** The node at a path, or the nearest one above it. */
 export function nodeAt(root: SpecNode, path: readonly PropertyKey[]): SpecNode {
   let node = root;
