@@ -176,6 +176,15 @@ test('an unknown kind with a pod template: said once, with the line that makes i
   );
 });
 
+test('an unknown kind that is called Job is reported too', () => {
+  const text = `apiVersion: batch.volcano.sh/v1alpha1\nkind: Job\nmetadata:\n  name: a\n${template}`;
+  const { remarks } = mutate(text.replace('app: x', 'istio.io/rev: old'));
+  assert.deepEqual(
+    remarks.map(({ code }) => code),
+    ['unknown-kind'],
+  );
+});
+
 test('the pattern of a Kyverno policy is not a pod template', () => {
   const spec = 'spec: {rules: [{validate: {pattern: {spec: {containers: [{name: "*"}]}}}}]}';
   assert.deepEqual(

@@ -46,7 +46,8 @@ export function unlistedTemplate(
     const rule = { apiVersion: apiVersion.split('/')[0] ?? apiVersion, kind, template: pointerOf(path) };
     if (rule.template === listed) continue;
     const subject = documentSubject(document, object, { rule, namespace });
-    const { change, failures } = runMutators(ofTemplates, subject);
+    // The rules for Kubernetes' Job do not apply to another kind with that name.
+    const { change, failures } = runMutators(ofTemplates, { ...subject, kind: '' });
     if (change === undefined && failures.length === 0) continue;
     return { subject, remark: remarkOn(rule, path, listed) };
   }
