@@ -89,12 +89,7 @@ async function open(server: Server, address: Address): Promise<number> {
 }
 
 function tlsOptions({ cert, key, clientCa }: Certificate) {
-  return {
-    cert,
-    key,
-    minVersion: 'TLSv1.2',
-    ...(clientCa === undefined ? {} : { ca: clientCa }),
-  } as const;
+  return { cert, key, minVersion: 'TLSv1.2', ...(clientCa === undefined ? {} : { ca: clientCa }) } as const;
 }
 
 /**

@@ -23,6 +23,7 @@ export interface HealthServer {
 }
 
 const maxConnections = 100;
+const scrapeDelayMs = 50;
 
 export async function serveHealth(address: Address, metrics: Metrics, isReady: () => boolean): Promise<HealthServer> {
   const scrape = shared(() => metrics.scrape());
@@ -60,5 +61,3 @@ function shared<T>(create: () => Promise<T>): () => Promise<T> {
     return running;
   };
 }
-
-const scrapeDelayMs = 50;
