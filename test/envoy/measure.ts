@@ -47,9 +47,10 @@ export async function measureAgent(t: Pick<TestContext, 'after'>, options: Measu
   await poll(scene, 20_000);
   const rss25kMb = await settledRss(pid, Math.min(rss5kMb * 1.02, goalMb));
   const pssMb = memory(pid, 'Pss');
-  const second = await startScene(t, options);
-  await answersReady(second);
-  const pssFurtherMb = memory(pid, 'Pss') + memory(second.agent.process.pid ?? 0, 'Pss') - pssMb;
+  const further = [await startScene(t, options), await startScene(t, options), await startScene(t, options)];
+  await Promise.all(further.map(answersReady));
+  const allMb = further.reduce((sum, { agent }) => sum + memory(agent.process.pid ?? 0, 'Pss'), memory(pid, 'Pss'));
+  const pssFurtherMb = (allMb - pssMb) / further.length;
   return rounded({ startMs, startCpuMs, readyMs, rssReadyMb, rss5kMb, rss25kMb, pssMb, pssFurtherMb });
 }
 
