@@ -133,15 +133,12 @@ test('a request that is longer than the drain duration is lost', timeLimit, asyn
 test('during the drain inbound HTTP/1.1 responses have the header `connection: close`', timeLimit, async (t) => {
   const { agent, ports } = await startPod(t, longDrain);
   terminate(agent);
-  await until('the drain', hasLogged(agent, 'draining'));
-  const closing = { inbound: 0, outbound: 0 };
+  // The agent logs the drain before Envoy has begun it.
+  await until('an inbound response that closes', async () => (await connectionHeader(ports.inbound)) === 'close');
   for (let i = 0; i < 10; i++) {
-    for (const side of ['inbound', 'outbound'] as const)
-      if ((await connectionHeader(ports[side])) === 'close') closing[side]++;
-    await pause(20);
+    assert.equal(await connectionHeader(ports.inbound), 'close');
+    assert.notEqual(await connectionHeader(ports.outbound), 'close');
   }
-  assert.ok(closing.inbound > 0, 'no inbound response said close');
-  assert.equal(closing.outbound, 0);
   agent.process.kill('SIGTERM');
   await agent.ended;
 });
