@@ -55,7 +55,8 @@ async function readSnapshot(path: string, io: Io): Promise<Clusters> {
   const read = parseSnapshot(text, { file: name });
   if (read.kind === 'invalid') throw new SpecError(read.problems);
   const { clusters } = read.value;
-  return clusters.size === 0 ? new Map([['', read.value]]) : clusters;
+  const all = clusters.size === 0 ? [['', read.value] as const] : [...clusters];
+  return new Map(all.map(([cluster, { revisions = new Map(), ...rest }]) => [cluster, { ...rest, revisions }]));
 }
 
 function write(path: string, text: string, io: Io): void {

@@ -74,14 +74,18 @@ function requireAllNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventor
   const hasNames = [...(lock ?? [])].some(
     ([name, { names }]) => names.size > 0 && fleet.buckets.get(name)?.mode === 'exact',
   );
-  const fileOf = (name: string): string => fleet.clusters?.get(name)?.rollouts ?? 'rollouts.yml';
   const isShared = [...(fleet.clusters?.keys() ?? [])].some(
-    (name) => cluster !== undefined && name !== cluster && fileOf(name) === fileOf(cluster),
+    (name) => cluster !== undefined && name !== cluster && fileOf(fleet, name) === fileOf(fleet, cluster),
   );
   if (hasNames && (isShared || namespaces.length === 0))
     throw new UsageError('--forget would drop namespaces from the lock that may still exist', {
       hint: 'give a snapshot of all clusters that use this file, and leave out --cluster',
     });
+}
+
+/** The rollouts file of a cluster, relative to fairway.yml. */
+export function fileOf({ clusters }: RolloutFiles['fleet'], cluster: string): string {
+  return clusters?.get(cluster)?.rollouts ?? 'rollouts.yml';
 }
 
 function parseTime(text: string): number {

@@ -6,7 +6,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
 import { clustersDiffer } from '../shared/unnamed-cluster.ts';
-import { compare, type PlanFlags, withLock } from './compare.ts';
+import { compare, fileOf, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
@@ -24,17 +24,13 @@ const unnamed = '(no --cluster)';
 /** Whether the shared file was edited, although each of these clusters has its own. */
 function movesOnlyUnnamed({ from, to }: Sides, clusters: readonly string[]): boolean {
   if (from === undefined || !isAt(to, 'rollouts.yml')) return false;
-  if (clusters.some((name) => fileOf(to, name) === 'rollouts.yml')) return false;
+  if (clusters.some((name) => fileOf(to.fleet, name) === 'rollouts.yml')) return false;
   return plan({ from, to, inventory: joinInventories([]), nowMs: 0 }).somethingMoves;
 }
 
 /** Whether this version is the cluster's own file, and not the shared one. */
 function isOwnFile(to: Sides['to'], cluster: string): boolean {
-  return isAt(to, fileOf(to, cluster)) && !isAt(to, 'rollouts.yml');
-}
-
-function fileOf({ fleet }: Sides['to'], cluster: string): string {
-  return fleet.clusters?.get(cluster)?.rollouts ?? 'rollouts.yml';
+  return isAt(to, fileOf(to.fleet, cluster)) && !isAt(to, 'rollouts.yml');
 }
 
 function isAt({ paths }: Sides['to'], name: string): boolean {

@@ -6,6 +6,7 @@ import {
   joinInventories,
   joinManifests,
   machinesOf,
+  namespaceProblems,
   parseSnapshot,
   type Snapshot,
   withOwners,
@@ -45,8 +46,7 @@ export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io)
   if (snapshot !== undefined) parts.push(snapshot);
   const sources = flags.manifests === undefined ? [] : await readSources(flags.manifests, io);
   if (sources.length > 0) parts.push(...(await readManifests(sources, flags, fleet)));
-  const { revisions, hasNoInjector } = snapshot ?? {};
-  const inventory = withOwners({ ...joinInventories(parts), revisions, hasNoInjector }, fleet.ownerLabel);
+  const inventory = withOwners({ ...joinInventories(parts), revisions: snapshot?.revisions }, fleet.ownerLabel);
   return { inventory, clusters: snapshot?.clusters ?? new Map(), sources };
 }
 
@@ -83,9 +83,9 @@ async function readManifests(
   const options = { namespace, ownerLabel: fleet.ownerLabel };
   const files = sources.map((source) => ({ ...readWorkloads(source, fleet.kinds), file: source.name }));
   const problems = files.flatMap(({ file, ...facts }) =>
-    [...facts.problems, ...fromManifests(facts, options).problems].map((problem) => ({ ...problem, file })),
+    [...facts.problems, ...namespaceProblems(facts.workloads, namespace)].map((problem) => ({ ...problem, file })),
   );
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);
   const all = joinManifests(files, namespace);
-  return [{ ...fromManifests(all, options).inventory, machines: machinesOf(all.entries, namespace) }];
+  return [{ ...fromManifests(all, options), machines: machinesOf(all.entries, namespace) }];
 }

@@ -21,27 +21,34 @@ export interface ManifestOptions {
   readonly ownerLabel?: string | undefined;
 }
 
-/** A workload without a namespace is a problem, because it has no revision. */
+/** Leaves out workloads without a namespace. */
 export function fromManifests(
   { workloads, namespaces, budgets, gateways }: Omit<ManifestFacts, 'problems'>,
   { namespace: usual, ownerLabel }: ManifestOptions,
-): { readonly inventory: Inventory; readonly problems: readonly Problem[] } {
-  const placed = workloads
-    .filter(({ kind, isFinished }) => kind !== 'PodTemplate' && !isFinished)
-    .map((workload) => ({ ...workload, namespace: workload.namespace ?? usual }));
-  const problems = placed.flatMap(namespaceProblem);
-  const top = topWorkloads(placed);
+): Inventory {
+  const top = topWorkloads(withNamespaces(workloads, usual));
   const kept = unevictable(top, budgets, usual);
   const summaries = top.flatMap((workload) =>
     workload.namespace === undefined
       ? []
       : [summary({ ...workload, isUnevictable: kept.has(workload) }, workload.namespace, ownerLabel)],
   );
-  const inventory = {
+  return {
     namespaces: namespaces.map(({ name, labels }) => ({ name, labels: new Map(Object.entries(labels)) })),
     workloads: [...summaries, ...gateways.flatMap((gateway) => gatewaySummary(gateway, usual))],
   };
-  return { inventory, problems };
+}
+
+/** A workload without a valid namespace has no revision. */
+export function namespaceProblems(workloads: readonly Workload[], usual: string | undefined): readonly Problem[] {
+  return withNamespaces(workloads, usual).flatMap(namespaceProblem);
+}
+
+/** Only the workloads that have pods. */
+function withNamespaces(workloads: readonly Workload[], usual: string | undefined): readonly Workload[] {
+  return workloads
+    .filter(({ kind, isFinished }) => kind !== 'PodTemplate' && !isFinished)
+    .map((workload) => ({ ...workload, namespace: workload.namespace ?? usual }));
 }
 
 /** The objects of several files as those of one, because a budget is often beside its workload. An object that is repeated counts once. */

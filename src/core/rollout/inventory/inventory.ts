@@ -56,10 +56,8 @@ export interface Inventory {
   readonly namespaces: readonly Namespace[];
   readonly workloads: readonly InventoryWorkload[];
   readonly machines?: readonly Machines[];
-  /** Absent or empty: unknown. */
+  /** Absent: unknown. */
   readonly revisions?: ReadonlyMap<string, InstalledRevision> | undefined;
-  /** A snapshot states that there are no `revisions`. */
-  readonly hasNoInjector?: boolean | undefined;
 }
 
 /** A revision whose injector is installed. */

@@ -6,7 +6,7 @@ import { issueProblems, type Named, type Parsed, plainValue, readSpecFile } from
 import { withoutUndefined } from '../../std/json.ts';
 import { membershipOf, revisionKey } from '../../workload/index.ts';
 import { unreached } from '../reach/index.ts';
-import { type ClusterInventory, joinInventories } from './inventory.ts';
+import { type ClusterInventory, type Inventory, joinInventories } from './inventory.ts';
 
 const name = z.string().min(1);
 
@@ -106,9 +106,12 @@ const snapshotSchema = z
 type ClusterFile = Omit<z.infer<typeof snapshotSchema>, 'version' | '$schema' | 'clusters'>;
 
 /** One cluster, or several by name. */
-export interface Snapshot extends ClusterInventory {
-  readonly clusters: ReadonlyMap<string, ClusterInventory>;
+export interface Snapshot extends SavedCluster {
+  readonly clusters: ReadonlyMap<string, SavedCluster>;
 }
+
+/** A snapshot that was written by hand may lack the revisions. */
+type SavedCluster = Inventory & Pick<ClusterInventory, 'oldestNode'>;
 
 /** Reads a snapshot's text. */
 export function parseSnapshot(text: string, named: Named = {}): Parsed<Snapshot> {
@@ -122,7 +125,7 @@ export function parseSnapshot(text: string, named: Named = {}): Parsed<Snapshot>
   return { kind: 'valid', value: { ...clusterOf(checked.data), clusters: new Map(clusters) }, problems: [] };
 }
 
-function clusterOf(file: ClusterFile): ClusterInventory {
+function clusterOf(file: ClusterFile): SavedCluster {
   const { revisions = {}, oldestNode, namespaces = [], workloads = [], machines = [] } = file;
   const inventory = joinInventories([
     {
@@ -139,8 +142,7 @@ function clusterOf(file: ClusterFile): ClusterInventory {
     },
   ]);
   const installed = Object.entries(revisions).map(([key, facts]) => [key, withoutUndefined(facts)] as const);
-  const hasNoInjector = file.revisions !== undefined && installed.length === 0 ? true : undefined;
-  return { ...inventory, revisions: new Map(installed), ...withoutUndefined({ hasNoInjector, oldestNode }) };
+  return { ...inventory, ...withoutUndefined({ revisions: file.revisions && new Map(installed), oldestNode }) };
 }
 
 /** A snapshot contains no other labels than the revision. */

@@ -117,7 +117,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       to,
       resolved,
       following,
-      revisions: inventory.revisions?.size === 0 && !inventory.hasNoInjector ? undefined : inventory.revisions,
+      revisions: inventory.revisions,
       moves,
       workloads: inventory.workloads,
       shares,
