@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { clientAuthority } from '../../apps/admission/testing/client-authority.ts';
 import { capture } from '../testing/capture.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-admission-'));
@@ -122,7 +123,10 @@ test('serve reports a missing folder', async () => {
 });
 
 test('manifests: --api-servers and --client-ca restrict the clients', async () => {
-  writeFileSync(join(folder, 'clients.pem'), '-----BEGIN CERTIFICATE-----');
+  const { root, client } = await clientAuthority();
+  file('clients.pem', client.cert);
+  assert.match((await run('--client-ca', 'clients.pem')).stderr, /clients\.pem contains no self-signed certificate/);
+  file('clients.pem', `${client.cert}\n${root}`);
   const { stdout } = await run('--api-servers', '10.0.0.0/28', 'fd00::1/128', '--client-ca', 'clients.pem');
   assert.match(stdout, /cidr: 10\.0\.0\.0\/28\n +- ipBlock:\n +cidr: fd00::1\/128\n/);
   assert.match(stdout, /--client-ca=\/etc\/fairway-client-ca\/ca\.crt/);

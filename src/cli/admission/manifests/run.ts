@@ -1,4 +1,5 @@
 // `fairway admission manifests`: checks the flags and the files of the configuration, and prints the objects as YAML.
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
@@ -66,7 +67,7 @@ async function installOptions(flags: ManifestFlags, io: Io): Promise<InstallOpti
     );
   const caBundle =
     flags.caFile === undefined ? '' : Buffer.from(readRoots(resolve(io.cwd, flags.caFile))).toString('base64');
-  const clientCa = flags.clientCa === undefined ? undefined : readRoots(resolve(io.cwd, flags.clientCa));
+  const clientCa = flags.clientCa === undefined ? undefined : readClientRoots(resolve(io.cwd, flags.clientCa));
   const server = { namespace, image, replicas, caBundle, tlsSecret, apiServers, clientCa };
   return { mode, ...server, inject: injected(flags), ...config };
 }
@@ -162,6 +163,22 @@ function readRoots(path: string): string {
     throw new UsageError(`${path} contains a private key`, { hint: 'use a file that contains only certificates' });
   if (pem.includes('-----BEGIN CERTIFICATE-----')) return pem;
   throw new UsageError(`${path} contains no certificate`, { hint: 'use a PEM file' });
+}
+
+/** With only an intermediate certificate, the server would reject every client. */
+function readClientRoots(path: string): string {
+  const pem = readRoots(path);
+  if (pem.split(/(?=-----BEGIN CERTIFICATE-----)/).some(isRoot)) return pem;
+  throw new UsageError(`${path} contains no self-signed certificate`, { hint: 'add the root of the chain' });
+}
+
+function isRoot(pem: string): boolean {
+  try {
+    const { subject, issuer } = new X509Certificate(pem);
+    return subject === issuer;
+  } catch {
+    return false;
+  }
 }
 
 function readBytes(path: string): Buffer {
