@@ -164,3 +164,8 @@ for (const setting of [
     const { kind, problems } = parseFleet(setting);
     assert.deepEqual([kind, problems.map(({ hint }) => hint)], ['valid', ['did you mean db-.*?']]);
   });
+
+test('a pattern that can match no namespace is a warning', () => {
+  const { kind, problems } = parseFleet('exclude: [Sandbox-.*, team_a, Team, sandbox-.*, team]');
+  assert.deepEqual([kind, problems.map(({ code }) => code)], ['valid', Array(3).fill('pattern-matches-nothing')]);
+});

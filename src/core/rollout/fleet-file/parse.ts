@@ -1,7 +1,7 @@
 // Reads fairway.yml: the schema checks its shape, and the functions below check what a schema cannot express (patterns compile, revisions
 // have valid names). All problems are reported at once, each with its place.
 
-import { compilePattern, globProblem, type Pattern } from '../../formats/pattern/index.ts';
+import { compilePattern, globProblem, type Pattern, unmatchedProblem } from '../../formats/pattern/index.ts';
 import {
   describe,
   issueProblems,
@@ -115,8 +115,10 @@ function sleepProblems(root: SpecNode, named: Named): Problem[] {
 
 function patternProblems(node: SpecNode, text: string, named: Named): Problem[] {
   const compiled = compilePattern(text);
-  const glob = globProblem(text);
-  if (compiled.kind === 'pattern') return glob === undefined ? [] : [problemAt(node, glob, named)];
+  if (compiled.kind === 'pattern') {
+    const problem = globProblem(text) ?? unmatchedProblem(compiled.pattern);
+    return problem === undefined ? [] : [problemAt(node, { ...problem, severity: 'warning' }, named)];
+  }
   const message = `pattern ${JSON.stringify(text)}: ${compiled.message}`;
   return [problemAt(node, { code: 'pattern-invalid', message, hint: compiled.hint }, named)];
 }
