@@ -147,3 +147,9 @@ test('a native sidecar whose start goes through a classic proxy is an error', ()
   assert.deepEqual(codesOf({ lifecycle: { postStart: get('/app-lifecycle/sql/poststartz') } }), error);
   assert.deepEqual(codesOf({ startupProbe: get('/up'), readinessProbe: get('/app-health/sql/readyz') }), []);
 });
+
+test('a postStart hook that goes through a later proxy is a warning', () => {
+  const app = { ...server, lifecycle: { postStart: { httpGet: { path: '/app-lifecycle/app/poststartz' } } } };
+  const codesOf = (...containers: JsonObject[]) => classicProxyRisks({ containers }).map(({ code }) => code);
+  assert.deepEqual([codesOf(app, proxy()), codesOf(proxy(), app)], [['proxy-starts-late'], []]);
+});

@@ -26,7 +26,8 @@ export function classicProxyRisks(
     ...earlyStopRisk(spec, proxy, { apps, at }),
     ...shortDrainRisk(proxy, { apps: [...apps, ...sidecars], at }, endsMs),
   ];
-  return [...lateStartRisks(spec), ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
+  const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
+  return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
 }
 
 /** Istio's injector also sends the probes and hooks of native sidecars through the agent. */
@@ -38,6 +39,15 @@ function lateStartRisks(spec: JsonObject): readonly Problem[] {
     const message = `the startup probe or postStart hook of ${nameOf(container)} goes through the proxy, which starts only after it, so the pod never starts`;
     return [{ code: 'proxy-starts-late', severity: 'error', message, hint, path: `${path}.initContainers[${index}]` }];
   });
+}
+
+/** The kubelet starts the next container only after this hook, and kills the container if the hook fails. */
+function earlyHookRisk(container: JsonObject, index: number): readonly Problem[] {
+  const request = objectAt(objectAt(objectAt(container, 'lifecycle'), 'postStart'), 'httpGet');
+  if (textAt(request, 'path')?.startsWith('/app-lifecycle/') !== true) return [];
+  const message = `the postStart hook of ${nameOf(container)} goes through the proxy, which starts only after it, so the container's first start fails`;
+  const way = `${hint}, or set holdApplicationUntilProxyStarts`;
+  return [{ code: 'proxy-starts-late', severity: 'warning', message, hint: way, path: `${path}.containers[${index}]` }];
 }
 
 /** https://github.com/istio/istio/issues/6324. An application can end the proxy with a request to its agent. */

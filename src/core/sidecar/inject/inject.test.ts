@@ -491,6 +491,14 @@ test('probes and hooks of another host are kept with a warning', () => {
   }
 });
 
+test('probes with a protocol that the agent lacks are kept with a warning', () => {
+  for (const livenessProbe of [{ httpGet: { port: 80, protocol: 'HTTP2' } }, { grpc: { port: 80, mode: 'TLS' } }]) {
+    const result = run(podOf({ app: { livenessProbe } }));
+    assert.partialDeepStrictEqual(specOf(result.pod).containers[0], { livenessProbe });
+    assert.match(result.warnings.join(), /uses HTTP\/2 or gRPC with TLS/);
+  }
+});
+
 test('a probe with an unknown port name is kept with a warning; Istio would break it', () => {
   const readinessProbe = { httpGet: { path: '/ready', port: 'web' } };
   const result = run(podOf({ app: { readinessProbe } }));

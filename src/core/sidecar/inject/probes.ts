@@ -16,6 +16,7 @@ import {
 } from '../../std/json.ts';
 import { type AgentSetting, agentName, supports } from './agent-version.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName } from './container.ts';
+import { actionTypes, type Handler, handlersOf, kindIn } from './handlers.ts';
 import type { Compat } from './params.ts';
 import { podType } from './schema/schema.ts';
 import { limitCopy } from './size.ts';
@@ -31,14 +32,6 @@ export interface RewriteOptions {
   readonly isReinjected: boolean;
   /** With `istio`, probes are rewritten that the agent cannot forward, and they fail. */
   readonly compat: Compat;
-}
-
-/** A probe or hook of a container: its parent and key, its path at the agent, and whether it has a timeout. */
-interface Handler {
-  readonly parent: JsonObject;
-  readonly key: string;
-  readonly path: string;
-  readonly hasTimeout: boolean;
 }
 
 /** Rewrites the probes and hooks of the application's containers. Returns a warning for each one that it keeps. */
@@ -96,8 +89,14 @@ function whyUnsupported(entry: Entry, { compat, statusPort }: RewriteOptions): s
   if (entry === 'unknown-port') return 'uses a port name that the container does not declare';
   if (isObject(entry) && Object.keys(actionTypes).some((kind) => isOtherHost(textAt(objectAt(entry, kind), 'host'))))
     return 'names another host, which the agent does not call';
+  if (isObject(entry) && needsOtherProtocol(entry)) return 'uses HTTP/2 or gRPC with TLS, which the agent does not';
   if (entry === 'agent-port') return "already uses the agent's port";
   return statusPort === 0 && isObject(entry) ? 'cannot use the agent, which has no status port' : undefined;
+}
+
+/** Alpha fields of Kubernetes 1.37. */
+function needsOtherProtocol(entry: JsonObject): boolean {
+  return objectAt(entry, 'httpGet')['protocol'] === 'HTTP2' || objectAt(entry, 'grpc')['mode'] === 'TLS';
 }
 
 function isOtherHost(host = ''): boolean {
@@ -106,21 +105,6 @@ function isOtherHost(host = ''): boolean {
 
 function namedPorts(container: JsonObject): ReadonlyMap<string, number> {
   return new Map(objectsAt(container, 'ports').map((port) => [nameOf(port), Number(port['containerPort'])]));
-}
-
-function handlersOf(container: JsonObject): readonly Handler[] {
-  const name = nameOf(container);
-  const probes = [
-    ['readinessProbe', 'readyz'],
-    ['livenessProbe', 'livez'],
-    ['startupProbe', 'startupz'],
-  ].map(([key = '', path]) => ({ parent: container, key, path: `/app-health/${name}/${path}`, hasTimeout: true }));
-  const lifecycle = objectAt(container, 'lifecycle');
-  const hooks = [
-    ['preStop', 'prestopz'],
-    ['postStart', 'poststartz'],
-  ].map(([key = '', path]) => ({ parent: lifecycle, key, path: `/app-lifecycle/${name}/${path}`, hasTimeout: false }));
-  return [...probes, ...hooks].filter(({ parent, key }) => isObject(parent[key]));
 }
 
 /** The agent's entry for a handler; undefined if the handler is not a request. */
@@ -144,15 +128,6 @@ function entryOf({ parent, key, hasTimeout }: Handler, ports: ReadonlyMap<string
     ...(seconds === undefined ? {} : { timeoutSeconds: seconds }),
   };
 }
-
-/** The handler's type, if the agent can forward it. Hooks do not support gRPC. */
-function kindIn(handler: JsonObject, hasTimeout: boolean): keyof typeof actionTypes | undefined {
-  if (isObject(handler['httpGet'])) return 'httpGet';
-  if (isObject(handler['tcpSocket'])) return 'tcpSocket';
-  return hasTimeout && isObject(handler['grpc']) ? 'grpc' : undefined;
-}
-
-const actionTypes = { httpGet: 'HTTPGetAction', tcpSocket: 'TCPSocketAction', grpc: 'GRPCAction' } as const;
 
 function rewrite({ parent, key, path, hasTimeout }: Handler, statusPort: number): void {
   const handler = { ...objectAt(parent, key) };
