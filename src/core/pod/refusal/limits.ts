@@ -31,9 +31,19 @@ export function limitRangeRefusals(
       return added.flatMap((container) =>
         outside(item, effective(container)).map((problem) => named(`${nameOf(container)}: ${problem}`)),
       );
-    if (item['type'] !== 'Pod' || outside(item, containerTotals(before), totalled).length > 0) return [];
-    return outside(item, containerTotals(after), totalled).map(named);
+    if (item['type'] !== 'Pod' || outside(item, podTotals(before), totalled).length > 0) return [];
+    return outside(item, podTotals(after), totalled).map(named);
   });
+}
+
+/** The pod's own resources count instead of the sum of its containers. */
+function podTotals(spec: JsonObject): Resources {
+  const [own, sum] = [objectAt(spec, 'resources'), containerTotals(spec)];
+  const limits = objectAt(own, 'limits');
+  return {
+    limits: { ...sum.limits, ...limits },
+    requests: { ...limits, ...sum.requests, ...objectAt(own, 'requests') },
+  };
 }
 
 function itemsOf(ranges: readonly JsonObject[]): readonly (readonly [name: string, item: JsonObject])[] {
@@ -88,7 +98,8 @@ function violation(key: (typeof bounds)[number], bound: string, { name, request,
       if (limit === undefined) return `it has no limit of ${name}, the maximum is ${bound}`;
       return most > allowed ? `its limit of ${name} is ${text(limit)}, the maximum is ${bound}` : undefined;
     case 'maxLimitRequestRatio':
-      return asked === 0n || most === 0n || most * unit > asked * allowed
+      if (most === 0n) return `it has no limit of ${name}, which may be at most ${bound} times its request`;
+      return asked === 0n || most * unit > asked * allowed
         ? `its limit of ${name} is more than ${bound} times its request`
         : undefined;
   }
@@ -144,8 +155,8 @@ function quotaProblem(
     .map(nameOf);
   if (missing.length > 0 && Object.keys(objectAt(after, 'resources')).length === 0)
     return `${missing.join(', ')} must specify ${kind}.${resource}`;
-  const used = containerTotals(after)[kind][resource];
-  const isNew = amountOf(containerTotals(before)[kind][resource]) <= amountOf(hard);
+  const used = podTotals(after)[kind][resource];
+  const isNew = amountOf(podTotals(before)[kind][resource]) <= amountOf(hard);
   return isNew && amountOf(used) > amountOf(hard)
     ? `one pod has ${kind}.${resource} ${text(used)}, the quota is ${hard}`
     : undefined;

@@ -91,7 +91,13 @@ const rows: readonly Row[] = [
     'a ratio without a limit',
     [range({ maxLimitRequestRatio: { cpu: '2' } })],
     { containers: [app, proxy(resources('100m'))] },
-    [/limit of cpu is more than 2 times its request/],
+    [/no limit of cpu, which may be at most 2 times its request/],
+  ],
+  [
+    "the pod's own limit counts instead of the sum",
+    [range({ max: { cpu: '3' } }, 'Pod'), quota({ 'limits.cpu': '3' })],
+    { resources: { limits: { cpu: 3 } }, containers: [{ ...app, ...resources('1', '2') }, proxy(resources('1', '2'))] },
+    [],
   ],
   [
     'a LimitRange for whole pods',
@@ -184,4 +190,11 @@ for (const [name, objects, after, expected] of rows)
 test('problems that the pod had before are not reported', () => {
   const before = { containers: [{ name: 'app', ...resources('2', '1') }] };
   assert.deepEqual(refusals({ before, after: { containers: [proxy(), ...before.containers] } }, rulesOf([], 'a')), []);
+});
+
+test('a proxy that replaces an older one is checked too', () => {
+  const before = { containers: [app, proxy(resources('100m', '1'))] };
+  const after = { containers: [app, proxy({ ...resources('100m', '2'), securityContext: { privileged: true } })] };
+  const found = refusals({ before, after }, rulesOf([range({ max: { cpu: '1' } }), level('baseline')], 'a'));
+  assert.match(found.join(), /its limit of cpu is 2.*it is privileged/);
 });

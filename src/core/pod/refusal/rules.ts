@@ -31,8 +31,11 @@ export interface Injection {
   readonly after: JsonObject;
 }
 
+/** An injector replaces these, or merges them with its template, also if the pod had them before. */
+const ofInjector: ReadonlySet<string> = new Set(['istio-proxy', 'istio-init', 'istio-validation']);
+
 export function addedContainers({ before, after }: Injection): readonly JsonObject[] {
-  const known = new Set(containersOf(before).map(nameOf));
+  const known = new Set(containersOf(before).map(nameOf)).difference(ofInjector);
   return containersOf(after).filter((container) => !known.has(nameOf(container)));
 }
 
