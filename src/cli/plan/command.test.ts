@@ -418,6 +418,8 @@ test('plan: one cluster with its own rules', async () => {
   writeFileSync(join(cwd, 'old/rollouts.yml'), 'production: {1-24-5: 100}\n');
   const shared = await capture(['plan', '--from', 'old/rollouts.yml', '--namespaces', '-'], { cwd, stdin: 'shop\n' });
   assert.match(shared.stdout, /^\(no --cluster\) +1 of 1 .*1-24-5 → 1-25-2/m);
+  const withSnapshot = await capture(['plan', '--from', 'old/rollouts.yml', '--snapshot', 'eu.json'], { cwd });
+  assert.doesNotMatch(withSnapshot.stdout + withSnapshot.stderr, /lacks this cluster/);
 });
 
 const twoClusters = 'clusters: {eu: {}, test: {rollouts: test.yml}}\n';

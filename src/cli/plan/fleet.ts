@@ -88,7 +88,10 @@ export async function planClusters(
   const plans = new Map<string, Plan>();
   for (const [name, { sides, inventory, isMissing }] of locked) {
     const result = await compare({ ...sides, inventory, sources: read.sources }, flags, io);
-    plans.set(name, isMissing ? { ...result, problems: [missingCluster, ...result.problems] } : result);
+    plans.set(
+      name,
+      isMissing && name !== unnamed ? { ...result, problems: [missingCluster, ...result.problems] } : result,
+    );
   }
   return plans;
 }

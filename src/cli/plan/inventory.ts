@@ -4,7 +4,6 @@ import {
   fromManifests,
   type Inventory,
   joinInventories,
-  joinManifests,
   machinesOf,
   namespaceProblems,
   parseSnapshot,
@@ -86,6 +85,6 @@ async function readManifests(
     [...facts.problems, ...namespaceProblems(facts.workloads, namespace)].map((problem) => ({ ...problem, file })),
   );
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);
-  const all = joinManifests(files, namespace);
-  return [{ ...fromManifests(all, options), machines: machinesOf(all.entries, namespace) }];
+  const entries = files.flatMap((file) => file.entries);
+  return [{ ...fromManifests(files, options), machines: machinesOf(entries, namespace) }];
 }

@@ -50,7 +50,7 @@ const rows: readonly (readonly [name: string, objects: readonly object[], worklo
 for (const [name, objects, expected] of rows)
   test(`inventory: ${name}`, () => {
     const text = objects.map((each) => JSON.stringify(each)).join('\n---\n');
-    const inventory = fromManifests(readWorkloads(byteText(toByteString(text))), {});
+    const inventory = fromManifests([{ ...readWorkloads(byteText(toByteString(text))), file: '-' }], {});
     const shown = inventory.workloads.map(({ kind, name: own, pods: count, stuck }) =>
       [`${kind}/${own}`, count, stuck].filter((part) => part !== undefined).join(' '),
     );

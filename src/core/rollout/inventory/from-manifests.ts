@@ -1,7 +1,8 @@
 // The inventory of manifests, or of objects that kubectl printed.
 import type { Problem } from '../../std/errors.ts';
-import { asObject, type JsonObject, textAt, withoutUndefined } from '../../std/json.ts';
+import { asObject, isObject, type JsonObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
+import { siblingPath } from '../../std/sibling-path.ts';
 import {
   keysOf,
   membershipOf,
@@ -13,7 +14,7 @@ import {
 import { type ManifestFacts, type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { type Unreached, unreachedBecause } from '../reach/index.ts';
 import { topWorkloads } from './controllers.ts';
-import type { Inventory, InventoryWorkload } from './inventory.ts';
+import { type Inventory, type InventoryWorkload, joinInventories } from './inventory.ts';
 
 export interface ManifestOptions {
   /** For objects that name no namespace (`-n`). */
@@ -21,13 +22,28 @@ export interface ManifestOptions {
   readonly ownerLabel?: string | undefined;
 }
 
-/** Leaves out workloads without a namespace. */
-export function fromManifests(
-  { workloads, namespaces, budgets, gateways }: Omit<ManifestFacts, 'problems'>,
-  { namespace: usual, ownerLabel }: ManifestOptions,
-): Inventory {
-  const top = topWorkloads(withNamespaces(workloads, usual));
-  const kept = unevictable(top, budgets, usual);
+/** The objects of one file, and its path. */
+type FileFacts = Omit<ManifestFacts, 'problems' | 'entries'> & { readonly file: string };
+
+/**
+ * Budgets and owners also count for the workloads of other files. A file stands alone if another one repeats one of its workloads, because
+ * they are then meant for different clusters. Workloads without a namespace are left out.
+ */
+export function fromManifests(files: readonly FileFacts[], options: ManifestOptions): Inventory {
+  const keysIn = ({ workloads }: FileFacts) => new Set(withNamespaces(workloads, options.namespace).map(workloadKey));
+  const uses = Map.groupBy(
+    files.flatMap((file) => [...keysIn(file)]),
+    (key) => key,
+  );
+  const isAlone = (file: FileFacts): boolean => [...keysIn(file)].some((key) => uses.get(key)?.length !== 1);
+  const groups = Map.groupBy(files, (file) => (isAlone(file) ? file : undefined));
+  return joinInventories(Array.from(groups.values(), (some) => inventoryOf(some, options)));
+}
+
+function inventoryOf(files: readonly FileFacts[], { namespace: usual, ownerLabel }: ManifestOptions): Inventory {
+  const top = topWorkloads(files.flatMap(({ workloads }) => withNamespaces(workloads, usual)));
+  const kept = new Set(budgetsByFolder(files, usual).flatMap((budgets) => [...unevictable(top, budgets, usual)]));
+  const [namespaces, gateways] = [files.flatMap((file) => file.namespaces), files.flatMap((file) => file.gateways)];
   const summaries = top.flatMap((workload) =>
     workload.namespace === undefined
       ? []
@@ -51,27 +67,16 @@ function withNamespaces(workloads: readonly Workload[], usual: string | undefine
     .map((workload) => ({ ...workload, namespace: workload.namespace ?? usual }));
 }
 
-/** The objects of several files as those of one, because a budget is often beside its workload. An object that is repeated counts once. */
-export function joinManifests(files: readonly ManifestFacts[], usual: string | undefined): ManifestFacts {
-  const once = <T>(all: readonly T[], keyOf: (each: T) => string): readonly T[] => [
-    ...new Map(all.map((each) => [keyOf(each), each])).values(),
-  ];
-  const budgetKey = ({ metadata }: JsonObject): string =>
+/** Folders may be overlays for different clusters, so their budgets do not add up. A budget that is repeated counts once. */
+function budgetsByFolder(files: readonly FileFacts[], usual: string | undefined): readonly (readonly JsonObject[])[] {
+  const keyOf = ({ metadata }: JsonObject): string =>
     `${textAt(asObject(metadata), 'namespace') ?? usual}/${textAt(asObject(metadata), 'name')}`;
-  return {
-    workloads: once(
-      files.flatMap(({ workloads }) => workloads),
-      (each) => workloadKey({ ...each, namespace: each.namespace ?? usual }),
-    ),
-    budgets: once(
-      files.flatMap(({ budgets }) => budgets),
-      budgetKey,
-    ),
-    namespaces: files.flatMap(({ namespaces }) => namespaces),
-    gateways: files.flatMap(({ gateways }) => gateways),
-    entries: files.flatMap(({ entries }) => entries),
-    problems: [],
-  };
+  const withBudgets = files.filter(({ budgets }) => budgets.length > 0);
+  return Array.from(Map.groupBy(withBudgets, ({ file }) => siblingPath(file, '')).values(), (some) => {
+    // A budget without a selector is a patch.
+    const whole = some.flatMap(({ budgets }) => budgets).filter(({ spec }) => isObject(asObject(spec)['selector']));
+    return [...new Map(whole.map((budget) => [keyOf(budget), budget])).values()];
+  });
 }
 
 function namespaceProblem(workload: Workload): readonly Problem[] {

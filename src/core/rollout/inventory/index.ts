@@ -1,7 +1,7 @@
 // Public API of inventory: the namespaces and workloads that a plan is made for.
 export { workloadKey } from '../../workload/manifests/index.ts';
 export { formatSnapshot } from './format-snapshot.ts';
-export { fromManifests, joinManifests, namespaceProblems } from './from-manifests.ts';
+export { fromManifests, namespaceProblems } from './from-manifests.ts';
 export {
   type Activity,
   type ClusterInventory,
