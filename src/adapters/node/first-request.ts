@@ -1,13 +1,7 @@
-// Passes only the headers of a connection's first request to an HTTP server. The server parses all that it gets, so that a few clients
-// could block it for seconds with tiny chunks, empty lines or further requests. The kubelet's probes would then time out.
+// Passes only the headers of a connection's first request to an HTTP server, so that hostile clients cannot delay the kubelet's probes.
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-
-/** A connection that sends more closes. It is Node's limit for headers. */
-const maxBytes = 16_384;
-/** Each piece costs a call of the parser. Clients send their headers in a few packets. */
-const maxPieces = 32;
-const endOfHeaders = '\r\n\r\n';
+import { headReader } from '../../core/std/request-head.ts';
 
 /** The connection closes when the answer is written. */
 export function firstRequestOf(socket: Socket): Duplex {
@@ -27,16 +21,10 @@ export function firstRequestOf(socket: Socket): Duplex {
 }
 
 function headersTo(passed: Duplex): (piece: Buffer) => void {
-  let [bytes, pieces] = [0, 0];
-  /** The last characters of the headers so far; undefined after their end. */
-  let last: string | undefined = '';
+  const headOf = headReader();
   return (piece) => {
-    bytes += piece.length;
-    if (bytes > maxBytes || ++pieces > maxPieces) return void passed.destroy();
-    if (last === undefined) return;
-    const text: string = last + piece.toString('latin1');
-    const end = text.indexOf(endOfHeaders);
-    passed.push(end === -1 ? piece : piece.subarray(0, end + endOfHeaders.length - last.length));
-    last = end === -1 ? text.slice(1 - endOfHeaders.length) : undefined;
+    const head = headOf(piece.toString('latin1'));
+    if (head === undefined) passed.destroy();
+    else if (head !== '') passed.push(head, 'latin1');
   };
 }

@@ -10,6 +10,7 @@ interface Allowance {
   /** The rest of a body with a declared length, which needs no slices. */
   bodyBytes: number;
   otherBytes: number;
+  request?: IncomingMessage;
 }
 
 const sliceBytes = 512;
@@ -30,9 +31,10 @@ export function limitInput(server: Server, onCut: () => void): void {
   server.on('request', (request: IncomingMessage) => {
     const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
     const allow = (otherBytes: number, bodyBytes = 0) =>
-      Object.assign(allowances.get(request.socket) ?? {}, { bodyBytes, otherBytes });
+      Object.assign(allowances.get(request.socket) ?? {}, { bodyBytes, otherBytes, request });
+    const isLatest = (): boolean => allowances.get(request.socket)?.request === request;
     allow(encoding === undefined ? headerBytes : 2 * maxBodyBytes, Number(length));
-    if (encoding !== undefined) request.on('end', () => allow(headerBytes));
+    if (encoding !== undefined) request.on('end', () => isLatest() && allow(headerBytes));
     limitPieces(request, cut);
   });
 }

@@ -1,7 +1,7 @@
-// Answers one HTTP request of a connection by its path, and closes the connection. It reads nothing after the headers. Node's HTTP server
-// parses all input, so that a few clients can block it for seconds with tiny chunks or empty lines.
+// Answers one HTTP request of a connection by its path, and closes the connection. It reads nothing after the headers.
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
+import { endOfHead, headReader } from '../../core/std/request-head.ts';
 
 export interface Answer {
   readonly status: number;
@@ -9,7 +9,6 @@ export interface Answer {
   readonly type?: string;
 }
 
-const maxHeadLength = 16_384;
 /** Prometheus waits 10 s by default. */
 const longestMs = 10_000;
 
@@ -17,10 +16,13 @@ export function answerOnce(socket: Socket, answer: (path: string) => Promise<Ans
   const close = (): void => void socket.destroy();
   const deadline = setTimeout(close, longestMs);
   socket.on('error', close).once('close', () => clearTimeout(deadline));
+  const headOf = headReader();
   let head = '';
   const take = (piece: Buffer): void => {
-    head += piece.toString('latin1', 0, maxHeadLength);
-    if (!head.includes('\r\n\r\n')) return head.length < maxHeadLength ? undefined : close();
+    const more = headOf(piece.toString('latin1'));
+    if (more === undefined) return close();
+    head += more;
+    if (!head.endsWith(endOfHead)) return;
     socket.off('data', take).off('end', close).pause();
     const [, method, path = ''] = /^([A-Z]+) ([^ ?]*)/.exec(head) ?? [];
     answer(path).then((answered) => socket.end(responseText(answered, method), close), close);
