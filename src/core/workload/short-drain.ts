@@ -1,6 +1,7 @@
 // In a classic sidecar, Istio's agent ends Envoy after the drain duration, also if the application still waits in its preStop hook.
 import { parseDurationMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
+import { parseGoBool } from '../std/go-bool.ts';
 import { asList, type JsonObject, objectAt } from '../std/json.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 
@@ -45,7 +46,7 @@ function drainOf(proxyConfig: string, drainMs: number) {
   const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
   const valueOf = (key: string): string => new RegExp(`${key}"?: *["']?([\\w.]+)`).exec(settings)?.[1] ?? '';
   const secondsOf = (key: string, usualMs: number): number => (parseDurationMs(valueOf(key)) ?? usualMs) / 1000;
-  if (valueOf('EXIT_ON_ZERO_ACTIVE_CONNECTIONS') !== 'true')
+  if (parseGoBool(valueOf('EXIT_ON_ZERO_ACTIVE_CONNECTIONS')) !== true)
     return { key: 'terminationDrainDuration', seconds: secondsOf('terminationDrainDuration', drainMs), verb: 'ends' };
   return {
     key: 'proxyMetadata.MINIMUM_DRAIN_DURATION',

@@ -153,3 +153,8 @@ test('a postStart hook that goes through a later proxy is a warning', () => {
   const codesOf = (...containers: JsonObject[]) => classicProxyRisks({ containers }).map(({ code }) => code);
   assert.deepEqual([codesOf(app, proxy()), codesOf(proxy(), app)], [['proxy-starts-late'], []]);
 });
+
+test('a native sidecar that ends after the classic proxy is not a risk', () => {
+  const spec = { initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers: [server, proxy()] };
+  assert.deepEqual(classicProxyRisks(spec, new Map([['logs', 6000]])), []);
+});

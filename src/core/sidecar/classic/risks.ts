@@ -22,10 +22,7 @@ export function classicProxyRisks(
   const sidecars = objectsAt(spec, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
-  const early = [
-    ...earlyStopRisk(spec, proxy, { apps, at }),
-    ...shortDrainRisk(proxy, { apps: [...apps, ...sidecars], at }, endsMs),
-  ];
+  const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, sidecars, at }, endsMs)];
   const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
   return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
 }
@@ -91,9 +88,10 @@ function hasTcpPort(container: JsonObject): boolean {
   return objectsAt(container, 'ports').some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
 }
 
+/** Native sidecars run their hooks at once, but get SIGTERM only after the proxy has ended. So only their hooks count. */
 function shortDrainRisk(
   proxy: JsonObject,
-  { apps, at }: Place,
+  { apps, sidecars, at }: Place & { readonly sidecars: readonly JsonObject[] },
   endsMs: ReadonlyMap<string, number>,
 ): readonly Problem[] {
   const variables = new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
@@ -106,7 +104,7 @@ function shortDrainRisk(
       '\n',
     ),
   };
-  const hookSeconds = Math.max(0, ...apps.map(preStopSeconds));
+  const hookSeconds = Math.max(0, ...[...apps, ...sidecars].map(preStopSeconds));
   const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
   const problems = shortDrain(endSeconds, classic, endSeconds > hookSeconds ? 'termination' : 'preStop hook');
   return problems.map((problem) => ({ ...problem, path: at }));

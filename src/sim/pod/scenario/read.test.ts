@@ -123,3 +123,8 @@ test('the JSON Schema accepts and rejects the same files', async () => {
     assert.equal(validate(parse(text)), false, name);
   }
 });
+
+test('scenario: a long script that aliases repeat is rejected', () => {
+  const { problems } = readScenario(`a: &a "${'true; '.repeat(5000)}"\nb: [${'*a, '.repeat(200)}]`, 's.yaml');
+  assert.match(problems[0]?.message ?? '', /more than 100,000 values/);
+});

@@ -31,7 +31,8 @@ export function readScenario(text: string, file: string): Parsed<Scenario> {
 const maxValues = 100_000;
 const tooLarge = {
   code: 'scenario-invalid',
-  message: 'the scenario has more than 100,000 values, including those that aliases repeat',
+  message:
+    'the scenario has more than 100,000 values, including those that aliases repeat; 8 characters count as a value',
   hint: 'use fewer aliases inside of anchors',
 };
 

@@ -13,9 +13,9 @@ export function toValue(node: SpecNode): unknown {
   }
 }
 
-/** The number of values with all aliases expanded. Aliases of one anchor share their node, so each is counted once. */
+/** The number of values with all aliases expanded; 8 characters count as a value. Aliases of one anchor share their node, so each is counted once. */
 export function expandedSize(node: SpecNode, known = new Map<SpecNode, number>()): number {
-  if (node.kind === 'scalar') return 1;
+  if (node.kind === 'scalar') return 1 + (node.text.length >> 3);
   const children = node.kind === 'list' ? node.items : node.entries.map(({ value }) => value);
   const size = known.get(node) ?? children.reduce((sum, child) => sum + expandedSize(child, known), 1);
   known.set(node, size);
