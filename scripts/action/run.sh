@@ -30,7 +30,7 @@ check_links() {
       # The dot keeps line breaks at the end of the name.
       real=$(realpath -m -- "$link" && echo .)
       real=${real%$'\n.'}
-      [[ $real/ == "$top"/* && ${real#"$top"}/ != */.git/* ]] || fail "$link is a link to a file outside of the repository"
+      [[ $real/ == "$top"/* && ${real#"$top"}/ != */.[gG][iI][tT]/* ]] || fail "$link is a link to a file outside of the repository"
       # realpath does not follow a link whose absolute path is too long, but the kernel does.
       [[ ! -e $link || ($link -ef $real && ! -L $real) ]] || fail "$link is a link to a file outside of the repository"
       [[ -L $link && -d $real ]] || continue

@@ -46,8 +46,7 @@ export function unlistedTemplate(
     const rule = { apiVersion: apiVersion.split('/')[0] ?? apiVersion, kind, template: pointerOf(path) };
     if (rule.template === listed) continue;
     const subject = documentSubject(document, object, { rule, namespace });
-    // The rules for Kubernetes' Job do not apply to another kind with that name.
-    const { change, failures } = runMutators(ofTemplates, { ...subject, kind: '' });
+    const { change, failures } = runMutators(ofTemplates, subject);
     if (change === undefined && failures.length === 0) continue;
     return { subject, remark: remarkOn(rule, path, listed) };
   }

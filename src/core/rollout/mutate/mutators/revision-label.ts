@@ -155,7 +155,8 @@ function keptJob(subject: Subject, revision: string): Verdict | undefined {
 }
 
 function isLastingJob(subject: Subject): boolean {
-  return subject.kind === 'Job' && !subject.generated && !replacedByHook(subject);
+  const isJob = subject.kind === 'Job' && subject.apiVersion.startsWith('batch/');
+  return isJob && !subject.generated && !replacedByHook(subject);
 }
 
 const hooks = [
