@@ -158,16 +158,19 @@ test('pods keep a label that a Service selects, or that the unknown selector of 
     namespace: 'shop',
     metadata: { generateName: 'x-', labels: { 'istio.io/rev': 'a-1', ...labels }, ownerReferences },
   });
-  apply({ apiVersion: 'v1', kind: 'Service', metadata, spec: { clusterIP: 'None', selector } });
+  const canonical = 'service.istio.io/canonical-name';
+  const spec = { clusterIP: 'None', selector: { ...selector, [canonical]: 'front' } };
+  apply({ apiVersion: 'v1', kind: 'Service', metadata, spec });
   await becomes(withLabels(selector), 'a-1');
   const owner = (apiVersion: string, kind: string) => ({ apiVersion, kind, name: 'x', uid: 'u', controller: true });
   const pods = [
     withLabels({ app: 'other' }),
+    withLabels({ ...selector, [canonical]: 'other' }),
     withLabels({}, owner('apps.kruise.io/v1alpha1', 'CloneSet')),
     withLabels({}, owner('batch/v1', 'Job')),
     withLabels({ 'batch.kubernetes.io/controller-uid': 'u' }, owner('batch/v1', 'Job')),
   ];
-  assert.deepEqual(await labelsOf(pods), ['b-2', 'a-1', 'a-1', 'b-2']);
+  assert.deepEqual(await labelsOf(pods), ['b-2', 'b-2', 'a-1', 'a-1', 'b-2']);
 });
 
 const rows = {

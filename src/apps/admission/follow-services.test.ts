@@ -16,11 +16,3 @@ test('beyond the limit of its namespace, a Service counts as selecting all pods 
   );
   assert.deepEqual(services.inNamespace('shop')[1]?.selector, { 'istio.io/rev': 'a-1' });
 });
-
-test('a label that the injector adds after Krispr is assumed to match', () => {
-  const cluster = fakeCluster();
-  const services = followServices(cluster.follow, () => {});
-  const selector = { 'service.istio.io/canonical-name': 'web', 'istio.io/rev': 'a-1' };
-  cluster.put('services', { metadata: { uid: 'u', name: 'web', namespace: 'shop' }, spec: { selector } });
-  assert.deepEqual(services.all()[0]?.selector, { 'istio.io/rev': 'a-1' });
-});

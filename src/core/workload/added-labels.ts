@@ -3,9 +3,12 @@ import type { Labels } from './labels.ts';
 import type { Selector } from './selector.ts';
 
 /** An injector adds these, after Krispr has seen the pod. */
-export function isInjectedLabel(key: string): boolean {
-  return /^(?:service\.istio\.io\/canonical-|security\.istio\.io\/tlsMode$|topology\.istio\.io\/network$)/.test(key);
-}
+export const injectedKeys: readonly string[] = [
+  'service.istio.io/canonical-name',
+  'service.istio.io/canonical-revision',
+  'security.istio.io/tlsMode',
+  'topology.istio.io/network',
+];
 
 /** Controllers add these when they create a pod, and the API server those of the node's topology. */
 const ofCluster =
@@ -14,7 +17,7 @@ const ofCluster =
 /** The selector without conditions for such labels, unless the template has them. Their values are unknown, so they are assumed to match. */
 export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selector, template: Labels): Selector {
   const isKnown = (key: string): boolean =>
-    Object.hasOwn(template, key) || !(isInjectedLabel(key) || ofCluster.test(key));
+    Object.hasOwn(template, key) || !(injectedKeys.includes(key) || ofCluster.test(key));
   return {
     matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
     matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),

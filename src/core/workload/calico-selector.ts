@@ -20,7 +20,7 @@ export function calicoNotSelector(text: string): Selector {
   const { matchExpressions = [] } = calicoSelector(text);
   return {
     matchExpressions: matchExpressions.map((each) =>
-      each.key === revisionKey ? { ...each, operator: opposites[each.operator] ?? each.operator } : each,
+      each.key === revisionKey ? { ...each, operator: opposites[each.operator] ?? `not ${each.operator}` } : each,
     ),
   };
 }

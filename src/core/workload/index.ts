@@ -1,6 +1,6 @@
 // Public API of workload: the decisions about workloads that every command shares.
 
-export { isInjectedLabel } from './added-labels.ts';
+export { injectedKeys } from './added-labels.ts';
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';

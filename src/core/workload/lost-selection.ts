@@ -88,8 +88,8 @@ function stemFinder(all: readonly Selecting[], versions: ProxyVersions): Others[
   const find: Others['stemsOf'] = (purpose, pods, oldRevision) => {
     byPurpose ??= Map.groupBy(all, purposeOf);
     const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
-    const similar = byPurpose.get(purpose) ?? [];
-    return new Set(similar.filter((one) => selects(withRevisions(one, pods, versions), labels)).map(stemOf));
+    const applies = (one: Selecting): boolean => selects(applicable(withRevisions(one, pods, versions), pods), labels);
+    return new Set(byPurpose.get(purpose)?.filter(applies).map(stemOf));
   };
   return (purpose, pods, oldRevision) => {
     const ofPods = known.get(pods) ?? new Map<string, ReadonlySet<string>>();
@@ -167,11 +167,11 @@ function loses(written: Selector, pods: ChangedPods): boolean {
   return selects(known, before) && !selects(selector, after);
 }
 
-/** A selector that names the new revision is meant for these pods, so only `NotIn` counts. */
+/** A selector that names the new revision is meant for these pods, so only negated conditions count. */
 function gains(selector: Selector, pods: ChangedPods): boolean {
   const excludesOld = selector.matchExpressions?.some(
-    ({ key, operator, values = [] }) =>
-      key === revisionKey && operator === 'NotIn' && values.includes(pods.before[revisionKey] ?? ''),
+    (each) =>
+      each.key === revisionKey && /^not/i.test(each.operator) && !selects({ matchExpressions: [each] }, pods.before),
   );
   return excludesOld === true && selects(applicable(selector, pods), pods.after);
 }

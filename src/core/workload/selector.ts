@@ -77,6 +77,6 @@ function holds({ key, operator, values = [] }: Expression, labels: Labels): bool
     case 'contains':
       return values.some((each) => value?.includes(each));
     default:
-      return false;
+      return operator.startsWith('not ') && !holds({ key, operator: operator.slice('not '.length), values }, labels);
   }
 }

@@ -12,6 +12,7 @@ const entry = { metadata: { namespace: 'shop' }, spec: { address: 'ip', labels: 
 for (const [what, app, target, expected] of [
   ['an upgrade waits for a policy of the old revision', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
   ['an upgrade does not wait for the policy of another workload', 'web', '1-3', 'begin'],
+  ['an upgrade does not wait for the policy of a pod', 'pod', '1-3', 'begin'],
   ['a rollback waits for no policy', 'vm', '1-1', 'begin'],
   ['an upgrade waits if the configuration cannot be read', 'unread', '1-3', 'shop'],
   ['a rollback does not wait if the configuration cannot be read', 'unread', '1-1', 'begin'],
@@ -23,7 +24,7 @@ for (const [what, app, target, expected] of [
       apiVersion: 'security.istio.io/v1',
       kind: 'AuthorizationPolicy',
       metadata: { namespace: 'shop', name: 'deny', labels: { 'istio.io/rev': '1-2' } },
-      spec: { selector: { matchLabels: { app } } },
+      spec: { selector: { matchLabels: app === 'pod' ? { 'statefulset.kubernetes.io/pod-name': 'db-0' } : { app } } },
     };
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
     const read = () =>

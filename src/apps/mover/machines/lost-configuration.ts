@@ -71,6 +71,8 @@ function changeOf(entry: WorkloadEntry | undefined, { namespace, from, target }:
   const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
   return {
     namespace,
+    // No controller or injector adds labels to a machine.
+    areComplete: true as const,
     before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
     after: { ...labels, [revisionKey]: target },
   };

@@ -3,7 +3,7 @@
 // that injectors read the new label. Ages and warnings are not supported, because expressions cannot read other
 // objects. This file creates the policy, its binding, and the definition of the tables.
 import { localConfigKey } from '../../rollout/mutate/index.ts';
-import { dataplaneModeKey, injectKey, revisionKey } from '../../workload/index.ts';
+import { dataplaneModeKey, injectedKeys, injectKey, revisionKey } from '../../workload/index.ts';
 import { tableLabel } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
@@ -129,7 +129,9 @@ const isSelectorKnown = [
   '(o.apiVersion.split("/")[0] + "/" + o.kind) in params.spec.kinds',
 ].join(' || ');
 const serviceSelectors = `params.spec.services[?(request.namespace + "/" + ${label})].orValue("").split(";")`;
-const hasPair = 'object.metadata.?labels[?p.split("=")[0]].orValue("") == p.split("=")[1]';
+const [pairKey, pairValue] = ['p.split("=")[0]', 'p.split("=")[1]'];
+const missingValue = `${pairKey} in ${JSON.stringify(injectedKeys)} ? ${pairValue} : ""`;
+const hasPair = `object.metadata.?labels[?${pairKey}].orValue(${missingValue}) == ${pairValue}`;
 
 /** The checks of Krispr (`../review/decide.ts`) in their order, without those of the age. */
 const conditions: readonly KubeObject[] = [

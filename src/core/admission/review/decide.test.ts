@@ -145,17 +145,23 @@ const cached = (group: string, kind: string) => ({
 const cloneSet = ownedBy('unwatched', 'apps.kruise.io/CloneSet');
 const job = { owners: (): OwnerFacts => ({ chain: [cached('batch', 'Job')], end: { kind: 'top' } }) };
 const rollout = { group: 'argoproj.io', kind: 'Rollout', name: 'canary', uid: 'r' };
+const [api, canonical] = [{ app: 'api', 'istio.io/rev': '1-23-9' }, 'service.istio.io/canonical-name'];
 const selectors: Selectors = {
   kinds: () => ['apps.kruise.io/StatefulSet'],
   owners: () => [
     { ...cached('apps', 'Deployment'), name: 'picky' },
     { ...cached('apps', 'ReplicaSet'), name: 'canary-1a', controller: rollout },
   ],
-  servicesIn: (namespace) => [{ namespace, name: 'front', selector: { app: 'web', 'istio.io/rev': '1-23-9' } }],
+  servicesIn: (namespace) => [
+    { namespace, name: 'front', selector: { app: 'web', 'istio.io/rev': '1-23-9' } },
+    { namespace, name: 'api', selector: { ...api, [canonical]: 'api' } },
+  ],
 };
 const selections: readonly Row[] = [
   ['a Service selects it', { labels: { app: 'web', 'istio.io/rev': '1-23-9' } }, 'leave selector !'],
   ['a Service selects other pods', { labels: { app: 'db', 'istio.io/rev': '1-23-9' } }, 'label forced 1-24-5'],
+  ['a Service selects it by a label of the injector', { labels: api }, 'leave selector !'],
+  ['it has another value of that label', { labels: { ...api, [canonical]: 'db' } }, 'label forced 1-24-5'],
   ['an unwatched owner', cloneSet, 'leave owner-unknown !'],
   ['an unwatched owner, old', { ...cloneSet, label: '1-23-4' }, 'leave owner-unknown !'],
   ['an unwatched owner, retired', { ...cloneSet, label: '1-20-0' }, 'leave owner-unknown !'],

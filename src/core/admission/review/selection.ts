@@ -1,7 +1,7 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
 import { asObject, textAt } from '../../std/json.ts';
-import { isInjectedLabel, type Labels, revisionKey, selects, textMap } from '../../workload/index.ts';
+import { injectedKeys, type Labels, revisionKey, selects, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 
@@ -44,7 +44,8 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   // No selector requires a label that the pod does not have.
   if (pod.label === undefined) return undefined;
   for (const { name, selector } of selectors?.servicesIn(namespace) ?? [])
-    if (selects({ matchLabels: selector }, labels)) return { kind: 'selects', by: { kind: 'Service', name } };
+    if (selects({ matchLabels: selector }, { ...injectedIn(selector), ...labels }))
+      return { kind: 'selects', by: { kind: 'Service', name } };
   const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
@@ -54,6 +55,11 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
     return { kind: 'unread', by: owner };
   // The other built-in kinds, such as Node and Pod, have no selector.
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
+}
+
+/** An injector adds these labels later, unless the pod has them. They are assumed to match. */
+function injectedIn(selector: Labels): Labels {
+  return Object.fromEntries(Object.entries(selector).filter(([key]) => injectedKeys.includes(key)));
 }
 
 /** Only the metadata of Jobs is watched. Unless a Job has `manualSelector`, it selects by its uid. No Job of a CronJob has that field. */
@@ -98,11 +104,10 @@ export function selectingKeys({
 
 const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);
 
-/** Undefined if the selector of this Service does not contain the revision label. Labels that an injector adds later are assumed to match. */
+/** Undefined if the selector of this Service does not contain the revision label. */
 export function selectingService(object: unknown): SelectingService | undefined {
   const { metadata, spec } = asObject(object);
-  const labels = Object.entries(textMap(asObject(spec)['selector']));
-  const selector = Object.fromEntries(labels.filter(([key]) => !isInjectedLabel(key)));
+  const selector = textMap(asObject(spec)['selector']);
   if (selector[revisionKey] === undefined) return undefined;
   const [namespace = '', name = ''] = ['namespace', 'name'].map((key) => textAt(asObject(metadata), key));
   return { namespace, name, selector };

@@ -58,6 +58,11 @@ const losing: readonly (readonly [what: string, text: string, path: string])[] =
       ] as const,
   ),
   [
+    'an exception of Calico for a prefix',
+    object('projectcalico.org/v3 NetworkPolicy', `{notSelector: "istio.io/rev starts with '1-26'"}`),
+    'spec.notSelector',
+  ],
+  [
     'an exception of Calico',
     object('projectcalico.org/v3 NetworkPolicy', `{ingress: [{source: {notSelector: 'istio.io/rev == "1-26-0"'}}]}`),
     'spec.ingress.0.source.notSelector',
@@ -223,6 +228,14 @@ test('a copy of the configuration for the new revision replaces it', () => {
   );
   assert.equal(warnings(`${old}`).length, 1);
   assert.deepEqual(warnings(`${old}---\n${copy}`), []);
+});
+
+test('a copy counts also if it selects by a label that the injector adds', () => {
+  const spec = '{selector: {matchLabels: {service.istio.io/canonical-name: shop}}}';
+  const [old, copy] = ['1-25-2', '1-26-0'].map((revision) =>
+    bound('security.istio.io/v1 AuthorizationPolicy', { labels: `istio.io/rev: ${revision}`, spec }),
+  );
+  assert.deepEqual([warnings(`${old}`).length, warnings(`${old}---\n${copy}`).length], [1, 0]);
 });
 
 const keeping: readonly (readonly [what: string, text: string])[] = [
