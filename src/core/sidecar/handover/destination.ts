@@ -1,6 +1,12 @@
 // Where a pod moves to. The injector of the new revision says it: a server-side dry run creates the pod as a new one.
 import { parseObject, textAt } from '../../std/json.ts';
-import { injectedRevision, injectionStatusKey, revisionKey } from '../../workload/index.ts';
+import {
+  injectedRevision,
+  injectionStatusKey,
+  probersVariable,
+  revisionKey,
+  unsupportedProbers,
+} from '../../workload/index.ts';
 import { proxyDefaults } from '../mesh/index.ts';
 import { type Container, configOf, type Pod, proxyName, proxyOf, variableOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
@@ -102,7 +108,17 @@ export function incompatibility(pod: Pod, injected: Pod): string | undefined {
   const [roots, newRoots] = [rootsOf(pod), rootsOf(injected)];
   if (roots !== newRoots)
     return `the new revision has other root certificates (ConfigMap ${newRoots} instead of ${roots})`;
-  return rulesOf(pod) === rulesOf(injected) ? undefined : 'the new revision redirects traffic by other rules';
+  if (rulesOf(pod) !== rulesOf(injected)) return 'the new revision redirects traffic by other rules';
+  return olderAgent(own, next);
+}
+
+/** A moved pod keeps its variables. If new pods have the entry too, the image has another agent than its version suggests. */
+function olderAgent(own: Container | undefined, next: Container | undefined): string | undefined {
+  const [kept = [], usual = []] = [own, next].map((proxy) =>
+    unsupportedProbers({ image: next?.image ?? '' }, variableOf(proxy, probersVariable)),
+  );
+  const path = kept.find((each) => !usual.includes(each));
+  return path && `the agent of the new revision is too old to start with its probe or hook ${path}`;
 }
 
 /** A running pod cannot get another volume, so the new proxy reads the roots of the old one. */

@@ -172,6 +172,18 @@ test('a proxy with other interception rules or another trust domain cannot take 
   assert.match(incompatibility(old, domain) ?? '', /trust domain/);
 });
 
+test('a pod does not move to an agent that cannot start with its hooks', () => {
+  const env = [{ name: 'ISTIO_KUBE_APP_PROBERS', value: '{"/app-lifecycle/app/prestopz":{"httpGet":{"port":80}}}' }];
+  const podOf = (version: string, more = {}): Pod => ({
+    ...old,
+    spec: { containers: [{ name: 'istio-proxy', image: `proxyv2:${version}`, ...more }] },
+  });
+  const hooked = podOf('1.26.0', { env });
+  assert.match(incompatibility(hooked, podOf('1.24.6')) ?? '', /too old .* \/app-lifecycle\/app\/prestopz/);
+  for (const target of [podOf('1.25.0'), podOf('latest'), podOf('1.24.6', { env })])
+    assert.equal(incompatibility(hooked, target), undefined);
+});
+
 test('pods that start, end, are static or have too little memory do not move', () => {
   const limits = { memory: '200Mi' };
   const small = {

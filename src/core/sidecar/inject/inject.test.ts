@@ -430,6 +430,14 @@ for (const [image, app, isRewritten] of agents) {
   });
 }
 
+test('with compat istio, a hook of an earlier injection is a warning for an older agent', () => {
+  const { pod } = run(podOf({ app: { lifecycle: httpHook } }), { compat: 'istio' });
+  const metadata = pod['metadata'] as { annotations: JsonObject };
+  const annotations = { ...metadata.annotations, 'sidecar.istio.io/proxyImage': 'proxyv2:1.24.5' };
+  const { warnings } = run({ ...pod, metadata: { ...metadata, annotations } }, { compat: 'istio' });
+  assert.match(warnings.join(), /1\.24 does not start with \/app-lifecycle\/app\/prestopz/);
+});
+
 test('with compat istio, an image without a version gets the hooks of the newest agent', () => {
   const rewrites = (image: string): boolean =>
     envOf(

@@ -3,9 +3,8 @@
 
 import { formatDuration } from '../../std/duration.ts';
 import { type JsonObject, objectAt, sameJson, textAt } from '../../std/json.ts';
-import { holdSleepSeconds, sleepActionMinor } from '../../workload/index.ts';
+import { agentName, holdSleepSeconds, sleepActionMinor, supports } from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
-import { agentName, supports } from './agent-version.ts';
 import { findProxy } from './container.ts';
 import { graceSeconds } from './drain-time.ts';
 import { formatProtoDuration } from './duration.ts';

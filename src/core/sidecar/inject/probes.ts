@@ -14,14 +14,12 @@ import {
   parseObject,
   textAt,
 } from '../../std/json.ts';
-import { type AgentSetting, agentName, supports } from './agent-version.ts';
+import { agentName, proberSettings, probersVariable, supports, unsupportedProbers } from '../../workload/index.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName } from './container.ts';
 import { actionTypes, type Handler, handlersOf, kindIn } from './handlers.ts';
 import type { Compat } from './params.ts';
 import { podType } from './schema/schema.ts';
 import { limitCopy } from './size.ts';
-
-const tableName = 'ISTIO_KUBE_APP_PROBERS';
 
 export interface RewriteOptions {
   /** The mesh's status port. Probes on it are already rewritten. */
@@ -56,18 +54,22 @@ export function rewriteProbes(pod: JsonObject, options: RewriteOptions): readonl
     }
   }
   if (Object.keys(table).length > 0) addTable(proxy, table, options.isReinjected);
-  return warnings;
+  return [...warnings, ...keptEntries(proxy)];
+}
+
+/** With `compat: istio`, the table of an earlier injection stays, also for an older agent. */
+function keptEntries(proxy: JsonObject): readonly string[] {
+  const variable = objectsAt(proxy, 'env').find((each) => nameOf(each) === probersVariable) ?? {};
+  return unsupportedProbers(proxy, textAt(variable, 'value')).map(
+    (path) => `${agentName(proxy)} does not start with ${path} of an earlier injection; inject the original manifest`,
+  );
 }
 
 /** An agent that does not support an entry of its table does not start. */
 function tooNewFor(proxy: JsonObject, handler: Handler, compat: Compat): string | undefined {
   const kind = kindIn(objectAt(handler.parent, handler.key), handler.hasTimeout);
   if (kind === undefined) return undefined;
-  const needed: readonly AgentSetting[] = [
-    ...(handler.hasTimeout ? [] : (['lifecycleHook'] as const)),
-    ...(handler.key === 'startupProbe' ? (['startupProbe'] as const) : []),
-    ...(kind === 'httpGet' ? [] : [kind]),
-  ];
+  const needed = proberSettings(handler.path, kind);
   if (needed.every((setting) => supports(proxy, setting, compat))) return undefined;
   const effect = kind === 'tcpSocket' ? 'always succeeds' : 'fails if the pod accepts only mTLS';
   return `is not supported by ${agentName(proxy)} and ${effect}`;
@@ -142,8 +144,8 @@ function rewrite({ parent, key, path, hasTimeout }: Handler, statusPort: number)
 
 function addTable(proxy: JsonObject, table: JsonObject, isReinjected: boolean): void {
   const env = objectsAt(proxy, 'env');
-  const old = isReinjected ? env.find((each) => each['name'] === tableName) : undefined;
-  if (old === undefined) return addEnv(proxy, tableName, tableText(table));
+  const old = isReinjected ? env.find((each) => each['name'] === probersVariable) : undefined;
+  if (old === undefined) return addEnv(proxy, probersVariable, tableText(table));
   const earlier = parseObject(textAt(old, 'value') ?? '');
   if (earlier !== undefined)
     proxy['env'] = env.with(env.indexOf(old), { ...old, value: tableText({ ...table, ...earlier }) });
@@ -154,7 +156,7 @@ function addTable(proxy: JsonObject, table: JsonObject, isReinjected: boolean): 
 function tableText(table: JsonObject): string {
   const keys = Object.keys(table).sort();
   const sorted = Object.fromEntries(keys.map((key) => [key, table[key] ?? null]));
-  return limitCopy(marshalJson(sorted), { of: 'the probes and hooks', into: tableName, maxBytes: 131_000 });
+  return limitCopy(marshalJson(sorted), { of: 'the probes and hooks', into: probersVariable, maxBytes: 131_000 });
 }
 
 /** Restores the original probes and hooks of a container from the agent's table. */

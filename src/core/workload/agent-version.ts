@@ -2,9 +2,8 @@
 // others. So the injector writes only what the agent in the pod's image supports. Environment variables and fields of
 // ProxyConfig are not in this table, because every agent ignores those that it does not know.
 
-import { type JsonObject, textAt } from '../../std/json.ts';
-import { minorOf, versionOfImage } from '../../workload/index.ts';
-import type { Compat } from './params.ts';
+import { asObject, type JsonObject, parseObject, textAt } from '../std/json.ts';
+import { minorOf, versionOfImage } from './istio-version.ts';
 
 /** Istio's first minor version (1.N) whose agent supports the setting, with the source. */
 const firstMinor = {
@@ -22,7 +21,7 @@ const firstMinor = {
   lifecycleHook: 25,
 } as const;
 
-export type AgentSetting = keyof typeof firstMinor;
+type AgentSetting = keyof typeof firstMinor;
 
 /**
  * What an image without a version is treated as. Istio has no patches for older versions, and newer agents support
@@ -31,9 +30,29 @@ export type AgentSetting = keyof typeof firstMinor;
 const assumedMinor = 24;
 
 /** Whether the agent in a proxy container supports a setting. `compat: istio` assumes the newest agent if in doubt. */
-export function supports(proxy: JsonObject, setting: AgentSetting, compat: Compat): boolean {
+export function supports(proxy: JsonObject, setting: AgentSetting, compat: 'fairway' | 'istio'): boolean {
   const minor = minorIn(textAt(proxy, 'image') ?? '') ?? (compat === 'istio' ? Number.POSITIVE_INFINITY : assumedMinor);
   return minor >= firstMinor[setting];
+}
+
+/** The variable with the probes and hooks that the agent forwards, by their paths. */
+export const probersVariable = 'ISTIO_KUBE_APP_PROBERS';
+
+/** The settings that an entry of `probersVariable` needs. `kind` is the type of its handler. */
+export function proberSettings(path: string, kind: string | undefined): readonly AgentSetting[] {
+  return [
+    ...(path.startsWith('/app-lifecycle/') ? (['lifecycleHook'] as const) : []),
+    ...(path.endsWith('/startupz') ? (['startupProbe'] as const) : []),
+    ...(kind === 'tcpSocket' || kind === 'grpc' ? ([kind] as const) : []),
+  ];
+}
+
+/** The paths in a value of `probersVariable` that the agent does not start with. An image without a version supports all. */
+export function unsupportedProbers(proxy: JsonObject, probers = ''): readonly string[] {
+  return Object.entries(parseObject(probers) ?? {}).flatMap(([path, entry]) => {
+    const needed = Object.keys(asObject(entry)).flatMap((kind) => proberSettings(path, kind));
+    return needed.every((setting) => supports(proxy, setting, 'istio')) ? [] : [path];
+  });
 }
 
 /** The agent's version for messages. */
