@@ -297,3 +297,16 @@ test('clients without TLS, or that disconnect during a request, do not affect ot
     await new Promise((resolve) => setTimeout(resolve, 5));
   assert.ok((await metrics()).includes('fairway_admission_in_flight 0'));
 });
+
+test('a connection closes after a large answer, because it would keep its buffer', async () => {
+  const connectionAfter = (uid: string) =>
+    new Promise((resolve, reject) => {
+      const headers = { 'content-type': 'application/json' };
+      const target = { host: 'localhost', port: server.port, path: '/krispr', method: 'POST', agent, headers };
+      const sent = httpsRequest(target, (response) =>
+        response.resume().on('end', () => resolve(response.headers.connection)),
+      );
+      sent.on('error', reject).end(JSON.stringify(review({ uid })));
+    });
+  assert.deepEqual([await connectionAfter('u'), await connectionAfter('u'.repeat(100_000))], ['keep-alive', 'close']);
+});

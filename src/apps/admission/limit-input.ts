@@ -10,7 +10,8 @@ interface Allowance {
   /** The rest of a body with a declared length, which needs no slices. */
   bodyBytes: number;
   otherBytes: number;
-  request?: IncomingMessage;
+  /** Counts the requests, because the end of one can be reported after the start of the next. */
+  requests: number;
 }
 
 const sliceBytes = 512;
@@ -24,18 +25,24 @@ export function limitInput(server: Server, onCut: () => void): void {
     socket.destroy();
   };
   server.on('secureConnection', (socket) => {
-    const allowance = { bodyBytes: 0, otherBytes: headerBytes };
+    const allowance = { bodyBytes: 0, otherBytes: headerBytes, requests: 0 };
     allowances.set(socket, allowance);
     parseInSlices(socket, allowance, cut);
   });
   server.on('request', (request: IncomingMessage) => {
-    const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
-    const allow = (otherBytes: number, bodyBytes = 0) =>
-      Object.assign(allowances.get(request.socket) ?? {}, { bodyBytes, otherBytes, request });
-    const isLatest = (): boolean => allowances.get(request.socket)?.request === request;
-    allow(encoding === undefined ? headerBytes : 2 * maxBodyBytes, Number(length));
-    if (encoding !== undefined) request.on('end', () => isLatest() && allow(headerBytes));
+    const allowance = allowances.get(request.socket);
+    if (allowance !== undefined) allowBody(request, allowance);
     limitPieces(request, cut);
+  });
+}
+
+function allowBody(request: IncomingMessage, allowance: Allowance): void {
+  const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
+  const number = ++allowance.requests;
+  allowance.bodyBytes = Number(length);
+  allowance.otherBytes = encoding === undefined ? headerBytes : 2 * maxBodyBytes;
+  request.on('end', () => {
+    if (allowance.requests === number) allowance.otherBytes = headerBytes;
   });
 }
 

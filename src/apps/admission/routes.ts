@@ -153,10 +153,13 @@ interface Content {
   readonly text: string;
 }
 
+/** An open TLS connection keeps a buffer as large as its largest answer. Usual answers have 10 KB. */
+const keptAnswerBytes = 65_536;
+
 function send(response: ServerResponse, { type, text }: Content, { isDraining }: ServerContext): void {
   const bytes = Buffer.from(text);
-  // Makes the client open its next connection to another replica.
-  if (isDraining()) response.setHeader('connection', 'close');
+  // During a drain, this makes the client open its next connection to another replica.
+  if (isDraining() || bytes.length > keptAnswerBytes) response.setHeader('connection', 'close');
   response.setHeader('content-type', type);
   response.setHeader('content-length', bytes.length);
   response.end(bytes);
