@@ -19,7 +19,7 @@ import { addEnv, containersOf, findContainer, findProxy, proxyName } from './con
 import { actionTypes, type Handler, handlersOf, kindIn } from './handlers.ts';
 import type { Compat } from './params.ts';
 import { podType } from './schema/schema.ts';
-import { limitCopy } from './size.ts';
+import { limitCopy, maxVariableBytes } from './size.ts';
 
 export interface RewriteOptions {
   /** The mesh's status port. Probes on it are already rewritten. */
@@ -152,11 +152,14 @@ function addTable(proxy: JsonObject, table: JsonObject, isReinjected: boolean): 
   return undefined;
 }
 
-/** Linux starts no program with a variable of 128 KiB, including its name. */
 function tableText(table: JsonObject): string {
   const keys = Object.keys(table).sort();
   const sorted = Object.fromEntries(keys.map((key) => [key, table[key] ?? null]));
-  return limitCopy(marshalJson(sorted), { of: 'the probes and hooks', into: probersVariable, maxBytes: 131_000 });
+  return limitCopy(marshalJson(sorted), {
+    of: 'the probes and hooks',
+    into: probersVariable,
+    maxBytes: maxVariableBytes,
+  });
 }
 
 /** Restores the original probes and hooks of a container from the agent's table. */

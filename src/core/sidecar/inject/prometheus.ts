@@ -5,6 +5,7 @@ import { parseGoBool } from '../../std/go-bool.ts';
 import { type JsonObject, marshalJson, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
 import { addEnv, findProxy } from './container.ts';
 import { InjectError } from './error.ts';
+import { limitCopy, maxVariableBytes } from './size.ts';
 
 interface Scrape {
   readonly scrape: string;
@@ -32,6 +33,7 @@ export const reservedPorts: Readonly<Record<string, string>> = {
 };
 
 const agentPath = '/stats/prometheus';
+const copy = { of: 'the targets for Prometheus', into: 'ISTIO_PROMETHEUS_ANNOTATIONS', maxBytes: maxVariableBytes };
 
 /** The label name that Prometheus makes of an annotation. All spellings of `prometheus.io/port` have the same one. */
 function labelName(key: string): string {
@@ -80,7 +82,7 @@ export function mergePrometheus(pod: JsonObject, mesh: JsonObject, statusPort: n
       port: scrape.port,
       ...(targets.length > 0 ? { targets: targets.map((target) => ({ ...target })) } : {}),
     };
-    addEnv(proxy, 'ISTIO_PROMETHEUS_ANNOTATIONS', marshalJson(written));
+    addEnv(proxy, copy.into, limitCopy(marshalJson(written), copy));
   }
   clearPrometheus(annotations);
   annotations['prometheus.io/port'] = String(statusPort);

@@ -69,6 +69,14 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
   ['50,000 ports', { containers: [{ name: 'app', ports: many(50_000, (i) => ({ containerPort: i })) }] }, tooLarge],
   ['6000 empty ports', { containers: [{ name: 'app', ports: many(6000, () => ({})) }] }, tooLarge],
   ['a key of 1 MB', { annotations: { ['x'.repeat(1_000_000)]: '' } }, tooLarge],
+  ...['prometheus_istio_io_scrape_targets', 'prometheus.io/path', 'fairway.dev/proxy-lifecycle'].map(
+    (key) => [`a long ${key}`, { annotations: { [key]: '1,'.repeat(100_000) } }, tooLarge] as const,
+  ),
+  [
+    'many targets for Prometheus',
+    { annotations: { 'prometheus.istio.io/scrape-targets': '1,'.repeat(20_000) } },
+    /ISTIO_PROMETHEUS_ANNOTATIONS can have 131000$/,
+  ],
   ['1000 templates', { annotations: templates(1000) }, tooLarge],
   [
     '100,000 variables of the proxy',

@@ -9,7 +9,7 @@ import { InjectError } from './error.ts';
 /** Large real pods have a size of 4000. Injecting the largest allowed pod takes less than half a second. */
 const maxSize = 15_000;
 
-/** The length of a text that takes as long as one field. Annotations of Istio contain lists and maps. */
+/** The length of a text that takes as long as one field. Some annotations contain lists and maps. */
 const textLength = 64;
 const annotationLength = 4;
 
@@ -47,6 +47,9 @@ export function checkRenderedSize(
   if (length * templates > usualLength) checkSize(patch, templates);
 }
 
+/** Linux starts no program with a variable of 128 KiB, including its name. */
+export const maxVariableBytes = 131_000;
+
 interface Copy {
   /** The copied parts of the pod, in the plural. */
   readonly of: string;
@@ -81,8 +84,11 @@ function escapedLength(text: string): number {
   return text.length + 5 * (text.length - text.replace(/[<>&\p{C}\p{Zl}\p{Zp}]+/gu, '').length);
 }
 
+/** Annotations that the injector parses. Those for Prometheus can have any character as a separator. */
+const parsedKey = /istio.io.|^prometheus.io.|^fairway\.dev\/proxy|cni\.cncf\.io\/networks$/s;
+
 function sizeOfMember(key: string, value: JsonValue): number {
-  const isAnnotation = typeof value === 'string' && key.includes('istio.io/');
+  const isAnnotation = typeof value === 'string' && parsedKey.test(key);
   return Math.floor(key.length / textLength) + (isAnnotation ? sizeOfAnnotation(key, value) : sizeOf(value));
 }
 
