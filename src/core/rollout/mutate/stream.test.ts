@@ -199,6 +199,11 @@ const unlisted: readonly (readonly [what: string, spec: string, hint: RegExp | u
   ['a template in a list', `{sets: [{template: ${podSpec('')}}]}`, /write the label istio.io\/rev into the template/],
   ['a template with the right label', `{sets: [{template: ${podSpec('istio.io/rev: 1-26-0')}}]}`, undefined],
   ['pods outside the mesh', `{template: ${podSpec('sidecar.istio.io/inject: "false"')}}`, undefined],
+  ['a template without containers', '{pod: {metadata: {labels: {istio.io/rev: old}}}}', /template: \/spec\/pod\}/],
+  ['old labels for pods', '{podMetadata: {labels: {istio.io/rev: old}}}', /change the label yourself/],
+  ['right labels for pods', '{podLabels: {istio.io/rev: 1-26-0}}', undefined],
+  ['labels for a claim', '{volumeClaimTemplate: {metadata: {labels: {istio.io/rev: old}}}}', undefined],
+  ['a selector', '{podSelector: {matchLabels: {istio.io/rev: old}}}', undefined],
   ['containers outside of a template', '{containers: [{name: a}]}', undefined],
 ];
 for (const [what, spec, hint] of unlisted) {

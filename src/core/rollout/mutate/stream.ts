@@ -7,7 +7,6 @@ import {
   editedText,
   type Finder,
   type ManifestObject,
-  newFinder,
   type ObjectChange,
   objectsOf,
   type ParsedDocument,
@@ -27,7 +26,7 @@ import { objectRemark, type PlacedRemark } from './object-remark.ts';
 import { type Failure, runMutators } from './pipeline.ts';
 import { type RevisionSelector, revisionFinder, revisionSelectors } from './revision-selectors.ts';
 import type { Subject } from './subject.ts';
-import { unlistedTemplate } from './unlisted-kind.ts';
+import { type TemplateFinders, templateFinders, unlistedTemplate } from './unlisted-kind.ts';
 
 export interface MutateOptions {
   readonly mutators: readonly Mutator[];
@@ -74,7 +73,7 @@ interface Run {
   readonly counts: { workloads: number; unknown: number };
   readonly unlistedKinds: Set<string>;
   readonly findRevision: Finder;
-  readonly findContainers: Finder;
+  readonly findTemplates: TemplateFinders;
 }
 
 /** Mutates the workloads of a stream of YAML or JSON, text and bytes. */
@@ -106,7 +105,7 @@ function newRun(source: ByteText, options: MutateOptions): Run {
     counts: { workloads: 0, unknown: 0 },
     unlistedKinds: new Set(),
     findRevision: revisionFinder(source),
-    findContainers: newFinder(source, 'containers'),
+    findTemplates: templateFinders(source),
   };
 }
 
@@ -181,7 +180,7 @@ function noteUnlistedTemplate(run: Run, document: ParsedDocument, object: Manife
   const kind = () => `${object.apiVersion} ${object.kind}`;
   if (run.unlistedKinds.size > 0 && run.unlistedKinds.has(kind())) return;
   const { mutators, namespace } = run.options;
-  const unlisted = unlistedTemplate(document, object, { mutators, namespace, find: run.findContainers, listed });
+  const unlisted = unlistedTemplate(document, object, { mutators, namespace, find: run.findTemplates, listed });
   if (unlisted === undefined) return;
   run.unlistedKinds.add(kind());
   run.remarks.push(placed(unlisted.remark, unlisted.subject, document.number));
