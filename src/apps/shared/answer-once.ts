@@ -1,7 +1,7 @@
 // Answers one HTTP request of a connection by its path, and closes the connection. It reads nothing after the headers.
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
-import { endOfHead, headReader } from '../../core/std/request-head.ts';
+import { headReader } from '../../core/std/request-head.ts';
 
 export interface Answer {
   readonly status: number;
@@ -17,12 +17,10 @@ export function answerOnce(socket: Socket, answer: (path: string) => Promise<Ans
   const deadline = setTimeout(close, longestMs);
   socket.on('error', close).once('close', () => clearTimeout(deadline));
   const headOf = headReader();
-  let head = '';
   const take = (piece: Buffer): void => {
-    const more = headOf(piece.toString('latin1'));
-    if (more === undefined) return close();
-    head += more;
-    if (!head.endsWith(endOfHead)) return;
+    const head = headOf(piece.toString('latin1'));
+    if (head === undefined) return close();
+    if (head === '') return;
     socket.off('data', take).off('end', close).pause();
     const [, method, path = ''] = /^([A-Z]+) ([^ ?]*)/.exec(head) ?? [];
     answer(path).then((answered) => socket.end(responseText(answered, method), close), close);

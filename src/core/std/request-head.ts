@@ -3,25 +3,26 @@
 
 /** Node's limit for headers. */
 const maxBytes = 16_384;
-/** Each piece costs a call of the parser. Clients send their headers in a few packets. */
+/** Each piece costs a search. Clients send their headers in a few packets. */
 const maxPieces = 32;
-export const endOfHead = '\r\n\r\n';
 
 /**
- * Returns a function for each piece of a connection, as Latin-1. That returns the part of the piece that belongs to the request line and the
- * headers, or undefined if the client has sent too much.
+ * Returns a function for each piece of a connection, as Latin-1. That returns the request line and the headers when they are complete, '' before and
+ * after, and undefined if the client has sent too much. Lines may end without a carriage return, as for Go's server; the result has them.
  */
 export function headReader(): (piece: string) => string | undefined {
   let [bytes, pieces] = [0, 0];
-  /** The last characters of the headers so far; undefined after their end. */
-  let last: string | undefined = '';
+  /** Undefined after the end of the headers. */
+  let text: string | undefined = '';
   return (piece) => {
     bytes += piece.length;
     if (bytes > maxBytes || ++pieces > maxPieces) return undefined;
-    if (last === undefined) return '';
-    const [text, start] = [last + piece, last.length];
-    const end: number = text.indexOf(endOfHead);
-    last = end === -1 ? text.slice(1 - endOfHead.length) : undefined;
-    return end === -1 ? piece : text.slice(start, end + endOfHead.length);
+    if (text === undefined) return '';
+    text += piece;
+    const end = /\n\r?\n/.exec(text);
+    if (end === null) return '';
+    const head = text.slice(0, end.index + end[0].length);
+    text = undefined;
+    return head.replaceAll(/\r?\n/g, '\r\n');
   };
 }
