@@ -102,14 +102,22 @@ find_base() {
   fi
 }
 
+# Whether Git has an object of this type at REVISION:PATH. It follows the links of that revision.
+has_object() {
+  [ "$(git cat-file --batch-check='%(objecttype)' --follow-symlinks <<<"$2" 2>/dev/null)" = "$1" ]
+}
+
 plan() {
   find_base
-  # Git reads neither absolute paths nor links to folders.
-  local from note=
+  local from commit old note=
   # The commit id is needed: a pull request could add a file called `main:./rollouts.yml`, and plan would read that instead.
-  from=$(git rev-parse --verify --end-of-options "$base^{commit}"):./$(realpath -m --relative-to=. -- "$folder")/$(basename -- "$ROLLOUTS")
+  commit=$(git rev-parse --verify --end-of-options "$base^{commit}")
+  # The links of the pull request count only for a folder that the base lacks. Otherwise it could choose its own old version.
+  old=$(realpath -ms --relative-to="$PWD" -- "$folder")
+  has_object tree "$commit:./$old/" || old=$(realpath -m --relative-to=. -- "$folder")
+  from=$commit:./$old/$(basename -- "$ROLLOUTS")
   from=${from/:.\/.\//:./}
-  git cat-file -e "$from" 2>/dev/null || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }
+  has_object blob "$from" || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }
   local args=(--from "$from" --to "$ROLLOUTS" -o markdown)
   [ -z "${SNAPSHOT:-}" ] || args+=(--snapshot "$SNAPSHOT")
   [ -z "${NAMESPACES:-}" ] || args+=(--namespaces "$NAMESPACES")

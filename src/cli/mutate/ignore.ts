@@ -1,6 +1,6 @@
 // .fairwayignore excludes files from folders, by the rules of .gitignore (the package `ignore`). It applies to its folder and all folders below, whose
 // own files take precedence.
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 
@@ -24,10 +24,6 @@ export function isIgnored(ignores: Ignores, path: string, isFolder: boolean): bo
 }
 
 function readIfExists(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
+  // A link to a device would have no end.
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readFileSync(path, 'utf8') : undefined;
 }

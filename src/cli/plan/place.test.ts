@@ -28,3 +28,17 @@ test('a file with the name of a commit and a path does not replace that version'
   for (const name of ['rollouts.yml', from]) writeFileSync(join(cwd, name), 'production: {1-26-0: 100}\n');
   assert.equal((await capture(['plan', '--from', from], { cwd })).code, 1);
 });
+
+test('a folder that has become a link has its own old version', async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-place-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  for (const [folder, revision] of Object.entries({ prod: '1-25-2', staging: '1-26-0' })) {
+    mkdirSync(join(cwd, folder));
+    writeFileSync(join(cwd, folder, 'rollouts.yml'), `production: {${revision}: 100}\n`);
+  }
+  for (const args of ['init -q', 'add .', '-c user.name=x -c user.email=x@example.com commit -qm one'])
+    execFileSync('git', args.split(' '), { cwd });
+  rmSync(join(cwd, 'prod'), { recursive: true });
+  symlinkSync('staging', join(cwd, 'prod'));
+  assert.equal((await capture(['plan', '--to', 'prod/rollouts.yml'], { cwd })).code, 1);
+});

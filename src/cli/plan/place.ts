@@ -53,7 +53,7 @@ export function showPlace({ revision, path }: Place): string {
 export async function readPlace(place: Place, io: Io): Promise<TextFile | undefined> {
   const { revision } = place;
   if (revision === undefined) return readText(place.path, io);
-  const { cwd, path } = gitPlace(place, io);
+  const { cwd, path } = (await hasFolder(revision, place.path, io)) ? { ...place, cwd: io.cwd } : gitPlace(place, io);
   await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], cwd, noRevision(revision));
   try {
     const text = await readBlob(gitIn({ env: io.env, cwd }), `${revision}:${path}`);
@@ -62,6 +62,13 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
     if (error instanceof UsageError) throw error;
     return undefined;
   }
+}
+
+/** Whether the revision has the file's folder. A link of the working tree must not decide then: a pull request could choose its own old version. */
+async function hasFolder(revision: string, path: string, { env, cwd }: Io): Promise<boolean> {
+  const object = `${revision}:./${dirname(path)}/\n`;
+  const answer = await gitIn({ env, cwd })(['cat-file', '--batch-check', '--follow-symlinks'], object).catch(() => '');
+  return /^\w+ tree /.test(answer);
 }
 
 /** Git runs in the file's own folder, because the current folder may be outside of the repository. */

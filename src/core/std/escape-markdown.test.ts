@@ -7,6 +7,7 @@ const texts: readonly (readonly [text: string, shown: string])[] = [
   ['@all, see #12', '@&#8203;all, see \\#&#8203;12'],
   ['&#64;all', '\\&\\#&#8203;64;all'],
   ['https://example.com', 'https:&#8203;//example.com'],
+  ['www.example.com GH-1', 'www&#8203;.example.com GH&#8203;-1'],
   ['a|b *c* <img>', 'a\\|b \\*c\\* \\<img\\>'],
   ['a\n# b', 'a\\\\u000a\\# b'],
 ];

@@ -4,13 +4,13 @@ import { escapeControls } from './escape-controls.ts';
 const maxNameLength = 300;
 
 /**
- * Text that GitHub shows as it is, also in a table. A zero-width space after `@`, `#` and `:` keeps names from notifying
+ * Text that GitHub shows as it is, also in a table. A zero-width space after `@`, `#`, `:`, `www` and `GH` keeps names from notifying
  * people, linking to issues and becoming links.
  */
 export function markdownText(text: string): string {
   return escapeControls(text)
     .replace(/[\\`*_{}[\]<>|#~&$]/g, '\\$&')
-    .replace(/@|#(?=\d)|:(?=\/\/)/g, '$&&#8203;');
+    .replace(/@|#(?=\d)|:(?=\/\/)|www(?=\.)|GH(?=-\d)/gi, '$&&#8203;');
 }
 
 /** A name or pattern as code, also in a table. Characters with a meaning in Markdown become entities, because code has no other escapes. */
