@@ -16,15 +16,15 @@ export function firstRequestOf(socket: Socket): Duplex {
     },
   });
   const close = (): void => void passed.destroy();
-  socket.on('data', headersTo(passed)).on('end', close).on('error', close).on('close', close);
-  return Object.assign(passed, { remoteAddress, remotePort });
-}
-
-function headersTo(passed: Duplex): (piece: Buffer) => void {
   const headOf = headReader();
-  return (piece) => {
+  socket.on('end', close).on('error', close).on('close', close);
+  socket.on('data', (piece: Buffer) => {
     const head = headOf(piece.toString('latin1'));
-    if (head === undefined) passed.destroy();
-    else if (head !== '') passed.push(head, 'latin1');
-  };
+    if (head === undefined) return close();
+    if (head === '') return;
+    // Clients such as netcat end their side before the answer.
+    socket.off('end', close);
+    passed.push(head, 'latin1');
+  });
+  return Object.assign(passed, { remoteAddress, remotePort });
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
 import { serve } from './serve.ts';
 
 test('idle connections do not block other clients', async () => {
@@ -39,6 +40,13 @@ for (const [what, text, answers] of [
     assert.equal(received.split('ready').length - 1, answers);
     server.end();
   });
+
+test('a client that ends its side after the request gets a late answer', async () => {
+  const server = await serve(0, () => wait(20, { status: 200, body: 'ready' }));
+  const socket = connect(server.port, '127.0.0.1').end('GET / HTTP/1.0\n\n');
+  assert.match((await socket.toArray()).join(''), /ready$/);
+  server.end();
+});
 
 test('an answer may take an hour, but the headers of a request may not', async (t) => {
   const asked = Promise.withResolvers<void>();
