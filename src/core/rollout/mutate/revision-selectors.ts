@@ -24,6 +24,9 @@ export interface RevisionSelector extends Named, PodSelector {
   readonly offset: number;
 }
 
+/** For one object. Finding a path can take as long as reading all keys. */
+export const maxPaths = 200;
+
 const none: readonly RevisionSelector[] = [];
 
 /** Finds the revision label, also with an escaped slash, as some writers of JSON have it. The offsets are not sorted. */
@@ -43,8 +46,8 @@ export function revisionSelectors(
   if (found.length === 0 && !isEnvoyFilter(object.apiVersion, object.kind)) return none;
   // With an alias, labels can also be a selector.
   const isConfig = mayBeBound(object.apiVersion, object.kind);
-  if (!isConfig && !tape.hasProperties && found.every((offset) => isMetadata(pathAt(tape, object.root, offset))))
-    return none;
+  const isSimple = !isConfig && !tape.hasProperties && found.length <= maxPaths;
+  if (isSimple && found.every((offset) => isMetadata(pathAt(tape, object.root, offset)))) return none;
   const { namespace, apiVersion, kind, name } = readIdentity(document, object);
   const value = asObject(readValue(tape, object.root));
   // A Rollout with `workloadRef` selects the pods of another object's template, and that template changes.

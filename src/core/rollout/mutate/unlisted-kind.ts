@@ -16,6 +16,7 @@ import { type KindRule, revisionKey } from '../../workload/index.ts';
 import { documentSubject } from './document-subject.ts';
 import { type Mutator, pointerOf, type Remark } from './mutator.ts';
 import { runMutators } from './pipeline.ts';
+import { maxPaths } from './revision-selectors.ts';
 import { type Subject, subjectOf } from './subject.ts';
 
 interface Setting {
@@ -96,10 +97,7 @@ interface Place {
 
 /** Operators add the containers themselves, so their objects often have only labels for their pods. */
 function placesOf(document: ParsedDocument, object: ManifestObject, find: TemplateFinders): readonly Place[] {
-  const { tape } = document;
-  const labels = find
-    .label(startOf(tape, object.root), endOf(tape, object.root))
-    .map((offset) => pathAt(tape, object.root, offset))
+  const labels = pathsOf(document, object, find.label)
     .filter(isPodLabel)
     .map((path) => path.slice(0, -1));
   return [
@@ -118,13 +116,18 @@ function isPodLabel(path: readonly string[]): boolean {
 }
 
 /** The paths of all maps with a list at spec.containers, except for the object itself. */
-function templatesOf({ tape }: ParsedDocument, { root }: ManifestObject, find: Finder): readonly (readonly string[])[] {
-  return find(startOf(tape, root), endOf(tape, root))
-    .map((offset) => pathAt(tape, root, offset))
+function templatesOf(document: ParsedDocument, object: ManifestObject, find: Finder): readonly (readonly string[])[] {
+  const { tape } = document;
+  return pathsOf(document, object, find)
     .filter((path) => path.length > 2 && path.at(-1) === 'containers' && path.at(-2) === 'spec')
     .filter((path) => {
-      const containers = locate(tape, root, path);
+      const containers = locate(tape, object.root, path);
       return containers !== noNode && isSeq(tape, containers);
     })
     .map((path) => path.slice(0, -2));
+}
+
+function pathsOf({ tape }: ParsedDocument, { root }: ManifestObject, find: Finder): readonly (readonly string[])[] {
+  const offsets = find(startOf(tape, root), endOf(tape, root));
+  return offsets.slice(0, maxPaths).map((offset) => pathAt(tape, root, offset));
 }
