@@ -6,7 +6,10 @@ import { type Client, FairQueue } from './fair-queue.ts';
 function orderOf(reviews: readonly string[], cancelled?: number): readonly number[] {
   const [order, timers] = [[] as number[], [] as (() => void)[]];
   let nowMs = 0;
-  const queue = new FairQueue(300, { nowMs: () => nowMs, after: (_, run) => void timers.push(run) });
+  const queue = new FairQueue(300, {
+    nowMs: () => nowMs,
+    after: (ms, run) => void timers.push(() => void (nowMs += ms), run),
+  });
   for (const [i, review] of reviews.entries()) {
     const [address = '', namespace = '', ms] = review.split(' ');
     const run = (): void => {
@@ -42,7 +45,7 @@ for (const [what, late] of [
     let nowMs = 0;
     const queue = new FairQueue(300, { nowMs: () => nowMs, after: (_, run) => void timers.push(run) });
     const add = (name: string, client: Client, count: number): void => {
-      const run = (): void => void (nowMs = 100 * order.push(name));
+      const run = (): void => void (nowMs = 90 * order.push(name));
       for (let i = 0; i < count; i++) queue.add(client, { bytes: 1, run, cut: assert.fail });
     };
     add('busy', { address: 'api', namespace: 'a' }, 12);
@@ -51,3 +54,23 @@ for (const [what, late] of [
     for (const run of timers) run();
     assert.ok(order.slice(10, 13).includes('busy'), order.join());
   });
+
+test('after a heavy review, tenants with heavy reviews wait for as long, and others do not', () => {
+  const [starts, timers] = [[] as string[], [] as (() => void)[]];
+  let nowMs = 0;
+  const after = (ms: number, run: () => void): void => void timers.push(() => void (nowMs += ms), run);
+  const queue = new FairQueue(300, { nowMs: () => nowMs, after });
+  const add = (namespace: string, ms: number): void => {
+    const run = (): void => {
+      starts.push(`${namespace} ${nowMs}`);
+      nowMs += ms;
+    };
+    queue.add({ address: 'api', namespace }, { bytes: 1, run, cut: assert.fail });
+  };
+  add('heavy', 500);
+  add('heavy', 500);
+  while (nowMs < 700) timers.shift()?.();
+  add('light', 10);
+  for (const run of timers) run();
+  assert.deepEqual(starts, ['heavy 0', 'light 700', 'heavy 1000']);
+});

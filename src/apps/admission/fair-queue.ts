@@ -44,6 +44,8 @@ const halfLifeMs = 5000;
 /** A new connection needs several turns of the event loop, so a pause follows each longer review. */
 const slowMs = 20;
 const pauseMs = 10;
+/** After a review of this length, tenants with such reviews wait for as long as it took. Other tenants can open connections meanwhile. */
+const heavyMs = 100;
 
 /**
  * Runs first the review of the client that has used the least time lately. A client that was idle starts with the time of the last one that ran
@@ -53,6 +55,9 @@ export class FairQueue {
   readonly #time: Time;
   readonly #waiting = new Set<Waiting>();
   readonly #usedMs = new Map<string, number>();
+  /** The tenants whose last review was heavy. */
+  readonly #heavy = new Set<string>();
+  #heavyWaitUntilMs = 0;
   readonly #limitBytes: number;
   #bytes = 0;
   #halvedMs = 0;
@@ -77,14 +82,20 @@ export class FairQueue {
 
   #runNext(): void {
     const { nowMs, after } = this.#time;
-    const [next, beganMs] = [this.#findNext(), nowMs()];
-    this.#isRunning = next !== undefined;
-    if (next === undefined) return;
+    const beganMs = nowMs();
+    const next = this.#findNext(beganMs);
+    this.#isRunning = this.#waiting.size > 0;
+    if (next === undefined) return this.#isRunning ? after(pauseMs, () => this.#runNext()) : undefined;
     for (const level of levels) this.#raise(floorKey(next, level), next.keys[level]);
     next.task?.run();
     this.#remove(next);
     const tookMs = nowMs() - beganMs;
     for (const key of next.keys) this.#usedMs.set(key, (this.#usedMs.get(key) ?? 0) + tookMs);
+    if (tookMs < heavyMs) this.#heavy.delete(next.keys[1]);
+    else {
+      this.#heavy.add(next.keys[1]);
+      this.#heavyWaitUntilMs = beganMs + 2 * tookMs;
+    }
     if (beganMs - this.#halvedMs > halfLifeMs) this.#halve(beganMs);
     after(tookMs > slowMs ? pauseMs : 0, () => this.#runNext());
   }
@@ -95,13 +106,15 @@ export class FairQueue {
   }
 
   /** Only open connections have reviews here, so the list is short. */
-  #findNext(): Waiting | undefined {
+  #findNext(nowMs: number): Waiting | undefined {
     const usedMs = ({ keys, bytes }: Waiting, level: 0 | 1): number =>
       (this.#usedMs.get(keys[level]) ?? 0) + level * estimateMs(bytes);
     let next: Waiting | undefined;
-    for (const each of this.#waiting)
+    for (const each of this.#waiting) {
+      if (nowMs < this.#heavyWaitUntilMs && this.#heavy.has(each.keys[1])) continue;
       if (next === undefined || (usedMs(each, 0) - usedMs(next, 0) || usedMs(each, 1) - usedMs(next, 1)) < 0)
         next = each;
+    }
     return next;
   }
 
@@ -129,5 +142,6 @@ export class FairQueue {
     for (const [key, ms] of this.#usedMs)
       if (ms < 1) this.#usedMs.delete(key);
       else this.#usedMs.set(key, ms / 2);
+    for (const key of this.#heavy) if (!this.#usedMs.has(key)) this.#heavy.delete(key);
   }
 }

@@ -106,6 +106,7 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
     { containers: [{ name: 'istio-proxy', env: many(1000, (i) => ({ ...short, name: `e${i}` })) }] },
     /^the pod's own proxy containers are too large: .* proxy.istio.io\/overrides can have 262144$/,
   ],
+  ['a name of backslashes', { containers: [{ name: '\\'.repeat(500_000) }] }, /has 15\d{3} fields/],
   ['a label of control characters', { labels: { app: '\x01'.repeat(200_000) } }, tooLarge],
   [
     'a quantity of 100,000 digits',

@@ -79,9 +79,10 @@ function sizeOf(value: JsonValue): number {
   return size;
 }
 
-/** The injector copies probes and containers into JSON texts, where Go writes some characters as six (`\u003c`). */
+/** The injector copies probes and containers into JSON texts, where Go writes some characters as six (`\u003c`), or as two. */
 function escapedLength(text: string): number {
-  return text.length + 5 * (text.length - text.replace(/[<>&\p{C}\p{Zl}\p{Zp}]+/gu, '').length);
+  const count = (characters: RegExp): number => text.length - text.replace(characters, '').length;
+  return text.length + 5 * count(/[<>&\p{C}\p{Zl}\p{Zp}]+/gu) + count(/["\\]+/g);
 }
 
 /** Annotations that the injector parses. Those for Prometheus can have any character as a separator. */
