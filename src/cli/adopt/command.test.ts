@@ -105,3 +105,14 @@ for (const [name, clientConfig] of [
     const { stdout } = await capture(['adopt', '--manifests', '-'], { ...(await serve(t, 201, {})), stdin });
     assert.match(stdout, /another label in control\/ConfigMap\/istio$/m);
   });
+
+for (const [revision, next] of [
+  ['1-20-0', /StrimziPodSet\/kafka/],
+  ['1-25-2', /with access to the cluster/],
+] as const)
+  test(`adopt checks the label ${revision} of an operator's pod`, async (t) => {
+    const owner = { apiVersion: 'core.strimzi.io/v1beta2', kind: 'StrimziPodSet', name: 'kafka', controller: true };
+    const own = { namespace: 'shop', name: 'kafka-0', labels: { 'istio.io/rev': revision }, ownerReferences: [owner] };
+    const stdin = listText(...Object.values(lists).flat(), { apiVersion: 'v1', kind: 'Pod', metadata: own });
+    assert.match((await capture(['adopt', '--manifests', '-'], { ...(await serve(t, 201, {})), stdin })).stdout, next);
+  });

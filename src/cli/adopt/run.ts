@@ -17,6 +17,7 @@ import { readCluster } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
+import { podFacts, readPods } from '../shared/pods.ts';
 import { printData, writeProblems } from '../shared/print.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
@@ -52,17 +53,22 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
 }
 
 async function readFacts(cluster: ApiServer, read: ReadRules | undefined, nowMs: number): Promise<AdoptionFacts> {
-  const [configurations, namespaces, replicaSets, hasPolicy] = await Promise.all([
+  const [configurations, namespaces, replicaSets, hasPolicy, pods] = await Promise.all([
     configurationsOf(cluster),
     namespacesOf(cluster),
     replicaSetsOf(cluster),
     isPolicyBound(cluster),
+    readPods(cluster),
   ]);
-  const objects = await readWorkloads(cluster, read?.fleet.kinds ?? [], replicaSets);
+  const kinds = read?.fleet.kinds ?? [];
+  const objects = await readWorkloads(cluster, kinds, replicaSets);
   const workloads = objects.map((each) => workloadFacts(each));
   const holds = activeHolds(await holdConfigMapsOf(cluster).catch(noneIfForbidden), nowMs);
   const rules = ruleFacts(read, { holds, served: servedByAll(configurations.map(servedBy)) });
-  return adoptionFacts({ configurations, namespaces, workloads, rules }, hasPolicy);
+  return adoptionFacts(
+    { ...podFacts({ pods, replicaSets, kinds }), configurations, namespaces, workloads, rules },
+    hasPolicy,
+  );
 }
 
 function unknownNamespace(namespace: string): UsageError {

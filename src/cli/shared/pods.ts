@@ -30,18 +30,20 @@ export interface PodOptions {
   readonly kinds: readonly { readonly kind: string }[];
 }
 
+type FactsOfPods = Pick<
+  Snapshot,
+  'unwatched' | 'barePods' | 'proxies' | 'uninjected' | 'unfinishedCalls' | 'operatorPods'
+>;
+
 /** Owners of pods whose kinds Krispr does not watch, pods of the mesh without an owner, and the revisions of the proxies of each workload. */
-export function podFacts({
-  pods,
-  replicaSets,
-  kinds,
-}: PodOptions): Pick<Snapshot, 'unwatched' | 'barePods' | 'proxies' | 'uninjected' | 'unfinishedCalls'> {
+export function podFacts({ pods, replicaSets, kinds }: PodOptions): FactsOfPods {
   const controllerOf = topControllers(replicaSets);
   const owned = pods.map(({ metadata }) => ({ metadata, owner: controllerOf({ metadata }) }));
   // A node owns the mirror pods of its static pods.
-  const unwatched = owned.flatMap(({ owner: { kind } }) => (kind === 'Node' || isWatchedKind(kind, kinds) ? [] : kind));
-  const counts = Map.groupBy(unwatched, (kind) => kind);
+  const unwatched = owned.filter(({ owner: { kind } }) => kind !== 'Node' && !isWatchedKind(kind, kinds));
+  const counts = Map.groupBy(unwatched, ({ owner }) => owner.kind);
   return {
+    operatorPods: labelledPods(unwatched),
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
@@ -61,6 +63,17 @@ interface OwnedPod {
 
 function keyOf({ metadata, owner }: OwnedPod): string {
   return `${metadata.namespace}/${owner.kind}/${owner.name}`;
+}
+
+function labelledPods(owned: readonly OwnedPod[]): NonNullable<Snapshot['operatorPods']> {
+  const found = owned
+    .filter(({ metadata }) => isInMesh(metadata))
+    .map((pod) => ({
+      workload: keyOf(pod),
+      namespace: pod.metadata.namespace ?? '',
+      labels: pod.metadata.labels ?? {},
+    }));
+  return [...new Map(found.map((each) => [`${each.workload} ${each.labels[revisionKey]}`, each])).values()];
 }
 
 function isUnfinished(pod: OwnedPod): boolean {

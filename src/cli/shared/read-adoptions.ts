@@ -37,7 +37,8 @@ export function adoptionFacts(
     namespaces,
     workloads,
     rules,
-  }: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules'>,
+    operatorPods = [],
+  }: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods'>,
   isPolicyBound: boolean,
 ): AdoptionFacts {
   return {
@@ -50,6 +51,7 @@ export function adoptionFacts(
         ({ isOutside, isIndirect, revision }) => isOutside !== true && (isIndirect !== true || revision !== undefined),
       )
       .map(templateOf),
+    operatorPods,
     ambientTemplates: workloads.map(templateOf).filter(({ labels }) => labels[dataplaneModeKey] === 'ambient'),
     dryRuns: new Map(),
   };

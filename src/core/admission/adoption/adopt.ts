@@ -52,7 +52,8 @@ function adoptionOf(
   const isAllIn = isLabelled || coverage.kind !== 'off';
   const templates = candidates.filter((each) => isAllIn || hasRevision(each) || revisionsNow(each).length > 0);
   if (!isLabelled && templates.length === 0) return undefined;
-  const unserved = templates.filter((each) =>
+  const operatorPods = isLabelled ? (facts.operatorPods ?? []).filter((each) => each.namespace === name) : [];
+  const unserved = [...templates, ...operatorPods].filter((each) =>
     revisionsThen(each).every((revision) => facts.silent?.includes(revision)),
   );
   const gateways = revisionKey in labels ? gatewaysIn(name, facts) : [];

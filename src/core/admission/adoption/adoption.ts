@@ -14,6 +14,8 @@ export interface AdoptionFacts extends CoverageFacts {
   readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
   /** Of workloads that can have a sidecar. */
   readonly templates: readonly PodTemplate[];
+  /** Running pods that stand for the template of an owner that Krispr does not watch. They keep their revision label. */
+  readonly operatorPods?: readonly PodTemplate[];
   /** Of workloads that only the ambient label of their pods excludes. Injectors ignore that label. */
   readonly ambientTemplates?: readonly PodTemplate[];
   /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */

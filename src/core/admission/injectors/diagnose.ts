@@ -1,6 +1,6 @@
 // All findings of `fairway doctor` about a snapshot of a cluster.
 import type { Problem } from '../../std/errors.ts';
-import { selectableLabels } from '../../workload/index.ts';
+import { type Labels, selectableLabels } from '../../workload/index.ts';
 import { type AgingFacts, agingFindings, stuckFindings, unlabelledFindings, type WorkloadFacts } from './aging.ts';
 import { assignmentFindings } from './assignment-findings.ts';
 import { type Configuration, type Injector, injectorsOf, krisprsOf, revisionBehind } from './configuration.ts';
@@ -26,6 +26,8 @@ export interface Snapshot extends AgingFacts {
   readonly istiods: readonly string[];
   readonly proxies: readonly RunningProxies[];
   readonly uninjected: readonly UninjectedPod[];
+  /** One pod for each revision label of an owner that Krispr does not watch. */
+  readonly operatorPods?: readonly { readonly workload: string; readonly namespace: string; readonly labels: Labels }[];
   /** About pods that `fairway move` has not finished. */
   readonly unfinishedCalls?: readonly Problem[];
   /** About Services that a move has not restored. */

@@ -10,7 +10,12 @@ const object = (kind: string, name: string, controller?: string, more = {}): obj
     { kind: 'Other', name: 'other' },
     { kind: owner, name: ownerName, controller: true },
   ];
-  const group: Readonly<Record<string, string>> = { Pod: 'v1', Job: 'batch/v1', CronJob: 'batch/v1' };
+  const group: Readonly<Record<string, string>> = {
+    Pod: 'v1',
+    ReplicationController: 'v1',
+    Job: 'batch/v1',
+    CronJob: 'batch/v1',
+  };
   const hash = { labels: { 'pod-template-hash': '5d4f' } };
   const metadata = { namespace: 'shop', name, ...hash, ...(controller === undefined ? {} : { ownerReferences }) };
   return { apiVersion: group[kind] ?? 'apps/v1', kind, metadata, spec: { template: {}, ...more } };
@@ -44,6 +49,11 @@ const rows: readonly (readonly [name: string, objects: readonly object[], worklo
       { ...object('Pod', 'once'), status: { phase: 'Succeeded' } },
     ],
     'Job/runs 1 runs-to-end',
+  ],
+  [
+    'the ReplicationControllers of a DeploymentConfig',
+    ['d-1', 'd-2'].map((name) => object('ReplicationController', name, 'DeploymentConfig/d')),
+    'DeploymentConfig/d 2',
   ],
   ['a StatefulSet of an operator', [object('StatefulSet', 'p', 'Prometheus/p')], 'StatefulSet/p 1'],
 ];

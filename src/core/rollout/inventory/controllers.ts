@@ -14,7 +14,7 @@ export function topWorkloads(workloads: readonly Workload[]): readonly Workload[
   });
 }
 
-const controlledKinds: readonly string[] = ['Pod', 'ReplicaSet', 'Job'];
+const controlledKinds: readonly string[] = ['Pod', 'ReplicaSet', 'ReplicationController', 'Job'];
 
 /** The controller for which a workload stands, and the one that it names. */
 function controllersOf(workload: Workload): readonly Pick<Workload, 'namespace' | 'kind' | 'name'>[] {
