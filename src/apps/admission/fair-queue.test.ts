@@ -69,7 +69,8 @@ test('after a heavy review, tenants with heavy reviews wait for as long, and oth
   };
   add('heavy', 500);
   add('heavy', 500);
-  while (nowMs < 700) timers.shift()?.();
+  // Two turns for the first review, and two for each of 20 pauses.
+  for (let turn = 0; turn < 42; turn++) timers.shift()?.();
   add('light', 10);
   for (const run of timers) run();
   assert.deepEqual(starts, ['heavy 0', 'light 700', 'heavy 1000']);

@@ -55,6 +55,11 @@ export function unsupportedProbers(proxy: JsonObject, probers = ''): readonly st
   });
 }
 
+/** Only the name of an image shows that. */
+export function hasFairwayAgent(image: string): boolean {
+  return image.includes('fairway');
+}
+
 /** The agent's version for messages. */
 export function agentName(proxy: JsonObject): string {
   const image = textAt(proxy, 'image') ?? '';

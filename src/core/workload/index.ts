@@ -1,7 +1,14 @@
 // Public API of workload: the decisions about workloads that every command shares.
 
 export { injectedKeys } from './added-labels.ts';
-export { agentName, proberSettings, probersVariable, supports, unsupportedProbers } from './agent-version.ts';
+export {
+  agentName,
+  hasFairwayAgent,
+  proberSettings,
+  probersVariable,
+  supports,
+  unsupportedProbers,
+} from './agent-version.ts';
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';

@@ -3,6 +3,7 @@ import { parseDurationMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import { asList, type JsonObject, objectAt } from '../std/json.ts';
+import { hasFairwayAgent } from './agent-version.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 
 /** Istio's default for terminationDrainDuration and MINIMUM_DRAIN_DURATION. */
@@ -22,15 +23,14 @@ interface ClassicProxy {
 }
 
 /**
- * A warning if the proxy ends before the application's hook, or its whole termination. An image with `fairway` in its name counts as having Fairway's agent, which
- * waits for the application.
+ * A warning if the proxy ends before the application's hook, or its whole termination. Fairway's agent waits for the application.
  */
 export function shortDrain(
   hookSeconds: number,
   { image, preStop, proxyConfig, drainMs = usualDrainMs }: ClassicProxy,
   what: 'preStop hook' | 'termination' = 'preStop hook',
 ): readonly (Problem & { readonly severity: 'warning' })[] {
-  if (image.includes('fairway')) return [];
+  if (hasFairwayAgent(image)) return [];
   const { key, seconds, verb } = drainOf(proxyConfig, drainMs);
   const delaySeconds = preStop === undefined ? 0 : longestSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;

@@ -158,3 +158,9 @@ test('a native sidecar that ends after the classic proxy is not a risk', () => {
   const spec = { initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers: [server, proxy()] };
   assert.deepEqual(classicProxyRisks(spec, new Map([['logs', 6000]])), []);
 });
+
+test("Fairway's agent in a classic proxy may wait for a native sidecar", () => {
+  const containers = [server, { name: 'istio-proxy', image: 'proxyv2:1.30.2-fairway' }];
+  const found = classicProxyRisks({ initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers });
+  assert.deepEqual([found.map(({ code }) => code), classicProxyRisks({ containers })], [['proxy-stops-late'], []]);
+});

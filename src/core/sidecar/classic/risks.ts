@@ -2,7 +2,8 @@
 
 import type { Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
+import { listNames } from '../../std/list-names.ts';
+import { hasFairwayAgent, nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
 import { preStopSeconds } from '../proxy/index.ts';
 
 const path = 'spec';
@@ -23,8 +24,9 @@ export function classicProxyRisks(
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
   const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, sidecars, at }, endsMs)];
+  const waits = lateStopRisk(proxy, sidecars, at);
   const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
-  return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1))];
+  return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
 }
 
 /** Istio's injector also sends the probes and hooks of native sidecars through the agent. */
@@ -68,6 +70,13 @@ function holdRisk(spec: JsonObject, proxy: JsonObject, at: string): readonly Pro
     policy === 'Never' ? 'and does not restart it' : "and does not restart it, because Istio's agent then exits with 0";
   const message = `the application waits for the proxy (hold), but restartPolicy is ${policy}: the kubelet kills a proxy that is not ready in time ${why}, so the pod hangs without a network`;
   return [{ code: 'hold-without-restart', severity: 'warning', message, hint, path: `${at}.lifecycle.postStart` }];
+}
+
+/** Fairway's agent cannot tell the connections and processes of native sidecars from those of the application. */
+function lateStopRisk(proxy: JsonObject, sidecars: readonly JsonObject[], at: string): readonly Problem[] {
+  if (sidecars.length === 0 || !hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
+  const message = `the classic proxy may wait until its drain deadline for ${listNames(sidecars.map(nameOf))}, but native sidecars get SIGTERM only after it has ended`;
+  return [{ code: 'proxy-stops-late', severity: 'warning', message, hint, path: at }];
 }
 
 interface Place {
