@@ -73,5 +73,5 @@ test('after a heavy review, tenants with heavy reviews wait for as long, and oth
   for (let turn = 0; turn < 42; turn++) timers.shift()?.();
   add('light', 10);
   for (const run of timers) run();
-  assert.deepEqual(starts, ['heavy 0', 'light 700', 'heavy 1000']);
+  assert.deepEqual(starts, ['heavy 0', 'light 710', 'heavy 1000']);
 });

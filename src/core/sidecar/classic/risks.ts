@@ -72,7 +72,7 @@ function holdRisk(spec: JsonObject, proxy: JsonObject, at: string): readonly Pro
   return [{ code: 'hold-without-restart', severity: 'warning', message, hint, path: `${at}.lifecycle.postStart` }];
 }
 
-/** Fairway's agent cannot tell the connections and processes of native sidecars from those of the application. */
+/** Fairway's agent cannot distinguish the connections and processes of native sidecars from those of the application. */
 function lateStopRisk(proxy: JsonObject, sidecars: readonly JsonObject[], at: string): readonly Problem[] {
   if (sidecars.length === 0 || !hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
   const message = `the classic proxy may wait until its drain deadline for ${listNames(sidecars.map(nameOf))}, but native sidecars get SIGTERM only after it has ended`;

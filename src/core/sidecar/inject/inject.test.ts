@@ -479,6 +479,13 @@ test('below Kubernetes 1.30, hold with a distroless image is a warning, because 
   assert.equal(warningsOf('proxyv2:1.25.2-distroless', 30) + warningsOf('proxyv2:1.25.2', 29), '');
 });
 
+test('a native sidecar for Kubernetes 1.28 is a warning', () => {
+  const warningsOf = (kubernetesMinor: number): string =>
+    run(podOf({}), { nativeSidecars: true, lifecycle: { kubernetesMinor } }).warnings.join();
+  assert.match(warningsOf(28), /1\.28 has no native sidecars/);
+  assert.equal(warningsOf(29), '');
+});
+
 test('hold in a Job with a classic sidecar is a warning', () => {
   const warningsOf = (restartPolicy: string): string =>
     run(podOf({ spec: { restartPolicy } }), { nativeSidecars: false, lifecycle: { hold: true } }).warnings.join();

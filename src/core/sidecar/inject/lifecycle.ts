@@ -3,7 +3,13 @@
 
 import { formatDuration } from '../../std/duration.ts';
 import { type JsonObject, objectAt, sameJson, textAt } from '../../std/json.ts';
-import { agentName, holdSleepSeconds, sleepActionMinor, supports } from '../../workload/index.ts';
+import {
+  agentName,
+  firstNativeSidecarMinor,
+  holdSleepSeconds,
+  sleepActionMinor,
+  supports,
+} from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
 import { findProxy } from './container.ts';
 import { graceSeconds } from './drain-time.ts';
@@ -45,11 +51,19 @@ export function setLifecycle(pod: JsonObject, input: LifecycleInput): readonly s
       'the proxy has its own postStart hook: holding the application until the proxy is ready has no effect',
     );
   }
-  const { kubernetesMinor = sleepActionMinor } = input.options;
-  if (kubernetesMinor < sleepActionMinor && (made.preStop?.['sleep'] ?? made.postStart?.['sleep']) !== undefined)
-    warnings.push(`Kubernetes 1.${kubernetesMinor} has no sleep action, so it rejects the proxy's hook: use exec`);
   write(proxy, hooks);
-  return warnings;
+  return [...warnings, ...versionWarnings(made, input)];
+}
+
+function versionWarnings({ preStop, postStart }: Hooks, { options, native }: LifecycleInput): readonly string[] {
+  const { kubernetesMinor: minor = sleepActionMinor } = options;
+  const lacksSleep = minor < sleepActionMinor && (preStop?.['sleep'] ?? postStart?.['sleep']) !== undefined;
+  return [
+    ...(lacksSleep ? [`Kubernetes 1.${minor} has no sleep action, so it rejects the proxy's hook: use exec`] : []),
+    ...(native && minor < firstNativeSidecarMinor
+      ? [`Kubernetes 1.${minor} has no native sidecars by default, so the pod may never start`]
+      : []),
+  ];
 }
 
 function fleetHooks({ postStart, preStop, lifecycleMode }: ProxyLifecycle): Hooks {
