@@ -42,3 +42,17 @@ test('a folder that has become a link has its own old version', async (t) => {
   symlinkSync('staging', join(cwd, 'prod'));
   assert.equal((await capture(['plan', '--to', 'prod/rollouts.yml'], { cwd })).code, 1);
 });
+
+test('the file of --fleet has an old version too', async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-place-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-25-2: 50, 1-26-0: 50}\n');
+  writeFileSync(join(cwd, 'settings.yml'), 'salt: a\n');
+  for (const args of ['init -q', 'add .', '-c user.name=x -c user.email=x@example.com commit -qm one'])
+    execFileSync('git', args.split(' '), { cwd });
+  for (const name of ['settings.yml', 'new.yml']) writeFileSync(join(cwd, name), 'salt: b\n');
+  const planWith = (fleet: string) =>
+    capture(['plan', '--fleet', fleet, '--namespaces', '-'], { cwd, stdin: 'a\nb\nc\nd\ne\nf\n' });
+  assert.equal((await planWith('settings.yml')).code, 1);
+  assert.match((await planWith('new.yml')).stderr, /HEAD has no new\.yml/);
+});

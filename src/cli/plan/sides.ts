@@ -47,14 +47,23 @@ async function loadSide(
   io: Io,
 ): Promise<RolloutFiles> {
   const isNamed = (one: string) => one === flags.fleet || one === flags.lock;
-  // --fleet and --lock name files of the working tree, also for a Git revision.
-  const read: ReadFile = (one) => (isNamed(one) ? readText(one, io) : readPlace(placeOf(one), io));
+  const read: ReadFile = (one) => (isNamed(one) ? readNamed(one, placeOf(path), io) : readPlace(placeOf(one), io));
   const found = await findRolloutFiles({ ...flags, rollouts: path }, read, source.tolerated);
   if (found.kind === 'found') return found.value;
   throw missingRollouts(found, {
     shown: showPlace(placeOf(found.path)),
     hint: hint ?? 'name the new version with --to',
   });
+}
+
+/** --fleet and --lock name files of the working tree. A side in Git uses its own version of them, if it has one. */
+async function readNamed(path: string, { revision }: Place, io: Io): ReturnType<ReadFile> {
+  if (revision === undefined || path === '-') return await readText(path, io);
+  const place = { ...placeBefore({ path }, io), revision };
+  const committed = await readPlace(place, io).catch(() => undefined);
+  if (committed !== undefined) return committed;
+  writeLine(io.stderr, `note: ${revision} has no ${path}, so that version uses the file of the working tree`);
+  return await readText(path, io);
 }
 
 /** If the old version is invalid, it is ignored with warnings, so that an edit that repairs it can be planned. */
