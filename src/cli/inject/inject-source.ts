@@ -97,6 +97,7 @@ function injectDocument(object: JsonObject, place: Place): JsonObject {
 
 function injectObject(object: JsonObject, place: Place): JsonObject {
   const { source, document, state } = place;
+  if (templatePath(state.kinds, object) === undefined) return object;
   const excluded = excludedNamespace(object, state);
   if (excluded !== undefined) {
     state.counts.workloads++;
@@ -125,10 +126,9 @@ function injectObject(object: JsonObject, place: Place): JsonObject {
 }
 
 /** Istio's injector does not know fairway.yml. */
-function excludedNamespace(object: JsonObject, { flags, fleet, kinds }: InjectState): string | undefined {
+function excludedNamespace(object: JsonObject, { flags, fleet }: InjectState): string | undefined {
   const namespace = textAt(asObject(object['metadata']), 'namespace') || flags.namespace;
-  if (namespace === undefined || flags.compat === 'istio' || templatePath(kinds, object) === undefined)
-    return undefined;
+  if (namespace === undefined || flags.compat === 'istio') return undefined;
   return fleet?.exclude.some(({ matches }) => matches(namespace)) === true ? namespace : undefined;
 }
 
