@@ -13,7 +13,7 @@ import { joinOutputs } from './join-outputs.ts';
 import { quotedName } from './quoted-name.ts';
 import { loadRevisions } from './revisions.ts';
 import { findFiles, readSource, type Source } from './sources.ts';
-import { print, writeAll } from './write.ts';
+import { cleanFolders, print, writeAll } from './write.ts';
 
 /** @throws UsageError, SpecError, ManifestError: then nothing was written */
 export async function run(paths: readonly string[], givenFlags: MutateFlags, io: Io): Promise<void> {
@@ -119,6 +119,7 @@ async function writeOutput(mutated: readonly Mutated[], flags: MutateFlags, io: 
       before: one.source.bytes,
       pieces: piecesOf(one),
     }));
+    cleanFolders(mutated.flatMap(({ source }) => source.path ?? []));
     await interruptible((checkSignal) => writeAll(rewrites, checkSignal));
   } else if (flags.diff !== true) await print(joinOutputs(mutated.map(piecesOf)), io.stdout);
 }

@@ -23,11 +23,15 @@ interface StagedRewrite extends Staged {
   readonly old: string | undefined;
 }
 
+/** Removes what killed runs have left beside these files. */
+export function cleanFolders(paths: readonly string[]): void {
+  for (const folder of new Set(paths.map((path) => dirname(realpathSync(path))))) removeLeftovers(folder);
+}
+
 /** @throws the error of the file system or of `checkSignal`, which is called after each file. Then all files have their old content. */
 export async function writeAll(rewrites: readonly Rewrite[], checkSignal: CheckSignal): Promise<void> {
   const staged: StagedRewrite[] = [];
   const renamed: StagedRewrite[] = [];
-  for (const folder of new Set(rewrites.map(({ path }) => dirname(realpathSync(path))))) removeLeftovers(folder);
   try {
     for (const rewrite of rewrites) {
       const file = stage(rewrite.path, blocksOf(rewrite.pieces));
