@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -55,4 +55,26 @@ test('the file of --fleet has an old version too', async (t) => {
     capture(['plan', '--fleet', fleet, '--namespaces', '-'], { cwd, stdin: 'a\nb\nc\nd\ne\nf\n' });
   assert.equal((await planWith('settings.yml')).code, 1);
   assert.match((await planWith('new.yml')).stderr, /HEAD has no new\.yml/);
+});
+
+test('Git does not take a folder of a pull request for a repository', async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-place-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const files = {
+    HEAD: 'ref: refs/heads/main\n',
+    'refs/heads/main': `${'1'.repeat(40)}\n`,
+    'objects/keep': '',
+    config: `[core]\nrepositoryformatversion = 1\nworktree = .\nsshCommand = "touch ${cwd}/ran; false #"
+[extensions]\npartialClone = origin\n[remote "origin"]\nurl = ssh://nowhere/x\npromisor = true\n`,
+    'rollouts.yml': 'production: {1-25-2: 100}\n',
+    'pod.yaml': 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n',
+  };
+  for (const folder of ['refs/heads', 'objects']) mkdirSync(join(cwd, 'fleet', folder), { recursive: true });
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, 'fleet', name), text);
+  for (const args of ['init -q', 'add .', '-c user.name=x -c user.email=x@example.com commit -qm one'])
+    execFileSync('git', args.split(' '), { cwd });
+  for (const command of ['plan', 'mutate --revision a --stamp pod.yaml']) {
+    const { code, stderr } = await capture(command.split(' '), { cwd: join(cwd, 'fleet') });
+    assert.deepEqual([code, existsSync(join(cwd, 'ran'))], [0, false], stderr);
+  }
 });

@@ -1,11 +1,12 @@
 // Files of the working tree and of Git revisions (`REV:path`), which `fairway plan` compares.
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { gitIn, readBlob } from '../shared/fetch-git.ts';
+import { gitTop, safeFlags } from '../shared/git-top.ts';
 import type { Io } from '../shared/io.ts';
 import { readText } from '../shared/read-text.ts';
 
@@ -32,7 +33,7 @@ export async function parsePlace(text: string, usualPath: string, io: Io): Promi
 async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
   if (place.revision.startsWith('-')) return false;
   const args = ['rev-parse', '--verify', '--quiet', `${place.revision}^{commit}`];
-  return run('git', args, { cwd: gitPlace(place, io).cwd }).then(
+  return run('git', [...safeFlags, ...args], { cwd: gitPlace(place, io).cwd }).then(
     () => true,
     () => false,
   );
@@ -41,7 +42,7 @@ async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
 /** The previous version of a file: at HEAD for the working tree, at the parent for a revision. */
 export function placeBefore({ revision, path }: Place, io: Io): Place {
   if (revision !== undefined) return { revision: `${revision}^`, path };
-  return { revision: 'HEAD', path: `./${relative(io.cwd, resolve(io.cwd, path)).replaceAll(sep, '/')}` };
+  return { revision: 'HEAD', path: relativePath(io.cwd, resolve(io.cwd, path)) };
 }
 
 /** Formats a place for messages. */
@@ -53,10 +54,11 @@ export function showPlace({ revision, path }: Place): string {
 export async function readPlace(place: Place, io: Io): Promise<TextFile | undefined> {
   const { revision } = place;
   if (revision === undefined) return readText(place.path, io);
-  const { cwd, path } = (await hasFolder(revision, place.path, io)) ? { ...place, cwd: io.cwd } : gitPlace(place, io);
+  const written = fromTop(io.cwd, place.path);
+  const { cwd, path } = (await hasFolder(revision, written, io)) ? written : gitPlace(place, io);
   await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], cwd, noRevision(revision));
   try {
-    const text = await readBlob(gitIn({ env: io.env, cwd }), `${revision}:${path}`);
+    const text = await readBlob(gitIn({ env: io.env, cwd }, ...safeFlags), `${revision}:${path}`);
     return text === undefined ? undefined : { name: showPlace(place), text };
   } catch (error) {
     if (error instanceof UsageError) throw error;
@@ -65,17 +67,38 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
 }
 
 /** Whether the revision has the file's folder. A link of the working tree must not decide then: a pull request could choose its own old version. */
-async function hasFolder(revision: string, path: string, { env, cwd }: Io): Promise<boolean> {
+async function hasFolder(revision: string, { cwd, path }: GitPlace, { env }: Io): Promise<boolean> {
   const object = `${revision}:./${dirname(path)}/\n`;
-  const answer = await gitIn({ env, cwd })(['cat-file', '--batch-check', '--follow-symlinks'], object).catch(() => '');
+  const answer = await gitIn({ env, cwd }, ...safeFlags)(
+    ['cat-file', '--batch-check', '--follow-symlinks'],
+    object,
+  ).catch(() => '');
   return /^\w+ tree /.test(answer);
 }
 
-/** Git runs in the file's own folder, because the current folder may be outside of the repository. */
-function gitPlace({ path }: Place, { cwd }: Io): { readonly cwd: string; readonly path: string } {
+/** The folder in which Git runs, and the path for it. */
+interface GitPlace {
+  readonly cwd: string;
+  readonly path: string;
+}
+
+/** In the repository of the file's own folder, because the current folder may be outside of it. */
+function gitPlace({ path }: Place, { cwd }: Io): GitPlace {
   const folder = resolve(cwd, dirname(path));
-  if (!/^\.\.?\//.test(path) || !existsSync(folder)) return { cwd, path };
-  return { cwd: folder, path: `./${basename(path)}` };
+  return isRelative(path) && existsSync(folder) ? fromTop(folder, `./${basename(path)}`) : fromTop(cwd, path);
+}
+
+function fromTop(folder: string, path: string): GitPlace {
+  const cwd = gitTop(folder);
+  return { cwd, path: isRelative(path) ? relativePath(cwd, resolve(realpathSync(folder), path)) : path };
+}
+
+function isRelative(path: string): boolean {
+  return /^\.\.?\//.test(path);
+}
+
+function relativePath(folder: string, path: string): string {
+  return `./${relative(folder, path).replaceAll(sep, '/')}`;
 }
 
 function noRevision(revision: string): string {
@@ -96,7 +119,7 @@ export async function timeOf(place: Place, io: Io): Promise<number> {
 
 async function git(args: readonly string[], cwd: string, failure: string): Promise<string> {
   try {
-    const { stdout } = await run('git', args, { cwd, encoding: 'utf8' });
+    const { stdout } = await run('git', [...safeFlags, ...args], { cwd, encoding: 'utf8' });
     return stdout;
   } catch (cause) {
     const { code, stderr = '' } = cause as { code?: unknown; stderr?: string };
@@ -112,7 +135,7 @@ async function git(args: readonly string[], cwd: string, failure: string): Promi
 const shallow = 'this clone is shallow: fetch its history (git fetch --unshallow; in actions/checkout fetch-depth: 0)';
 
 async function isShallow(cwd: string): Promise<boolean> {
-  return run('git', ['rev-parse', '--is-shallow-repository'], { cwd, encoding: 'utf8' }).then(
+  return run('git', [...safeFlags, 'rev-parse', '--is-shallow-repository'], { cwd, encoding: 'utf8' }).then(
     ({ stdout }) => stdout.trim() === 'true',
     () => false,
   );

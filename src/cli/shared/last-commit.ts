@@ -3,13 +3,17 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError } from '../../core/std/errors.ts';
+import { gitTop, safeFlags } from './git-top.ts';
 
 /**
  * The committer date of the last commit that changed a file, in RFC 3339; '' if none did.
+ * @param path absolute
+ * @param folder one of its repository
  * @throws UsageError with `hint` if Git does not know it
  */
-export function lastCommit(path: string, cwd: string, hint: string): string {
+export function lastCommit(path: string, folder: string, hint: string): string {
   try {
+    const cwd = gitTop(folder);
     const [time = '', commit = ''] = git(['log', '-1', '--format=%cI %H', '--', path], cwd).split(' ');
     if (!isBoundary(commit, cwd)) return time;
   } catch (cause) {
@@ -21,7 +25,11 @@ export function lastCommit(path: string, cwd: string, hint: string): string {
 }
 
 function git(args: readonly string[], cwd: string): string {
-  return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
+  return execFileSync('git', [...safeFlags, ...args], {
+    cwd,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  }).trim();
 }
 
 /** Whether a shallow clone ends at the commit. It then seems to have added every file. */

@@ -1,0 +1,16 @@
+// Where Git may run. It takes a folder with the files HEAD, config, objects and refs for a repository, and runs the commands that this config
+// names. A pull request can add such files to any folder, but it cannot add `.git`.
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** For folders that are in no working tree, such as those of an archive. Git before 2.38 ignores the setting. */
+export const safeFlags: readonly string[] = ['-c', 'safe.bareRepository=explicit'];
+
+/** The top of the working tree that contains an existing folder, without links; the folder itself if there is none. */
+export function gitTop(folder: string): string {
+  const real = realpathSync(folder);
+  for (let at = real; ; at = dirname(at)) {
+    if (existsSync(join(at, '.git'))) return at;
+    if (dirname(at) === at) return real;
+  }
+}
