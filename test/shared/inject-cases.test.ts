@@ -19,6 +19,7 @@ import {
   ownerOf,
   parseInjector,
 } from '../../src/core/sidecar/inject/index.ts';
+import { holdHook } from '../../src/core/workload/index.ts';
 import { chartTexts, istioSource } from '../istio/chart.ts';
 import { readSharedJson, sharedPath } from './shared.ts';
 
@@ -115,10 +116,12 @@ for (const which of templates) {
       proxyLifecycle: { id: string; value: JsonObject | null }[];
     };
     const sleep = { exec: { command: ['sleep', '15'] } };
+    // The case has only the sleep. On a real node, clients without a sidecar then got 503.
+    const drains = holdHook('', 30) ?? {};
     const rows: Readonly<Record<string, readonly [JsonValue, JsonValue, boolean]>> = {
-      none: [waits, { sleep: { seconds: 15 } }, false],
+      none: [waits, drains, false],
       preStop: [waits, sleep, false],
-      postStart: [{ exec: { command: ['true'] } }, { sleep: { seconds: 15 } }, true],
+      postStart: [{ exec: { command: ['true'] } }, drains, true],
       both: [{ exec: { command: ['true'] } }, sleep, true],
     };
     for (const { id, value } of input.proxyLifecycle) {

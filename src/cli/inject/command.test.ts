@@ -61,8 +61,7 @@ test('the revision label selects the control plane and the image from fairway.ym
   const proxy = proxyIn(stdout);
   assert.equal(proxy.image, 'registry.example/proxy:1.25.2');
   assert.match(proxy.env.find(({ name }) => name === 'PROXY_CONFIG')?.value ?? '', /"discoveryAddress":"other:15012"/);
-  // Kubernetes 1.29 has no sleep action, so the preStop hook runs a command.
-  assert.match(stdout, /- sleep 15/);
+  assert.match(stdout, /sleep\s+15/);
 });
 
 test('--revision must not be retired, and another label is a warning', async () => {

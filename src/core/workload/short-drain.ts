@@ -4,13 +4,11 @@ import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import { asList, type JsonObject, objectAt } from '../std/json.ts';
 import { hasFairwayAgent } from './agent-version.ts';
+import { drainCommand } from './hold-hook.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 
 /** Istio's default for terminationDrainDuration and MINIMUM_DRAIN_DURATION. */
 const usualDrainMs = 5000;
-
-/** The preStop hook of a classic proxy with `hold` sleeps for this time. */
-export const holdSleepSeconds = 15;
 
 interface ClassicProxy {
   readonly image: string;
@@ -60,6 +58,7 @@ function longestSeconds(hook: JsonObject): number {
   const { seconds } = objectAt(hook, 'sleep');
   if (typeof seconds === 'number') return seconds;
   const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
-  const [, amount] = /^(?:[\w/]*sh -c )?(?:[\w/]*\/)?sleep (\d+)s?$/.exec(words.join(' ').trim()) ?? [];
+  const [, amount] =
+    /^(?:[\w/]*sh -c )?(?:[\w/]*\/)?sleep (\d+)s?$/.exec(words.join(' ').replace(`${drainCommand}; `, '').trim()) ?? [];
   return amount === undefined ? Number.POSITIVE_INFINITY : Number(amount);
 }

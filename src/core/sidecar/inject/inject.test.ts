@@ -89,6 +89,11 @@ const wait = { exec: { command: ['pilot-agent', 'wait'] } };
 const drain = (port = 15020) => ({
   exec: { command: ['pilot-agent', 'request', `--debug-port=${port}`, 'POST', 'drain'] },
 });
+const drainAndSleep = (seconds: number) => ({
+  exec: {
+    command: ['/bin/sh', '-c', `pilot-agent request POST 'drain_listeners?inboundonly&graceful'; sleep ${seconds}`],
+  },
+});
 const sleep = (seconds: number) => ({ sleep: { seconds } });
 const own = { exec: { command: ['own'] } };
 
@@ -111,14 +116,14 @@ const hookCases: readonly HookCase[] = [
     name: 'classic sidecar, hold by annotation: wait, and sleep before it stops',
     pod: hold,
     native: false,
-    hooks: { postStart: wait, preStop: sleep(15) },
+    hooks: { postStart: wait, preStop: drainAndSleep(15) },
   },
   {
     name: 'classic sidecar, hold by fairway.yml',
     pod: {},
     native: false,
     options: { lifecycle: { hold: true } },
-    hooks: { postStart: wait, preStop: sleep(15) },
+    hooks: { postStart: wait, preStop: drainAndSleep(15) },
   },
   {
     name: 'the annotation overrides fairway.yml',
@@ -128,11 +133,10 @@ const hookCases: readonly HookCase[] = [
     hooks: undefined,
   },
   {
-    name: 'before 1.30 the sleep is a command',
-    pod: hold,
+    name: 'an image without a shell gets no sleep, because it could not drain first',
+    pod: { annotations: { ...hold.annotations, 'sidecar.istio.io/proxyImage': 'proxyv2:1.26.0-distroless' } },
     native: false,
-    options: { lifecycle: { kubernetesMinor: 29 } },
-    hooks: { postStart: wait, preStop: { exec: { command: ['/bin/sh', '-c', 'sleep 15'] } } },
+    hooks: { postStart: wait },
   },
   {
     name: "the user's preStop replaces the sleep",
@@ -144,7 +148,7 @@ const hookCases: readonly HookCase[] = [
     name: "the user's postStart replaces the wait, with a warning that hold has no effect",
     pod: { ...hold, proxy: { lifecycle: { postStart: own } } },
     native: false,
-    hooks: { postStart: own, preStop: sleep(15) },
+    hooks: { postStart: own, preStop: drainAndSleep(15) },
     warns: /holding the application .* has no effect/,
   },
   {
@@ -469,14 +473,12 @@ test('a classic sidecar of an application without ports, and a port of the proxy
   assert.match(run(podOf({ spec: { initContainers } })).warnings.join(), /log: the proxy needs port 15020/);
 });
 
-test('below Kubernetes 1.30, hold with a distroless image is a warning, because the hook needs a shell', () => {
-  const warningsOf = (image: string, kubernetesMinor: number): string =>
-    run(podOf({ annotations: { 'sidecar.istio.io/proxyImage': image } }), {
-      nativeSidecars: false,
-      lifecycle: { hold: true, kubernetesMinor },
-    }).warnings.join();
-  assert.match(warningsOf('proxyv2:1.25.2-distroless', 29), /distroless image has no shell/);
-  assert.equal(warningsOf('proxyv2:1.25.2-distroless', 30) + warningsOf('proxyv2:1.25.2', 29), '');
+test('the sleep of hold leaves time for the drain', () => {
+  const resultOf = (terminationGracePeriodSeconds: number) =>
+    run(podOf({ spec: { terminationGracePeriodSeconds } }), { nativeSidecars: false, lifecycle: { hold: true } });
+  assert.deepEqual(resultOf(10).warnings, []);
+  assert.match(JSON.stringify(resultOf(10).pod), /; sleep 3"/);
+  assert.doesNotMatch(JSON.stringify(resultOf(7).pod), /sleep/);
 });
 
 test('a native sidecar for Kubernetes 1.28 is a warning', () => {

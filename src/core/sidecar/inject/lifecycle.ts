@@ -3,13 +3,7 @@
 
 import { formatDuration } from '../../std/duration.ts';
 import { type JsonObject, objectAt, sameJson, textAt } from '../../std/json.ts';
-import {
-  agentName,
-  firstNativeSidecarMinor,
-  holdSleepSeconds,
-  sleepActionMinor,
-  supports,
-} from '../../workload/index.ts';
+import { agentName, firstNativeSidecarMinor, holdHook, sleepActionMinor, supports } from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
 import { findProxy } from './container.ts';
 import { graceSeconds } from './drain-time.ts';
@@ -37,7 +31,7 @@ export function setLifecycle(pod: JsonObject, input: LifecycleInput): readonly s
   const proxy = findProxy(pod);
   if (proxy === undefined) return [];
   const warnings: string[] = [];
-  const generated = generatedHooks(proxy, input, warnings);
+  const generated = generatedHooks(proxy, graceSeconds(pod), input, warnings);
   const annotated = input.annotations[lifecycleKey];
   const layers: readonly Hooks[] = [
     templateHooks(input.template),
@@ -103,8 +97,8 @@ function write(proxy: JsonObject, { postStart, preStop }: Hooks): void {
   else delete proxy['lifecycle'];
 }
 
-function generatedHooks(proxy: JsonObject, input: LifecycleInput, warnings: string[]): Hooks {
-  const { native, statusPort, options } = input;
+function generatedHooks(proxy: JsonObject, grace: number, input: LifecycleInput, warnings: string[]): Hooks {
+  const { native, statusPort } = input;
   const holds = input.holds && canWait(proxy, warnings);
   // The startup probe of a native sidecar delays the next containers. Without the probe, a postStart hook must do that.
   if (native) {
@@ -112,14 +106,8 @@ function generatedHooks(proxy: JsonObject, input: LifecycleInput, warnings: stri
     return { ...(waits ? { postStart: waitHook } : {}), ...drainHook(proxy, statusPort, warnings) };
   }
   if (!holds) return {};
-  const preStop = sleepHook(options.kubernetesMinor);
-  if ('exec' in preStop && hasNoShell(proxy))
-    warnings.push('the distroless image has no shell for the preStop hook, so the proxy stops with the application');
-  return { postStart: waitHook, preStop };
-}
-
-function hasNoShell(proxy: JsonObject): boolean {
-  return (textAt(proxy, 'image') ?? '').includes('-distroless');
+  const preStop = holdHook(textAt(proxy, 'image') ?? '', grace);
+  return { postStart: waitHook, ...(preStop === undefined ? {} : { preStop }) };
 }
 
 /** A container whose postStart hook fails is killed. */
@@ -143,11 +131,6 @@ function drainHook(proxy: JsonObject, port: number, warnings: string[]): Hooks {
   if (!requestPorts.includes(port))
     warnings.push(`Istio's pilot-agent does not send drain requests to port ${port}; use 15020`);
   return { preStop: { exec: { command: ['pilot-agent', 'request', `--debug-port=${port}`, 'POST', 'drain'] } } };
-}
-
-function sleepHook(minor: number | undefined): JsonObject {
-  if (minor === undefined || minor >= sleepActionMinor) return { sleep: { seconds: holdSleepSeconds } };
-  return { exec: { command: ['/bin/sh', '-c', `sleep ${holdSleepSeconds}`] } };
 }
 
 /** The hooks of custom templates, without those that Istio's template generates. */

@@ -4,7 +4,7 @@
 import type { Value } from '../../../formats/manifest/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../../std/json.ts';
 import {
-  holdSleepSeconds,
+  holdHook,
   isNativeByDefault,
   nativeSidecarKey,
   pinnedImage,
@@ -91,14 +91,12 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
   if (isNative) return [];
   const containers = containersOf(subject, 'containers');
   const ownHook = containers.filter(isProxy).find(hasPreStop);
-  const fleetHook = preStop ?? (hold ? { sleep: { seconds: holdSleepSeconds } } : undefined);
   const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
+  const image = pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '';
+  const fleetHook = (preStop as JsonObject | undefined) ?? (hold ? holdHook(image, graceOf(subject)) : undefined);
   return shortDrain(seconds, {
-    image: pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '',
-    preStop:
-      ownHook === undefined
-        ? (fleetHook as JsonObject | undefined)
-        : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
+    image,
+    preStop: ownHook === undefined ? fleetHook : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
     proxyConfig: `${annotationOf(subject, 'proxy.istio.io/config')}\n${exitSettings(lifecycle)}`,
     drainMs: terminationDrainDurationMs,
   });

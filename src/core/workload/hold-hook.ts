@@ -1,0 +1,16 @@
+// The preStop hook of a classic proxy with `hold`. It lets the application stop before the proxy.
+import type { JsonObject } from '../std/json.ts';
+
+const longestSeconds = 15;
+/** Istio's default for the drain after SIGTERM, and the kubelet's margin. */
+const restSeconds = 7;
+
+/** Without the drain, clients would keep their connections during the sleep, and get 503 after the application has ended. */
+export const drainCommand = "pilot-agent request POST 'drain_listeners?inboundonly&graceful'";
+
+/** Undefined if the image has no shell, or the grace period has no room for a sleep. */
+export function holdHook(image: string, graceSeconds: number): JsonObject | undefined {
+  const seconds = Math.min(longestSeconds, graceSeconds - restSeconds);
+  if (seconds <= 0 || image.includes('-distroless')) return undefined;
+  return { exec: { command: ['/bin/sh', '-c', `${drainCommand}; sleep ${seconds}`] } };
+}
