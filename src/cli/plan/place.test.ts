@@ -26,7 +26,8 @@ test('a file with the name of a commit and a path does not replace that version'
   for (const args of ['init -q', 'add .', '-c user.name=x -c user.email=x@example.com commit -qm one']) git(args);
   const from = `${git('rev-parse HEAD')}:rollouts.yml`;
   for (const name of ['rollouts.yml', from]) writeFileSync(join(cwd, name), 'production: {1-26-0: 100}\n');
-  assert.equal((await capture(['plan', '--from', from], { cwd })).code, 1);
+  writeFileSync(join(cwd, 'HEAD~0'), 'production: {1-26-0: 100}\n');
+  for (const old of [from, 'HEAD~0']) assert.equal((await capture(['plan', '--from', old], { cwd })).code, 1);
 });
 
 test('a folder that has become a link has its own old version', async (t) => {

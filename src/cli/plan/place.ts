@@ -21,13 +21,13 @@ export interface Place {
 
 /** Parses `--from` and `--to`: a path, `REV:path`, or a revision alone, in which `usualPath` is meant. */
 export async function parsePlace(text: string, usualPath: string, io: Io): Promise<Place> {
-  // A file with that name wins, but not over a commit id: a pull request could add such a file as its own old version.
-  const hasCommitId = /^[0-9a-f]{40,64}:/.test(text);
-  if (text === '-' || (!hasCommitId && existsSync(resolve(io.cwd, text)))) return { path: text };
   const colon = text.indexOf(':');
-  if (colon > 0) return { revision: text.slice(0, colon), path: text.slice(colon + 1) };
-  const place = { revision: text, path: usualPath };
-  return (await isRevision(place, io)) ? place : { path: text };
+  const isFile = text === '-' || existsSync(resolve(io.cwd, text));
+  if (isFile && colon === -1 && /^-$|\.ya?ml$/.test(text)) return { path: text };
+  const place =
+    colon > 0 ? { revision: text.slice(0, colon), path: text.slice(colon + 1) } : { revision: text, path: usualPath };
+  // A revision wins over a file with its name: a pull request could add such a file as its own old version.
+  return (colon > 0 && !isFile) || (await isRevision(place, io)) ? place : { path: text };
 }
 
 async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
