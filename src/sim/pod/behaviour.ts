@@ -127,7 +127,10 @@ function timed(answers: readonly TimedAnswer[]): ProbeBehaviour {
   return { kind: 'timed', answers: sorted };
 }
 
-function hookProgram(hook: ScenarioHook | undefined, container: Container, { sleep, exec }: HookHandler): Program {
+function hookProgram(hook: ScenarioHook | undefined, container: Container, handler: HookHandler): Program {
+  const { sleep, exec, tcpSocket } = handler;
+  // The API server accepts this handler, but the kubelet cannot run it.
+  if (tcpSocket !== undefined) return statementsOf([{ sh: 'exit 1' }], parseShell);
   if (Array.isArray(hook)) return statementsOf(hook, parseShell);
   if (hook !== undefined) return [{ kind: 'sleep', ms: durationMs(hook), holds: true }];
   if (sleep !== undefined) return [{ kind: 'sleep', ms: sleep.seconds * 1000, holds: true }];

@@ -37,6 +37,36 @@ const cases: readonly (readonly [
     ['7s app image pulled', '7s app process started'],
   ],
   [
+    'a sleep action goes on after its container has ended, and a sidecar waits for it',
+    {
+      initContainers: [{ name: 'side', image: 'app:1', restartPolicy: 'Always' }],
+      containers: [{ ...app, command: ['sleep', '10'], lifecycle: { preStop: { sleep: { seconds: 20 } } } }],
+    },
+    { events: [{ at: '5s', do: 'delete' }] },
+    ['preStop hook f', 'received'],
+    ['25s app preStop hook finished', '25s side received SIGTERM'],
+  ],
+  [
+    'a sleep action in postStart delays the next container after its own has ended',
+    {
+      restartPolicy: 'Never',
+      containers: [
+        { ...app, command: ['true'], lifecycle: { postStart: { sleep: { seconds: 7 } } } },
+        { ...app, name: 'next' },
+      ],
+    },
+    {},
+    ['process started'],
+    ['0s app process started', '7s next process started'],
+  ],
+  [
+    'a TCP hook fails',
+    { restartPolicy: 'Never', containers: [{ ...app, lifecycle: { postStart: { tcpSocket: { port: 80 } } } }] },
+    {},
+    ['postStart hook f'],
+    ['0s app postStart hook failed'],
+  ],
+  [
     'an absent image is pulled once',
     { containers: [app] },
     { images: { 'app:1': 'absent' }, containers: { app: { runs: [[{ exit: 1 }], 'serve'] } } },

@@ -1,5 +1,5 @@
 // Stops containers: preStop hook, the wait of sidecars for other containers, then the signal; the runtime kills after the rest of the grace
-// period (kubelet: kuberuntime_container.go, kuberuntime_termination_order.go). A kill is over when the runtime reports `exited`.
+// period (kubelet: kuberuntime_container.go, kuberuntime_termination_order.go). A kill is over when the runtime reports `exited`, and its sleep action has ended.
 
 import { defaultGraceSeconds } from '../pod.ts';
 import type { ContainerEntry } from '../pod-containers.ts';
@@ -97,10 +97,18 @@ function signalOrWait(context: TransitionContext, kill: Kill): Kill {
 }
 
 function mustWait({ state }: TransitionContext, { waitsFor }: Kill): boolean {
-  return waitsFor.some((id) => {
-    const run = runOf(state.runtime, id);
-    return run !== undefined && isAlive(run);
-  });
+  return waitsFor.some((id) => isRunning(state, id) || state.kills.some(({ instance }) => instance === id));
+}
+
+function isRunning({ runtime }: TransitionContext['state'], instance: string): boolean {
+  const run = runOf(runtime, instance);
+  return run !== undefined && isAlive(run);
+}
+
+/** A container that has ended during its sleep action needs no signal. */
+function afterPreStop(context: TransitionContext, kill: Kill): void {
+  if (isRunning(context.state, kill.instance)) return putKill(context, signalOrWait(context, kill));
+  context.state.kills = context.state.kills.filter(({ instance }) => instance !== kill.instance);
 }
 
 function sendSignal(context: TransitionContext, kill: Kill, remaining: number): Kill {
@@ -113,7 +121,7 @@ function sendSignal(context: TransitionContext, kill: Kill, remaining: number): 
 /** The runtime answered the preStop call of the kill. */
 export function finishPreStop(context: TransitionContext, kill: Kill, failure: string | undefined): void {
   if (failure !== undefined) reportFailedPreStop(context, kill, failure);
-  putKill(context, signalOrWait(context, kill));
+  afterPreStop(context, kill);
 }
 
 function reportFailedPreStop(context: TransitionContext, { container }: Kill, failure: string): void {
@@ -128,7 +136,7 @@ export function advanceKills(context: TransitionContext): void {
     const isDue = nowMs >= kill.deadlineMs;
     if (kill.stage === 'preStop' && isDue) {
       context.effects.push({ kind: 'cancelHook', call: kill.call, instance: kill.instance });
-      putKill(context, signalOrWait(context, { ...kill, preStopPending: true }));
+      afterPreStop(context, { ...kill, preStopPending: true });
     } else if (kill.stage === 'waiting' && (isDue || !mustWait(context, kill))) {
       putKill(context, sendSignal(context, kill, remainingSeconds(kill.graceSeconds, nowMs - kill.waitingSinceMs)));
     } else if (kill.stage === 'stopping' && isDue) {
@@ -146,8 +154,10 @@ export function retryStop(context: TransitionContext, kill: Kill): void {
 export function endKill(context: TransitionContext, instance: string): void {
   const kill = context.state.kills.find((each) => each.instance === instance);
   if (kill === undefined) return;
-  if (kill.stage === 'preStop') context.effects.push({ kind: 'cancelHook', call: kill.call, instance });
   const hook = containers(context).byName.get(kill.container)?.container.lifecycle?.preStop;
+  // The kubelet itself sleeps, and does not watch the container meanwhile (handlers.go, runSleepHandler).
+  if (kill.stage === 'preStop' && hook?.sleep !== undefined) return;
+  if (kill.stage === 'preStop') context.effects.push({ kind: 'cancelHook', call: kill.call, instance });
   if ((kill.stage === 'preStop' || kill.preStopPending) && hook?.exec !== undefined) {
     reportFailedPreStop(context, kill, 'the container ended before its hook');
   }

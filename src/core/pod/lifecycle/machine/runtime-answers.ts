@@ -75,11 +75,13 @@ function isBrief({ nowMs, policy }: TransitionContext, startedAtMs: number): boo
   return policy.timing.kind === 'kubelet' && nowMs - startedAtMs < 1000;
 }
 
-/** A postStart hook fails when its container ends. */
+/** A postStart hook fails when its container ends, unless it is a sleep action. */
 function abandonPostStart(context: TransitionContext, instance: string): void {
   const { pass } = context.state;
   const step = pass?.steps[0];
   if (step?.at !== 'postStart' || step.instance !== instance || pass?.awaiting === undefined) return;
+  const name = runOf(context.state.runtime, instance)?.container ?? '';
+  if (containers(context).byName.get(name)?.container.lifecycle?.postStart?.sleep !== undefined) return;
   context.effects.push({ kind: 'cancelHook', call: pass.awaiting, instance });
   answerPass(context, { kind: 'failed', call: pass.awaiting, message: 'the container has ended' });
 }
