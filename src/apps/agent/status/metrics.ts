@@ -60,6 +60,7 @@ async function scrapeEnvoy(scrape: Scrape): Promise<readonly PartText[]> {
   const response = await host.net.open({ ...requestFor(request, 'envoy'), host: loopback, port, path });
   if (isGood(response)) return [{ part: 'envoy', body: response.body }];
   reportFailure('envoy', problemOf(response));
+  discard(response).catch(() => {});
   return [];
 }
 
@@ -76,6 +77,7 @@ async function scrapeTarget({ host, loopback, targets, request, reportFailure }:
   if (isGood(response))
     return { texts: [{ part: 'application', body: response.body }], format: commonFormat([typeOf(response)]) };
   reportFailure('application', problemOf(response));
+  discard(response).catch(() => {});
   return { texts: [], format: commonFormat([]) };
 }
 
@@ -89,6 +91,11 @@ async function scrapeTargets({ host, loopback, targets, request, reportFailure }
   const end = isOpenMetrics(format) ? [encoder.encode('# EOF\n')] : [];
   const body = [...good.map((response) => withoutEof(response.body)), ...end];
   return { texts: [{ part: 'application', body }], format };
+}
+
+/** A body that is not read keeps its connection and its timer, and so delays the agent's exit. */
+async function discard(response: StreamResult): Promise<void> {
+  if (response.kind === 'answer') for await (const _ of response.body) return;
 }
 
 type Good<T> = Extract<T, { kind: 'answer' }>;

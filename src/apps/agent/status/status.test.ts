@@ -1,5 +1,6 @@
 // Paths, methods and clients of the status port; forwarded probes; merged metrics.
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { type ProxyInput, parseAppProbes } from '../../../core/sidecar/proxy/index.ts';
 import type { FetchResult, HttpRequest, ServerRequest, ServerResponse } from '../../../ports/host.ts';
@@ -248,6 +249,17 @@ async function merge(
   for await (const chunk of body as AsyncIterable<Uint8Array>) chunks.push(chunk);
   return { text: Buffer.concat(chunks).toString(), type: headers?.['content-type'], requests, failures };
 }
+
+test('the answer of a failed scrape is closed', async () => {
+  const body = Readable.from(['not ', 'found']);
+  const fake = fakeHost();
+  const missing = { kind: 'answer', status: 404, headers: {}, body } as const;
+  const host = { ...fake, net: { ...fake.net, open: () => Promise.resolve(missing) } };
+  const options = { targets: [], loopback: '127.0.0.1', envoyPort: 15_090, localhostOnly: false };
+  await metricsHandler(options, { host, log: () => {} }, () => '')(from('10.0.0.9', 'GET', '/metrics'));
+  await new Promise((closed) => body.on('error', () => {}).on('close', closed));
+  assert.equal(body.readableEnded, false);
+});
 
 const open = 'application/openmetrics-text; version=1.0.0; charset=utf-8';
 
