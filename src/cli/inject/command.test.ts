@@ -55,9 +55,9 @@ test('the revision label selects the control plane and the image from fairway.ym
     'revisions:\n  1-25-2: {proxyImage: "registry.example/proxy:1.25.2", discoveryAddress: "other:15012"}\nkubernetes: "1.29"\nlifecycle: {hold: true}\n',
   );
   const { code, stdout, stderr } = await capture(['inject', '-'], { stdin: pod(), cwd: folder });
-  const service = await capture(['inject', '-'], { stdin: 'apiVersion: v1\nkind: Service\n', cwd: folder });
+  const other = await capture(['inject', '-'], { stdin: service, cwd: folder });
   rmSync(join(folder, 'fairway.yml'));
-  assert.deepEqual([code, service.code], [0, 0], stderr + service.stderr);
+  assert.deepEqual([code, other.code], [0, 0], stderr + other.stderr);
   const proxy = proxyIn(stdout);
   assert.equal(proxy.image, 'registry.example/proxy:1.25.2');
   assert.match(proxy.env.find(({ name }) => name === 'PROXY_CONFIG')?.value ?? '', /"discoveryAddress":"other:15012"/);

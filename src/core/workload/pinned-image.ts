@@ -1,4 +1,5 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
+import { maxAnnotationBytes } from '../std/annotation-limit.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
 import { injectionStatusKey } from './labels.ts';
 import { ownProxyPath, type Reader } from './own-proxy.ts';
@@ -18,8 +19,10 @@ export function pinnedImageOf(pod: object): string | undefined {
   return pinnedImage((path) => valueAt(pod as JsonValue, path));
 }
 
+/** The API server rejects a longer annotation, but only after its webhooks. */
 function savedImage(annotation: unknown): unknown {
-  return typeof annotation === 'string' ? pinnedImageOf({ spec: parseObject(annotation) }) : undefined;
+  if (typeof annotation !== 'string' || annotation.length > maxAnnotationBytes) return undefined;
+  return pinnedImageOf({ spec: parseObject(annotation) });
 }
 
 function containerImage(at: Reader): unknown {

@@ -12,6 +12,8 @@ const usualDrainMs = 5000;
 
 interface ClassicProxy {
   readonly image: string;
+  /** False if the application has no port and no visible processes. Then Fairway's agent does not wait for it either. */
+  readonly seesApplication?: boolean;
   /** The proxy's own hook, which delays its SIGTERM. */
   readonly preStop?: JsonObject | undefined;
   /** The pod's ProxyConfig as YAML or JSON. */
@@ -25,16 +27,17 @@ interface ClassicProxy {
  */
 export function shortDrain(
   hookSeconds: number,
-  { image, preStop, proxyConfig, drainMs = usualDrainMs }: ClassicProxy,
+  { image, seesApplication = true, preStop, proxyConfig, drainMs = usualDrainMs }: ClassicProxy,
   what: 'preStop hook' | 'termination' = 'preStop hook',
 ): readonly (Problem & { readonly severity: 'warning' })[] {
-  if (hasFairwayAgent(image)) return [];
+  if (hasFairwayAgent(image) && seesApplication) return [];
+  const agent = hasFairwayAgent(image) ? 'the agent sees no port of it, and' : "Istio's agent";
   const { key, seconds, verb } = drainOf(proxyConfig, drainMs);
   const delaySeconds = preStop === undefined ? 0 : longestSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
   if (neededSeconds <= seconds) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
-  const message = `the application's ${what} takes ${hookSeconds} s, but Istio's agent ${verb} the proxy ${seconds} s after ${start}, so the application has no network for the rest`;
+  const message = `the application's ${what} takes ${hookSeconds} s, but ${agent} ${verb} the proxy ${seconds} s after ${start}, so the application has no network for the rest`;
   const hint = `${nativeSidecarHint}, or set ${key} to at least ${neededSeconds}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
 }

@@ -164,3 +164,26 @@ test("Fairway's agent in a classic proxy may wait for a native sidecar", () => {
   const found = classicProxyRisks({ initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers });
   assert.deepEqual([found.map(({ code }) => code), classicProxyRisks({ containers })], [['proxy-stops-late'], []]);
 });
+
+const ofFairway = (fields: JsonObject = {}): JsonObject => ({
+  name: 'istio-proxy',
+  image: 'p:1.26.0-fairway',
+  ...fields,
+});
+const deadline = (value: string): JsonObject => ({ env: [{ name: 'FAIRWAY_DRAIN_DEADLINE', value }] });
+for (const [what, app, own, message] of [
+  ['no deadline', server, ofFairway(), /drain deadline of 25 s/],
+  ['an old deadline', server, ofFairway(deadline('28s')), /drain deadline of 28 s/],
+  ['the right deadline', server, ofFairway(deadline('58s')), /^$/],
+  [
+    'a worker',
+    worker,
+    ofFairway({ ...deadline('43s'), ...sleeps }),
+    /sees no port of it, and ends the proxy 5 s after/,
+  ],
+] as const)
+  test(`Fairway's agent and a hook of 40 s: ${what}`, () => {
+    const containers = [{ ...app, lifecycle: { preStop: { sleep: { seconds: 40 } } } }, own];
+    const found = classicProxyRisks({ terminationGracePeriodSeconds: 60, containers });
+    assert.match(found.map((each) => each.message).join(), message);
+  });

@@ -3,8 +3,8 @@
 import type { Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
-import { hasFairwayAgent, nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
-import { preStopSeconds } from '../proxy/index.ts';
+import { hasFairwayAgent, nativeSidecarHint as hint } from '../../workload/index.ts';
+import { earlyEndRisks } from './early-end.ts';
 
 const path = 'spec';
 
@@ -23,7 +23,7 @@ export function classicProxyRisks(
   const sidecars = objectsAt(spec, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
-  const early = [...earlyStopRisk(spec, proxy, { apps, at }), ...shortDrainRisk(proxy, { apps, sidecars, at }, endsMs)];
+  const early = earlyEndRisks({ spec, proxy, apps, sidecars }, endsMs).map((problem) => ({ ...problem, path: at }));
   const waits = lateStopRisk(proxy, sidecars, at);
   const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
   return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
@@ -82,39 +82,4 @@ function lateStopRisk(proxy: JsonObject, sidecars: readonly JsonObject[], at: st
 interface Place {
   readonly apps: readonly JsonObject[];
   readonly at: string;
-}
-
-/** The agent recognises the end of an application by its ports or its processes. */
-function earlyStopRisk(spec: JsonObject, proxy: JsonObject, { apps, at }: Place): readonly Problem[] {
-  const isVisible = spec['shareProcessNamespace'] === true || apps.some(hasTcpPort);
-  if (apps.length === 0 || isVisible || objectAt(proxy, 'lifecycle')['preStop'] !== undefined) return [];
-  const message =
-    'no container of the application declares a TCP port, so the proxy cannot see when the application has ended, and may stop before its last requests';
-  return [{ code: 'proxy-stops-first', severity: 'warning', message, hint, path: at }];
-}
-
-function hasTcpPort(container: JsonObject): boolean {
-  return objectsAt(container, 'ports').some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
-}
-
-/** Native sidecars run their hooks at once, but get SIGTERM only after the proxy has ended. So only their hooks count. */
-function shortDrainRisk(
-  proxy: JsonObject,
-  { apps, sidecars, at }: Place & { readonly sidecars: readonly JsonObject[] },
-  endsMs: ReadonlyMap<string, number>,
-): readonly Problem[] {
-  const variables = new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
-  const ofDrain = ['EXIT_ON_ZERO_ACTIVE_CONNECTIONS', 'MINIMUM_DRAIN_DURATION'].filter((name) => variables.has(name));
-  const lifecycle = objectAt(proxy, 'lifecycle');
-  const classic = {
-    image: textAt(proxy, 'image') ?? '',
-    preStop: lifecycle['preStop'] === undefined ? undefined : objectAt(lifecycle, 'preStop'),
-    proxyConfig: [...ofDrain.map((name) => `${name}: ${variables.get(name)}`), variables.get('PROXY_CONFIG')].join(
-      '\n',
-    ),
-  };
-  const hookSeconds = Math.max(0, ...[...apps, ...sidecars].map(preStopSeconds));
-  const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
-  const problems = shortDrain(endSeconds, classic, endSeconds > hookSeconds ? 'termination' : 'preStop hook');
-  return problems.map((problem) => ({ ...problem, path: at }));
 }

@@ -1,0 +1,75 @@
+// Why a classic proxy may end before the application.
+
+import { parseDurationMs } from '../../std/duration.ts';
+import type { Problem } from '../../std/errors.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import { hasFairwayAgent, nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
+import { assumedDeadlineMs, drainDeadlineMs, preStopSeconds } from '../proxy/index.ts';
+
+interface ClassicPod {
+  readonly spec: JsonObject;
+  readonly proxy: JsonObject;
+  readonly apps: readonly JsonObject[];
+  /** The other native sidecars. They get SIGTERM only after the proxy has ended, so only their hooks count. */
+  readonly sidecars: readonly JsonObject[];
+}
+
+const warning = { code: 'proxy-stops-first', severity: 'warning' } as const;
+
+/** @param endsMs how long after the deletion each container ends, as far as that is known */
+export function earlyEndRisks(pod: ClassicPod, endsMs: ReadonlyMap<string, number>): readonly Problem[] {
+  const { apps, sidecars } = pod;
+  const hookSeconds = Math.max(0, ...[...apps, ...sidecars].map(preStopSeconds));
+  const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
+  const what = endSeconds > hookSeconds ? 'termination' : 'preStop hook';
+  return [...unseenRisk(pod), ...shortDrain(endSeconds, drainOf(pod), what), ...deadlineRisk(pod, endSeconds)];
+}
+
+function unseenRisk(pod: ClassicPod): readonly Problem[] {
+  if (pod.apps.length === 0 || isVisible(pod) || objectAt(pod.proxy, 'lifecycle')['preStop'] !== undefined) return [];
+  const message =
+    'no container of the application declares a TCP port, so the proxy cannot see when the application has ended, and may stop before its last requests';
+  return [{ ...warning, message, hint }];
+}
+
+/** The agent recognises the end of an application by its ports or its processes. */
+function isVisible({ spec, apps }: ClassicPod): boolean {
+  const ports = apps.flatMap((app) => objectsAt(app, 'ports'));
+  return spec['shareProcessNamespace'] === true || ports.some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
+}
+
+function drainOf(pod: ClassicPod) {
+  const variables = variablesOf(pod.proxy);
+  const ofDrain = ['EXIT_ON_ZERO_ACTIVE_CONNECTIONS', 'MINIMUM_DRAIN_DURATION'].filter((name) => variables.has(name));
+  const lines = [...ofDrain.map((name) => `${name}: ${variables.get(name)}`), variables.get('PROXY_CONFIG')];
+  const lifecycle = objectAt(pod.proxy, 'lifecycle');
+  return {
+    image: textAt(pod.proxy, 'image') ?? '',
+    seesApplication: isVisible(pod),
+    preStop: lifecycle['preStop'] === undefined ? undefined : objectAt(lifecycle, 'preStop'),
+    proxyConfig: lines.join('\n'),
+  };
+}
+
+/** Fairway's agent waits only until its deadline. That fits the grace period if Fairway's injector has set it last. */
+function deadlineRisk({ spec, proxy }: ClassicPod, endSeconds: number): readonly Problem[] {
+  if (!hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
+  const { terminationGracePeriodSeconds: grace = 30 } = spec;
+  const [preStopMs, deadlineMs] = [1000 * preStopSeconds(proxy), deadlineOf(proxy)];
+  const fittingMs = drainDeadlineMs({ graceMs: 1000 * Number(grace), preStopMs });
+  if (deadlineMs >= Math.min(fittingMs, 1000 * endSeconds - preStopMs)) return [];
+  const message = `the application needs ${endSeconds} s to end, but the agent ends the proxy at its drain deadline of ${deadlineMs / 1000} s, so the application has no network for the rest`;
+  return [{ ...warning, message, hint: `${hint}, or set FAIRWAY_DRAIN_DEADLINE of the proxy to ${fittingMs / 1000}s` }];
+}
+
+function deadlineOf(proxy: JsonObject): number {
+  const variables = variablesOf(proxy);
+  const config = parseObject(variables.get('PROXY_CONFIG') ?? '') ?? {};
+  const drains = [textAt(config, 'terminationDrainDuration'), variables.get('MINIMUM_DRAIN_DURATION')];
+  const assumedMs = Math.max(assumedDeadlineMs, ...drains.map((text = '') => parseDurationMs(text) ?? 0));
+  return parseDurationMs(variables.get('FAIRWAY_DRAIN_DEADLINE') ?? '') ?? assumedMs;
+}
+
+function variablesOf(proxy: JsonObject): ReadonlyMap<string, string> {
+  return new Map(objectsAt(proxy, 'env').map((each) => [nameOf(each), textAt(each, 'value') ?? '']));
+}
