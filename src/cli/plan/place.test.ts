@@ -56,6 +56,9 @@ test('the file of --fleet has an old version too', async (t) => {
     capture(['plan', '--fleet', fleet, '--namespaces', '-'], { cwd, stdin: 'a\nb\nc\nd\ne\nf\n' });
   assert.equal((await planWith('settings.yml')).code, 1);
   assert.match((await planWith('new.yml')).stderr, /HEAD has no new\.yml/);
+  execFileSync('git', ['clone', '-q', '.', 'other'], { cwd });
+  writeFileSync(join(cwd, 'other/settings.yml'), 'salt: b\n');
+  assert.equal((await planWith('other/settings.yml')).code, 0);
 });
 
 test('Git does not take a folder of a pull request for a repository', async (t) => {

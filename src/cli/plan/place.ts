@@ -76,6 +76,11 @@ async function hasFolder(revision: string, { cwd, path }: GitPlace, { env }: Io)
   return /^\w+ tree /.test(answer);
 }
 
+/** Whether the same revision means the same commit for both. */
+export function haveSameRepository(a: Place, b: Place, io: Io): boolean {
+  return gitPlace(a, io).cwd === gitPlace(b, io).cwd;
+}
+
 /** The folder in which Git runs, and the path for it. */
 interface GitPlace {
   readonly cwd: string;
@@ -126,6 +131,8 @@ async function git(args: readonly string[], cwd: string, failure: string): Promi
     const hint =
       'compare two files instead: `fairway plan --from OLD.yml --to NEW.yml`; `--from none` compares with nothing';
     if (code === 'ENOENT') throw new UsageError('git is not installed', { cause, hint });
+    if (stderr.includes('cannot use bare repository'))
+      throw new UsageError(`${cwd} is not in a working tree`, { cause, hint: 'for a bare repository, set GIT_DIR' });
     if (stderr.includes('not a git repository'))
       throw new UsageError(`${cwd} is not inside a Git repository`, { cause, hint });
     throw new UsageError(failure, { cause, hint: (await isShallow(cwd)) ? `${shallow}; or ${hint}` : hint });

@@ -9,7 +9,7 @@ import type { ReadFile } from '../shared/read-rollouts.ts';
 import { readText } from '../shared/read-text.ts';
 import { findRolloutFiles, missingRollouts, type RolloutFiles } from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
-import { type Place, parsePlace, placeBefore, readPlace, showPlace } from './place.ts';
+import { haveSameRepository, type Place, parsePlace, placeBefore, readPlace, showPlace } from './place.ts';
 
 export interface SideFlags extends RolloutFlags {
   readonly from?: string;
@@ -57,10 +57,11 @@ async function loadSide(
 }
 
 /** --fleet and --lock name files of the working tree. A side in Git uses its own version of them, if it has one. */
-async function readNamed(path: string, { revision }: Place, io: Io): ReturnType<ReadFile> {
+async function readNamed(path: string, side: Place, io: Io): ReturnType<ReadFile> {
+  const { revision } = side;
   if (revision === undefined || path === '-') return await readText(path, io);
   const place = { ...placeBefore({ path }, io), revision };
-  const committed = await readPlace(place, io).catch(() => undefined);
+  const committed = haveSameRepository(place, side, io) ? await readPlace(place, io) : undefined;
   if (committed !== undefined) return committed;
   writeLine(io.stderr, `note: ${revision} has no ${path}, so that version uses the file of the working tree`);
   return await readText(path, io);

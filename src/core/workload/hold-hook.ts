@@ -11,6 +11,10 @@ export const drainCommand = "pilot-agent request POST 'drain_listeners?inboundon
 /** Undefined if the image has no shell, or the grace period has no room for a sleep. */
 export function holdHook(image: string, graceSeconds: number): JsonObject | undefined {
   const seconds = Math.min(longestSeconds, graceSeconds - restSeconds);
-  if (seconds <= 0 || image.includes('-distroless')) return undefined;
+  if (seconds <= 0 || hasNoShell(image)) return undefined;
   return { exec: { command: ['/bin/sh', '-c', `${drainCommand}; sleep ${seconds}`] } };
+}
+
+export function hasNoShell(image: string): boolean {
+  return image.includes('-distroless');
 }

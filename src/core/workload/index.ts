@@ -13,7 +13,7 @@ export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
-export { holdHook } from './hold-hook.ts';
+export { hasNoShell, holdHook } from './hold-hook.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
 export {

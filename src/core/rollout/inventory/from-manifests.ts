@@ -26,8 +26,8 @@ export interface ManifestOptions {
 type FileFacts = Omit<ManifestFacts, 'problems' | 'entries'> & { readonly file: string };
 
 /**
- * Budgets and owners also count for the workloads of other files. A file stands alone if another one repeats one of its workloads, because
- * they are then meant for different clusters. Workloads without a namespace are left out.
+ * Budgets and owners also count for the workloads of other files. Files that repeat a workload are meant for different clusters, so they
+ * get only the budgets of their folder. Workloads without a namespace are left out.
  */
 export function fromManifests(files: readonly FileFacts[], options: ManifestOptions): Inventory {
   const keysIn = ({ workloads }: FileFacts) => new Set(withNamespaces(workloads, options.namespace).map(workloadKey));
@@ -36,8 +36,18 @@ export function fromManifests(files: readonly FileFacts[], options: ManifestOpti
     (key) => key,
   );
   const isAlone = (file: FileFacts): boolean => [...keysIn(file)].some((key) => uses.get(key)?.length !== 1);
-  const groups = Map.groupBy(files, (file) => (isAlone(file) ? file : undefined));
-  return joinInventories(Array.from(groups.values(), (some) => inventoryOf(some, options)));
+  const { alone = [], shared = [] } = Object.groupBy(files, (file) => (isAlone(file) ? 'alone' : 'shared'));
+  const budgetFiles = Map.groupBy(shared.flatMap(onlyBudgets), folderOf);
+  const groups = [shared, ...alone.map((file) => [...(budgetFiles.get(folderOf(file)) ?? []), file])];
+  return joinInventories(groups.map((some) => inventoryOf(some, options)));
+}
+
+function onlyBudgets({ file, budgets }: FileFacts): readonly FileFacts[] {
+  return budgets.length === 0 ? [] : [{ file, budgets, workloads: [], namespaces: [], gateways: [] }];
+}
+
+function folderOf({ file }: FileFacts): string {
+  return siblingPath(file, '');
 }
 
 function inventoryOf(files: readonly FileFacts[], { namespace: usual, ownerLabel }: ManifestOptions): Inventory {
@@ -72,7 +82,7 @@ function budgetsByFolder(files: readonly FileFacts[], usual: string | undefined)
   const keyOf = ({ metadata }: JsonObject): string =>
     `${textAt(asObject(metadata), 'namespace') ?? usual}/${textAt(asObject(metadata), 'name')}`;
   const withBudgets = files.filter(({ budgets }) => budgets.length > 0);
-  return Array.from(Map.groupBy(withBudgets, ({ file }) => siblingPath(file, '')).values(), (some) => {
+  return Array.from(Map.groupBy(withBudgets, folderOf).values(), (some) => {
     // A budget without a selector is a patch.
     const whole = some.flatMap(({ budgets }) => budgets).filter(({ spec }) => isObject(asObject(spec)['selector']));
     return [...new Map(whole.map((budget) => [keyOf(budget), budget])).values()];

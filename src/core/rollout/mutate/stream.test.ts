@@ -202,7 +202,7 @@ const unlisted: readonly (readonly [what: string, spec: string, hint: RegExp | u
   ['a template without containers', '{pod: {metadata: {labels: {istio.io/rev: old}}}}', /template: \/spec\/pod\}/],
   ['old labels for pods', '{podMetadata: {labels: {istio.io/rev: old}}}', /change the label yourself/],
   ['right labels for pods', '{podLabels: {istio.io/rev: 1-26-0}}', undefined],
-  ['labels for a claim', '{volumeClaimTemplate: {metadata: {labels: {istio.io/rev: old}}}}', undefined],
+  ['labels for a Secret', '{target: {template: {metadata: {labels: {istio.io/rev: old}}}}}', undefined],
   ['a selector', '{podSelector: {matchLabels: {istio.io/rev: old}}}', undefined],
   ['containers outside of a template', '{containers: [{name: a}]}', undefined],
 ];

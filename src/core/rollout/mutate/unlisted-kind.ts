@@ -112,7 +112,9 @@ function placesOf(document: ParsedDocument, object: ManifestObject, find: Templa
 function isPodLabel(path: readonly string[]): boolean {
   const isLabel = path[0] === 'spec' && path.at(-1) === revisionKey && /labels$/i.test(path.at(-2) ?? '');
   const has = (pattern: RegExp): boolean => path.some((key) => pattern.test(key));
-  return isLabel && has(/pod|^template$|deployment|statefulset/i) && !has(/selector|match|^values/i);
+  const isOfPods =
+    has(/pod|deployment|statefulset/i) || path.slice(0, -1).join('.') === 'spec.template.metadata.labels';
+  return isLabel && isOfPods && !has(/selector|match|^values/i);
 }
 
 /** The paths of all maps with a list at spec.containers, except for the object itself. */

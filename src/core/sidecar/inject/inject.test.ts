@@ -137,6 +137,7 @@ const hookCases: readonly HookCase[] = [
     pod: { annotations: { ...hold.annotations, 'sidecar.istio.io/proxyImage': 'proxyv2:1.26.0-distroless' } },
     native: false,
     hooks: { postStart: wait },
+    warns: /distroless image has no shell/,
   },
   {
     name: "the user's preStop replaces the sleep",

@@ -3,7 +3,15 @@
 
 import { formatDuration } from '../../std/duration.ts';
 import { type JsonObject, objectAt, sameJson, textAt } from '../../std/json.ts';
-import { agentName, firstNativeSidecarMinor, holdHook, sleepActionMinor, supports } from '../../workload/index.ts';
+import {
+  agentName,
+  firstNativeSidecarMinor,
+  hasFairwayAgent,
+  hasNoShell,
+  holdHook,
+  sleepActionMinor,
+  supports,
+} from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
 import { findProxy } from './container.ts';
 import { graceSeconds } from './drain-time.ts';
@@ -106,7 +114,10 @@ function generatedHooks(proxy: JsonObject, grace: number, input: LifecycleInput,
     return { ...(waits ? { postStart: waitHook } : {}), ...drainHook(proxy, statusPort, warnings) };
   }
   if (!holds) return {};
-  const preStop = holdHook(textAt(proxy, 'image') ?? '', grace);
+  const image = textAt(proxy, 'image') ?? '';
+  const preStop = holdHook(image, grace);
+  if (hasNoShell(image) && !hasFairwayAgent(image))
+    warnings.push('the distroless image has no shell for the preStop hook, so the proxy stops with the application');
   return { postStart: waitHook, ...(preStop === undefined ? {} : { preStop }) };
 }
 

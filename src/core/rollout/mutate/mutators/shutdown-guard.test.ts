@@ -155,3 +155,9 @@ for (const [what, annotations, setting, warns] of drains)
     assert.deepEqual(first.codes, warns ? ['proxy-stops-first'] : []);
     assert.deepEqual(run(first.text, options).codes, first.codes);
   });
+
+test('the sleep of hold follows the grace period that the guard has extended', () => {
+  const text = deployment('').replace(/^( +)containers:/m, '$1terminationGracePeriodSeconds: 10\n$&');
+  assert.match(text, /terminationGracePeriodSeconds: 10/);
+  assert.deepEqual(run(text, { seconds: 15, proxies: { ...classic, lifecycle: { hold: true } } }).codes, []);
+});

@@ -93,7 +93,8 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
   const ownHook = containers.filter(isProxy).find(hasPreStop);
   const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
   const image = pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '';
-  const fleetHook = (preStop as JsonObject | undefined) ?? (hold ? holdHook(image, graceOf(subject)) : undefined);
+  const grace = graceOf(subject) - addedSeconds(subject) + seconds;
+  const fleetHook = (preStop as JsonObject | undefined) ?? (hold ? holdHook(image, grace) : undefined);
   return shortDrain(seconds, {
     image,
     preStop: ownHook === undefined ? fleetHook : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
