@@ -1,6 +1,7 @@
 // `fairway move`: chooses pods, finds out where they go, moves them, and reports.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../adapters/kube/connect.ts';
+import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
 import type { MoveContext } from '../../apps/mover/move-context.ts';
 import { movePods, type PodResult } from '../../apps/mover/move-pods.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
@@ -114,8 +115,10 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
     pod,
     prepared: await preparePod(connection, pod, { ...wanted, nowMs: io.nowMs() }),
   }));
+  const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
+  writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), { flags, report, signal });
-  return candidates.filter(({ prepared }) => prepared.kind === 'moves').slice(0, flags.atMost).length;
+  return moving.slice(0, flags.atMost).length;
 }
 
 /** After failures in several namespaces, the same would probably happen in the others. */
