@@ -17,7 +17,7 @@ const rows: readonly (readonly [spec: object, replicas: readonly (number | undef
   [{ selector: {}, maxUnavailable: 0 }, [1], true],
   [{ maxUnavailable: 0 }, [1], false],
   [{ selector: { matchLabels: { app: 'db' } }, maxUnavailable: 0 }, [1], false],
-  [{ selector }, [1], false],
+  [{ selector }, [1], true],
 ];
 for (const [spec, replicas, isStuck] of rows)
   test(`a PodDisruptionBudget ${JSON.stringify(spec)} for ${replicas.join(' + ')} pods`, () => {

@@ -64,10 +64,11 @@ function podsOf(workloads: readonly Evictable[]): number {
   return workloads.reduce((sum, { replicas = unknownPods }) => sum + replicas, 0);
 }
 
-/** As the disruption controller counts: percentages are rounded up. */
-function allowsNone({ minAvailable, maxUnavailable }: JsonObject, pods: number): boolean {
+/** As the disruption controller counts: percentages are rounded up, and a budget without a number allows nothing. */
+function allowsNone({ minAvailable = null, maxUnavailable = null }: JsonObject, pods: number): boolean {
   if (pods === 0) return false;
-  return maxUnavailable === undefined ? amount(minAvailable, pods) >= pods : amount(maxUnavailable, pods) === 0;
+  if (maxUnavailable !== null) return amount(maxUnavailable, pods) === 0;
+  return minAvailable === null || amount(minAvailable, pods) >= pods;
 }
 
 function amount(value: unknown, pods: number): number {

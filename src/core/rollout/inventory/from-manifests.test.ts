@@ -12,6 +12,8 @@ const [strict, loose] = ['selector: {}, maxUnavailable: 0', 'selector: {}, maxUn
 
 const rows: readonly (readonly [name: string, files: Readonly<Record<string, string>>, isStuck: boolean])[] = [
   ['a budget in another folder', { 'apps/a': web(3), 'budgets/a': budget(strict) }, true],
+  ['a budget without a number', { a: web(3), b: budget('selector: {}') }, true],
+  ['an empty field', { a: web(3), b: budget('selector: {}, minAvailable: 1, maxUnavailable: null') }, false],
   ['a copy of a folder', { 'a/d': web(3), 'a/b': budget(strict), 'b/d': web(3), 'b/b': budget(strict) }, true],
   ['two budgets in one folder', { a: web(3), b: budget(loose, 'b'), c: budget(loose, 'c') }, true],
   ['the budgets of two overlays', { a: web(3), 'dev/a': budget(loose, 'b'), 'prod/a': budget(loose, 'c') }, false],
