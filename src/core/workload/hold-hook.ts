@@ -10,11 +10,16 @@ export const drainCommand = "pilot-agent request POST 'drain_listeners?inboundon
 
 /** Undefined if the image has no shell, or the grace period has no room for a sleep. */
 export function holdHook(image: string, graceSeconds: number): JsonObject | undefined {
-  const seconds = Math.min(longestSeconds, graceSeconds - restSeconds);
+  const seconds = Math.min(longestSeconds, longestSleepSeconds(graceSeconds));
   if (seconds <= 0 || hasNoShell(image)) return undefined;
   return { exec: { command: ['/bin/sh', '-c', `${drainCommand}; sleep ${seconds}`] } };
 }
 
 export function hasNoShell(image: string): boolean {
   return image.includes('-distroless');
+}
+
+/** The longest sleep of a proxy's hook that leaves time for its drain. */
+export function longestSleepSeconds(graceSeconds: number): number {
+  return graceSeconds - restSeconds;
 }

@@ -13,7 +13,7 @@ export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
-export { hasNoShell, holdHook } from './hold-hook.ts';
+export { hasNoShell, holdHook, longestSleepSeconds } from './hold-hook.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
 export {
@@ -86,7 +86,7 @@ export {
 } from './proxy-revision.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
-export { shortDrain } from './short-drain.ts';
+export { longestHookSeconds, shortDrain } from './short-drain.ts';
 export { sleepActionMinor } from './sleep-action.ts';
 export {
   type Controller,

@@ -33,7 +33,7 @@ export function shortDrain(
   if (hasFairwayAgent(image) && seesApplication) return [];
   const agent = hasFairwayAgent(image) ? 'the agent sees no port of it, and' : "Istio's agent";
   const { key, seconds, verb } = drainOf(proxyConfig, drainMs);
-  const delaySeconds = preStop === undefined ? 0 : longestSeconds(preStop);
+  const delaySeconds = preStop === undefined ? 0 : longestHookSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
   if (neededSeconds <= seconds) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
@@ -57,7 +57,7 @@ function drainOf(proxyConfig: string, drainMs: number) {
 }
 
 /** A hook that does more than sleep may wait for the application, so it has no limit. */
-function longestSeconds(hook: JsonObject): number {
+export function longestHookSeconds(hook: JsonObject): number {
   const { seconds } = objectAt(hook, 'sleep');
   if (typeof seconds === 'number') return seconds;
   const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');

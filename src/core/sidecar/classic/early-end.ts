@@ -2,8 +2,14 @@
 
 import { parseDurationMs } from '../../std/duration.ts';
 import type { Problem } from '../../std/errors.ts';
-import { type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { hasFairwayAgent, nativeSidecarHint as hint, shortDrain } from '../../workload/index.ts';
+import { isObject, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import {
+  hasFairwayAgent,
+  nativeSidecarHint as hint,
+  longestHookSeconds,
+  longestSleepSeconds,
+  shortDrain,
+} from '../../workload/index.ts';
 import { assumedDeadlineMs, drainDeadlineMs, preStopSeconds } from '../proxy/index.ts';
 
 interface ClassicPod {
@@ -22,20 +28,31 @@ export function earlyEndRisks(pod: ClassicPod, endsMs: ReadonlyMap<string, numbe
   const hookSeconds = Math.max(0, ...[...apps, ...sidecars].map(preStopSeconds));
   const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
   const what = endSeconds > hookSeconds ? 'termination' : 'preStop hook';
-  return [...unseenRisk(pod), ...shortDrain(endSeconds, drainOf(pod), what), ...deadlineRisk(pod, endSeconds)];
+  return [...shortDrain(endSeconds, drainOf(pod), what), ...deadlineRisk(pod, endSeconds), ...unseenRisk(pod)];
 }
 
 function unseenRisk(pod: ClassicPod): readonly Problem[] {
-  if (pod.apps.length === 0 || isVisible(pod) || objectAt(pod.proxy, 'lifecycle')['preStop'] !== undefined) return [];
+  if (pod.apps.length === 0 || isVisible(pod) || staysToTheEnd(pod)) return [];
   const message =
     'no container of the application declares a TCP port, so the proxy cannot see when the application has ended, and may stop before its last requests';
   return [{ ...warning, message, hint }];
 }
 
-/** The agent recognises the end of an application by its ports or its processes. */
-function isVisible({ spec, apps }: ClassicPod): boolean {
+/** Whether the proxy's hook may wait for the application, or sleeps for as long as the grace period allows. */
+function staysToTheEnd({ spec, proxy }: ClassicPod): boolean {
+  const { preStop } = objectAt(proxy, 'lifecycle');
+  return isObject(preStop) && longestHookSeconds(preStop) >= longestSleepSeconds(graceOf(spec));
+}
+
+function graceOf({ terminationGracePeriodSeconds = 30 }: JsonObject): number {
+  return Number(terminationGracePeriodSeconds);
+}
+
+/** The agent recognises the end of an application by its ports. Fairway's agent also uses its processes. */
+function isVisible({ spec, proxy, apps }: ClassicPod): boolean {
+  if (spec['shareProcessNamespace'] === true && hasFairwayAgent(textAt(proxy, 'image') ?? '')) return true;
   const ports = apps.flatMap((app) => objectsAt(app, 'ports'));
-  return spec['shareProcessNamespace'] === true || ports.some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
+  return ports.some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
 }
 
 function drainOf(pod: ClassicPod) {
@@ -54,9 +71,8 @@ function drainOf(pod: ClassicPod) {
 /** Fairway's agent waits only until its deadline. That fits the grace period if Fairway's injector has set it last. */
 function deadlineRisk({ spec, proxy }: ClassicPod, endSeconds: number): readonly Problem[] {
   if (!hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
-  const { terminationGracePeriodSeconds: grace = 30 } = spec;
   const [preStopMs, deadlineMs] = [1000 * preStopSeconds(proxy), deadlineOf(proxy)];
-  const fittingMs = drainDeadlineMs({ graceMs: 1000 * Number(grace), preStopMs });
+  const fittingMs = drainDeadlineMs({ graceMs: 1000 * graceOf(spec), preStopMs });
   if (deadlineMs >= Math.min(fittingMs, 1000 * endSeconds - preStopMs)) return [];
   const message = `the application needs ${endSeconds} s to end, but the agent ends the proxy at its drain deadline of ${deadlineMs / 1000} s, so the application has no network for the rest`;
   return [{ ...warning, message, hint: `${hint}, or set FAIRWAY_DRAIN_DEADLINE of the proxy to ${fittingMs / 1000}s` }];

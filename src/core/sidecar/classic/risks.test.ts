@@ -34,8 +34,22 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
     { containers: [{ ...worker, ports: [{ containerPort: 8125, protocol: 'UDP' }] }, proxy()] },
     ['proxy-stops-first'],
   ],
-  ['a worker whose processes are visible', { shareProcessNamespace: true, containers: [worker, proxy()] }, []],
-  ['a worker whose proxy waits in its preStop hook', { containers: [worker, proxy(sleeps)] }, []],
+  [
+    'a worker whose processes are visible',
+    { shareProcessNamespace: true, containers: [worker, proxy({ image: 'p:1-fairway' })] },
+    [],
+  ],
+  [
+    "Istio's agent does not look at processes",
+    { shareProcessNamespace: true, containers: [worker, proxy()] },
+    ['proxy-stops-first'],
+  ],
+  [
+    'a worker whose proxy sleeps for half of the grace period',
+    { containers: [worker, proxy(sleeps)] },
+    ['proxy-stops-first'],
+  ],
+  ['a worker whose proxy sleeps to the end', { containers: [worker, proxy(hook('sleep 25'))] }, []],
   [
     'a server with a short preStop hook',
     { containers: [{ ...server, lifecycle: { preStop: { sleep: { seconds: 5 } } } }, proxy()] },
