@@ -129,7 +129,9 @@ for (const which of templates) {
         lifecycle: value === null ? {} : value,
       });
       const lifecycle = proxyOf(pod)['lifecycle'] as JsonObject;
-      assert.deepEqual([lifecycle['postStart'], lifecycle['preStop'], warnings.length > 0], rows[id], id);
+      // The pod of the case has no port, which is another warning.
+      const others = warnings.filter((warning) => !warning.includes('declares a TCP port'));
+      assert.deepEqual([lifecycle['postStart'], lifecycle['preStop'], others.length > 0], rows[id], id);
     }
   });
 
