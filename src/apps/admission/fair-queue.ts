@@ -44,7 +44,7 @@ const halfLifeMs = 5000;
 /** A new connection needs several turns of the event loop, so a pause follows each longer review. */
 const slowMs = 20;
 const pauseMs = 10;
-/** After a review of this length, tenants with such reviews wait for as long as it took. Other tenants can open connections meanwhile. */
+/** A review that takes this long is heavy. Heavy tenants then pause for the duration of that review, so that others can open connections. */
 const heavyMs = 100;
 
 /**

@@ -66,7 +66,7 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
   }
 }
 
-/** Whether the revision has the file's folder. A link of the working tree must not decide then: a pull request could choose its own old version. */
+/** Whether the revision has the file's folder. If so, links in the working tree are ignored, because a pull request can change them. */
 async function hasFolder(revision: string, { cwd, path }: GitPlace, { env }: Io): Promise<boolean> {
   const object = `${revision}:./${dirname(path)}/\n`;
   const answer = await gitIn({ env, cwd }, ...safeFlags)(
@@ -76,7 +76,7 @@ async function hasFolder(revision: string, { cwd, path }: GitPlace, { env }: Io)
   return /^\w+ tree /.test(answer);
 }
 
-/** Whether the same revision means the same commit for both. */
+/** Whether both files are in the same Git repository. */
 export function haveSameRepository(a: Place, b: Place, io: Io): boolean {
   return gitPlace(a, io).cwd === gitPlace(b, io).cwd;
 }

@@ -1,5 +1,5 @@
-// Where Git may run. It takes a folder with the files HEAD, config, objects and refs for a repository, and runs the commands that this config
-// names. A pull request can add such files to any folder, but it cannot add `.git`.
+// Chooses a safe folder to run Git in. Git treats any folder with HEAD, config, objects and refs as a repository, and runs the commands in that
+// config. A pull request can add such files to any folder, but it cannot add `.git`.
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

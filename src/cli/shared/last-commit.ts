@@ -8,7 +8,7 @@ import { gitTop, safeFlags } from './git-top.ts';
 /**
  * The committer date of the last commit that changed a file, in RFC 3339; '' if none did.
  * @param path absolute
- * @param folder one of its repository
+ * @param folder any folder in the file's repository
  * @throws UsageError with `hint` if Git does not know it
  */
 export function lastCommit(path: string, folder: string, hint: string): string {

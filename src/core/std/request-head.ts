@@ -7,8 +7,8 @@ const maxBytes = 16_384;
 const maxPieces = 32;
 
 /**
- * Returns a function for each piece of a connection, as Latin-1. That returns the request line and the headers when they are complete, '' before and
- * after, and undefined if the client has sent too much. Lines may end without a carriage return, as for Go's server; the result has them.
+ * Returns a reader. Call it with each piece of a connection, as Latin-1. It returns the request line and the headers once, when they are complete.
+ * For other pieces it returns '', or undefined if the client has sent too much. It accepts LF as Go's server does, and returns CRLF.
  */
 export function headReader(): (piece: string) => string | undefined {
   let [bytes, pieces] = [0, 0];
