@@ -5,7 +5,8 @@ import { readWorkloads } from '../../workload/manifests/index.ts';
 import { fromManifests } from './index.ts';
 
 const web = (replicas: number): string =>
-  `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: ${replicas}, template: {spec: {}}}}`;
+  `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: ${replicas}, selector: {}, template: {spec: {}}}}`;
+const patch = '{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {}}}}';
 const budget = (spec: string, name = 'web'): string =>
   `{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: ${name}}, spec: {${spec}}}`;
 const [strict, loose] = ['selector: {}, maxUnavailable: 0', 'selector: {}, maxUnavailable: 1'];
@@ -18,6 +19,7 @@ const rows: readonly (readonly [name: string, files: Readonly<Record<string, str
   ['two budgets in one folder', { a: web(3), b: budget(loose, 'b'), c: budget(loose, 'c') }, true],
   ['the budgets of two overlays', { a: web(3), 'dev/a': budget(loose, 'b'), 'prod/a': budget(loose, 'c') }, false],
   ['a patch of a budget', { a: web(3), b: budget(strict), c: budget('unhealthyPodEvictionPolicy: AlwaysAllow') }, true],
+  ['a patch of the workload', { 'base/d': web(3), 'base/b': budget(strict), 'prod/d': patch }, true],
   ['two environments', { prod: `${web(3)}\n---\n${budget('selector: {}, minAvailable: 2')}`, staging: web(1) }, false],
 ];
 for (const [name, texts, isStuck] of rows)
