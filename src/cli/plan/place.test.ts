@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { capture } from '../testing/capture.ts';
 
-test('plan follows a link in a Git revision', async (t) => {
+test('plan follows a link in a Git revision, also with a relative GIT_DIR', async (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'fairway-place-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   mkdirSync(join(cwd, 'fleet'));
@@ -16,6 +16,11 @@ test('plan follows a link in a Git revision', async (t) => {
     execFileSync('git', args.split(' '), { cwd });
   const { stdout, stderr } = await capture(['plan'], { cwd: join(cwd, 'fleet') });
   assert.deepEqual([stdout, stderr], ['Nothing moves.\n', '']);
+  const relative = await capture(['plan'], {
+    cwd: join(cwd, 'fleet'),
+    env: { GIT_DIR: '../.git', GIT_WORK_TREE: '..' },
+  });
+  assert.equal(relative.stdout, 'Nothing moves.\n', relative.stderr);
 });
 
 test('a file with the name of a commit and a path does not replace that version', async (t) => {

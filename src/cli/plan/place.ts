@@ -1,16 +1,12 @@
 // Files of the working tree and of Git revisions (`REV:path`), which `fairway plan` compares.
-import { execFile } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
-import { promisify } from 'node:util';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { gitIn, readBlob } from '../shared/fetch-git.ts';
-import { gitTop, safeFlags } from '../shared/git-top.ts';
+import { type Git, gitIn, readBlob } from '../shared/fetch-git.ts';
+import { gitTop } from '../shared/git-top.ts';
 import type { Io } from '../shared/io.ts';
 import { readText } from '../shared/read-text.ts';
-
-const run = promisify(execFile);
 
 /** A path in the working tree or in a revision. In a revision, as in Git, `./` is the current folder; other paths start at the repository's top. */
 export interface Place {
@@ -33,7 +29,10 @@ export async function parsePlace(text: string, usualPath: string, io: Io): Promi
 async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
   if (place.revision.startsWith('-')) return false;
   const args = ['rev-parse', '--verify', '--quiet', `${place.revision}^{commit}`];
-  return run('git', [...safeFlags, ...args], { cwd: gitPlace(place, io).cwd }).then(
+  return gitAt(
+    gitPlace(place, io).cwd,
+    io,
+  )(args).then(
     () => true,
     () => false,
   );
@@ -56,9 +55,10 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
   if (revision === undefined) return readText(place.path, io);
   const written = fromTop(io.cwd, place.path);
   const { cwd, path } = (await hasFolder(revision, written, io)) ? written : gitPlace(place, io);
-  await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], cwd, noRevision(revision));
+  const git = gitAt(cwd, io);
+  await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`]).catch(explain(revision, cwd, io));
   try {
-    const text = await readBlob(gitIn({ env: io.env, cwd }, ...safeFlags), `${revision}:${path}`);
+    const text = await readBlob(git, `${revision}:${path}`);
     return text === undefined ? undefined : { name: showPlace(place), text };
   } catch (error) {
     if (error instanceof UsageError) throw error;
@@ -67,12 +67,9 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
 }
 
 /** Whether the revision has the file's folder. If so, links in the working tree are ignored, because a pull request can change them. */
-async function hasFolder(revision: string, { cwd, path }: GitPlace, { env }: Io): Promise<boolean> {
+async function hasFolder(revision: string, { cwd, path }: GitPlace, io: Io): Promise<boolean> {
   const object = `${revision}:./${dirname(path)}/\n`;
-  const answer = await gitIn({ env, cwd }, ...safeFlags)(
-    ['cat-file', '--batch-check', '--follow-symlinks'],
-    object,
-  ).catch(() => '');
+  const answer = await gitAt(cwd, io)(['cat-file', '--batch-check', '--follow-symlinks'], object).catch(() => '');
   return /^\w+ tree /.test(answer);
 }
 
@@ -106,27 +103,29 @@ function relativePath(folder: string, path: string): string {
   return `./${relative(folder, path).replaceAll(sep, '/')}`;
 }
 
-function noRevision(revision: string): string {
-  return `there is no Git revision ${JSON.stringify(revision)}`;
-}
-
 /** The time of a revision's commit in milliseconds; for the working tree, the current time. */
 export async function timeOf(place: Place, io: Io): Promise<number> {
   const { revision } = place;
   if (revision === undefined) return io.nowMs();
-  const stdout = await git(
-    ['show', '--no-patch', '--format=%ct', revision],
-    gitPlace(place, io).cwd,
-    noRevision(revision),
-  );
+  const { cwd } = gitPlace(place, io);
+  const stdout = await gitAt(
+    cwd,
+    io,
+  )(['show', '--no-patch', '--format=%ct', revision]).catch(explain(revision, cwd, io));
   return Number(stdout.trim().split('\n').at(-1)) * 1000;
 }
 
-async function git(args: readonly string[], cwd: string, failure: string): Promise<string> {
-  try {
-    const { stdout } = await run('git', [...safeFlags, ...args], { cwd, encoding: 'utf8' });
-    return stdout;
-  } catch (cause) {
+/** The variables of Git may have paths that start at the current folder. */
+function gitAt(cwd: string, io: Io): Git {
+  const paths = ['GIT_DIR', 'GIT_WORK_TREE'].map(
+    (name) => [name, io.env[name] && resolve(io.cwd, io.env[name])] as const,
+  );
+  return gitIn({ cwd, env: { ...io.env, ...Object.fromEntries(paths) } });
+}
+
+/** Turns the reason for which Git has not found a revision into a UsageError. */
+function explain(revision: string, cwd: string, io: Io): (cause: unknown) => Promise<never> {
+  return async (cause) => {
     const { code, stderr = '' } = cause as { code?: unknown; stderr?: string };
     const hint =
       'compare two files instead: `fairway plan --from OLD.yml --to NEW.yml`; `--from none` compares with nothing';
@@ -135,15 +134,11 @@ async function git(args: readonly string[], cwd: string, failure: string): Promi
       throw new UsageError(`${cwd} is not in a working tree`, { cause, hint: 'for a bare repository, set GIT_DIR' });
     if (stderr.includes('not a git repository'))
       throw new UsageError(`${cwd} is not inside a Git repository`, { cause, hint });
-    throw new UsageError(failure, { cause, hint: (await isShallow(cwd)) ? `${shallow}; or ${hint}` : hint });
-  }
+    const isShallow =
+      (await gitAt(cwd, io)(['rev-parse', '--is-shallow-repository']).catch(() => '')).trim() === 'true';
+    const message = `there is no Git revision ${JSON.stringify(revision)}`;
+    throw new UsageError(message, { cause, hint: isShallow ? `${shallow}; or ${hint}` : hint });
+  };
 }
 
 const shallow = 'this clone is shallow: fetch its history (git fetch --unshallow; in actions/checkout fetch-depth: 0)';
-
-async function isShallow(cwd: string): Promise<boolean> {
-  return run('git', [...safeFlags, 'rev-parse', '--is-shallow-repository'], { cwd, encoding: 'utf8' }).then(
-    ({ stdout }) => stdout.trim() === 'true',
-    () => false,
-  );
-}

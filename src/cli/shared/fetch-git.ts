@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { GitPlace } from './config-place.ts';
+import { safeFlags } from './git-top.ts';
 import type { Io } from './io.ts';
 import type { ReadFile } from './read-rollouts.ts';
 
@@ -33,14 +34,15 @@ export async function withGitFiles<T>(place: GitPlace, io: Io, use: (read: ReadF
   }
 }
 
-type Git = (args: readonly string[], input?: string) => Promise<string>;
+export type Git = (args: readonly string[], input?: string) => Promise<string>;
 
+/** Runs Git with a time limit and without questions. */
 export function gitIn({ env, cwd }: Pick<Io, 'env' | 'cwd'>, ...flags: readonly string[]): Git {
   // Without a terminal, a question for a password would wait forever.
   const quiet = { ...env, GIT_TERMINAL_PROMPT: '0' };
   const options = { cwd, env: quiet, timeout: timeoutMs, maxBuffer: maxBytes, encoding: 'utf8' } as const;
   return async (args, input) => {
-    const running = run('git', [...flags, ...args], options);
+    const running = run('git', [...safeFlags, ...flags, ...args], options);
     // If Git ends before it reads, its exit code is the error.
     running.child.stdin?.on('error', () => {}).end(input);
     return (await running).stdout;
