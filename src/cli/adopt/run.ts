@@ -34,7 +34,7 @@ export interface AdoptFlags extends ClusterAccess, ClusterRulesFlags {
 export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   const { read, missing, problems } = await readClusterRules(flags, io);
   const found = await readCluster(flags, io, async (cluster) => {
-    const all = await readFacts(cluster, read, io.nowMs());
+    const all = await readFacts(cluster, read, io.nowMs(), flags.namespace);
     const namespaces = all.namespaces.filter(({ name }) => name === (flags.namespace ?? name));
     const facts = { ...all, namespaces, ...(await readLabelUsers(cluster, namespaces)) };
     return flags.manifests === undefined ? await readAdoptions(cluster, facts) : adopt(facts);
@@ -52,13 +52,18 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   if (found.some(({ step }) => step !== 'done')) io.exitCode = 1;
 }
 
-async function readFacts(cluster: ApiServer, read: ReadRules | undefined, nowMs: number): Promise<AdoptionFacts> {
+async function readFacts(
+  cluster: ApiServer,
+  read: ReadRules | undefined,
+  nowMs: number,
+  namespace?: string,
+): Promise<AdoptionFacts> {
   const [configurations, namespaces, replicaSets, hasPolicy, pods] = await Promise.all([
     configurationsOf(cluster),
     namespacesOf(cluster),
     replicaSetsOf(cluster),
     isPolicyBound(cluster),
-    readPods(cluster),
+    readPods(cluster, namespace),
   ]);
   const kinds = read?.fleet.kinds ?? [];
   const objects = await readWorkloads(cluster, kinds, replicaSets);

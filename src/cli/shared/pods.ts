@@ -19,8 +19,10 @@ import { list, metadataOnly, type Named } from './list-objects.ts';
 
 export const runningPods = `/api/v1/pods?fieldSelector=${encodeURIComponent(notEnded)}`;
 
-export async function readPods(cluster: ApiServer): Promise<readonly Named[]> {
-  return await list<Named>(cluster, runningPods, metadataOnly);
+/** Of all namespaces, unless one is given. */
+export async function readPods(cluster: ApiServer, namespace?: string): Promise<readonly Named[]> {
+  const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  return await list<Named>(cluster, runningPods.replace('/pods', `${scope}/pods`), metadataOnly);
 }
 
 export interface PodOptions {
