@@ -5,6 +5,7 @@ import { get } from 'node:http';
 import { connect } from 'node:net';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { holdHook } from '../../src/core/workload/index.ts';
 import { getOnce, startLoad } from './load.ts';
 import { runConcurrently } from './run-concurrently.ts';
 import {
@@ -60,6 +61,15 @@ const soonMs = 15_000;
 function between(what: string, ms: number, [least, most]: readonly [number, number]): void {
   assert.ok(ms >= least && ms <= most, `${what}: ${Math.round(ms)} ms, wanted ${least} to ${most}`);
 }
+
+test('the preStop hook of hold makes Envoy close the connections of keep-alive clients', timeLimit, async (t) => {
+  const { ports } = await startPod(t);
+  const connection = async () => (await fetch(`http://127.0.0.1:${ports.inbound}/ms/0`)).headers.get('connection');
+  const [, path] = /request POST '(.*)'/.exec(JSON.stringify(holdHook('', 30))) ?? [];
+  assert.notEqual(await connection(), 'close');
+  assert.equal(await statusOf(ports.admin, `/${path}`, 'POST'), 200);
+  await until('connection: close', async () => (await connection()) === 'close');
+});
 
 const longDrain = { config: { terminationDrainDuration: '20s' } };
 const protocols = ['http1', 'http2'] as const;

@@ -19,7 +19,6 @@ import {
   ownerOf,
   parseInjector,
 } from '../../src/core/sidecar/inject/index.ts';
-import { holdHook } from '../../src/core/workload/index.ts';
 import { chartTexts, istioSource } from '../istio/chart.ts';
 import { readSharedJson, sharedPath } from './shared.ts';
 
@@ -117,7 +116,9 @@ for (const which of templates) {
     };
     const sleep = { exec: { command: ['sleep', '15'] } };
     // The case has only the sleep. On a real node, clients without a sidecar then got 503.
-    const drains = holdHook('', 30) ?? {};
+    const drains = {
+      exec: { command: ['/bin/sh', '-c', "pilot-agent request POST 'drain_listeners?inboundonly&graceful'; sleep 15"] },
+    };
     const rows: Readonly<Record<string, readonly [JsonValue, JsonValue, boolean]>> = {
       none: [waits, drains, false],
       preStop: [waits, sleep, false],

@@ -380,6 +380,14 @@ test('--write removes only the temporary files of a killed run', async () => {
   assert.deepEqual(readdirSync(join(cwd, 'sub')), [`.b.yaml.fairway-${endedPid}.tmp`]);
 });
 
+test('--write removes temporary files also if no file changes, and does not read a .fairwayignore without end', async () => {
+  const endedPid = spawnSync(process.execPath, ['-e', '']).pid;
+  const cwd = folderWith({ 'a.yaml': labelled, [`.a.yaml.fairway-${endedPid}.tmp`]: 'half' });
+  symlinkSync('/dev/zero', join(cwd, '.fairwayignore'));
+  assert.equal((await capture([...revision, '--write', '.'], { cwd })).code, 0);
+  assert.deepEqual(readdirSync(cwd).sort(), ['.fairwayignore', 'a.yaml']);
+});
+
 test('JSON, a List, a stream of JSON, CRLF and a file without a last line end keep their style', async () => {
   const pod = '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"shop"}}';
   const added = pod.replace('"shop"', '"shop","labels":{"istio.io/rev":"1-25-2"}');
