@@ -86,7 +86,7 @@ export {
 } from './proxy-revision.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
-export { longestHookSeconds, shortDrain } from './short-drain.ts';
+export { leastDrain, longestHookSeconds, shortDrain } from './short-drain.ts';
 export { sleepActionMinor } from './sleep-action.ts';
 export {
   type Controller,

@@ -27,12 +27,12 @@ interface ClassicProxy {
  */
 export function shortDrain(
   hookSeconds: number,
-  { image, seesApplication = true, preStop, proxyConfig, drainMs = usualDrainMs }: ClassicProxy,
+  { image, seesApplication = true, preStop, proxyConfig, drainMs }: ClassicProxy,
   what: 'preStop hook' | 'termination' = 'preStop hook',
 ): readonly (Problem & { readonly severity: 'warning' })[] {
   if (hasFairwayAgent(image) && seesApplication) return [];
   const agent = hasFairwayAgent(image) ? 'the agent sees no port of it, and' : "Istio's agent";
-  const { key, seconds, verb } = drainOf(proxyConfig, drainMs);
+  const { key, seconds, verb } = leastDrain(proxyConfig, drainMs);
   const delaySeconds = preStop === undefined ? 0 : longestHookSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
   if (neededSeconds <= seconds) return [];
@@ -43,7 +43,7 @@ export function shortDrain(
 }
 
 /** The least time of the drain, and its setting. With exit on zero, the proxy ends after that time as soon as no connection is open. */
-function drainOf(proxyConfig: string, drainMs: number) {
+export function leastDrain(proxyConfig: string, drainMs = usualDrainMs) {
   const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
   const valueOf = (key: string): string => new RegExp(`${key}"?: *["']?([\\w.]+)`).exec(settings)?.[1] ?? '';
   const secondsOf = (key: string, usualMs: number): number => (parseDurationMs(valueOf(key)) ?? usualMs) / 1000;

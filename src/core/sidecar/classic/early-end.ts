@@ -2,15 +2,16 @@
 
 import { parseDurationMs } from '../../std/duration.ts';
 import type { Problem } from '../../std/errors.ts';
-import { isObject, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import {
   hasFairwayAgent,
   nativeSidecarHint as hint,
+  leastDrain,
   longestHookSeconds,
   longestSleepSeconds,
   shortDrain,
 } from '../../workload/index.ts';
-import { assumedDeadlineMs, drainDeadlineMs, preStopSeconds } from '../proxy/index.ts';
+import { assumedDeadline, drainDeadlineMs, drainTimesOf, graceSeconds, preStopSeconds } from '../proxy/index.ts';
 
 interface ClassicPod {
   readonly spec: JsonObject;
@@ -41,11 +42,7 @@ function unseenRisk(pod: ClassicPod): readonly Problem[] {
 /** Whether the proxy's hook may wait for the application, or sleeps for as long as the grace period allows. */
 function staysToTheEnd({ spec, proxy }: ClassicPod): boolean {
   const { preStop } = objectAt(proxy, 'lifecycle');
-  return isObject(preStop) && longestHookSeconds(preStop) >= longestSleepSeconds(graceOf(spec));
-}
-
-function graceOf({ terminationGracePeriodSeconds = 30 }: JsonObject): number {
-  return Number(terminationGracePeriodSeconds);
+  return isObject(preStop) && longestHookSeconds(preStop) >= longestSleepSeconds(graceSeconds(spec));
 }
 
 /** The agent recognises the end of an application by its ports. Fairway's agent also uses its processes. */
@@ -56,34 +53,35 @@ function isVisible({ spec, proxy, apps }: ClassicPod): boolean {
 }
 
 function drainOf(pod: ClassicPod) {
-  const variables = variablesOf(pod.proxy);
-  const ofDrain = ['EXIT_ON_ZERO_ACTIVE_CONNECTIONS', 'MINIMUM_DRAIN_DURATION'].filter((name) => variables.has(name));
-  const lines = [...ofDrain.map((name) => `${name}: ${variables.get(name)}`), variables.get('PROXY_CONFIG')];
   const lifecycle = objectAt(pod.proxy, 'lifecycle');
   return {
     image: textAt(pod.proxy, 'image') ?? '',
     seesApplication: isVisible(pod),
     preStop: lifecycle['preStop'] === undefined ? undefined : objectAt(lifecycle, 'preStop'),
-    proxyConfig: lines.join('\n'),
+    proxyConfig: settingsOf(pod.proxy),
   };
 }
 
 /** Fairway's agent waits only until its deadline. That fits the grace period if Fairway's injector has set it last. */
 function deadlineRisk({ spec, proxy }: ClassicPod, endSeconds: number): readonly Problem[] {
   if (!hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
-  const [preStopMs, deadlineMs] = [1000 * preStopSeconds(proxy), deadlineOf(proxy)];
-  const fittingMs = drainDeadlineMs({ graceMs: 1000 * graceOf(spec), preStopMs });
-  if (deadlineMs >= Math.min(fittingMs, 1000 * endSeconds - preStopMs)) return [];
+  const times = drainTimesOf(spec, proxy);
+  const [deadlineMs, fittingMs] = [deadlineOf(proxy), drainDeadlineMs(times)];
+  if (deadlineMs >= Math.min(fittingMs, 1000 * endSeconds - times.preStopMs)) return [];
   const message = `the application needs ${endSeconds} s to end, but the agent ends the proxy at its drain deadline of ${deadlineMs / 1000} s, so the application has no network for the rest`;
   return [{ ...warning, message, hint: `${hint}, or set FAIRWAY_DRAIN_DEADLINE of the proxy to ${fittingMs / 1000}s` }];
 }
 
 function deadlineOf(proxy: JsonObject): number {
+  const givenMs = parseDurationMs(variablesOf(proxy).get('FAIRWAY_DRAIN_DEADLINE') ?? '');
+  return givenMs ?? assumedDeadline(1000 * leastDrain(settingsOf(proxy)).seconds);
+}
+
+/** The proxy's settings for its drain, as text for `leastDrain`. */
+export function settingsOf(proxy: JsonObject): string {
   const variables = variablesOf(proxy);
-  const config = parseObject(variables.get('PROXY_CONFIG') ?? '') ?? {};
-  const drains = [textAt(config, 'terminationDrainDuration'), variables.get('MINIMUM_DRAIN_DURATION')];
-  const assumedMs = Math.max(assumedDeadlineMs, ...drains.map((text = '') => parseDurationMs(text) ?? 0));
-  return parseDurationMs(variables.get('FAIRWAY_DRAIN_DEADLINE') ?? '') ?? assumedMs;
+  const ofDrain = ['EXIT_ON_ZERO_ACTIVE_CONNECTIONS', 'MINIMUM_DRAIN_DURATION'].filter((name) => variables.has(name));
+  return [...ofDrain.map((name) => `${name}: ${variables.get(name)}`), variables.get('PROXY_CONFIG')].join('\n');
 }
 
 function variablesOf(proxy: JsonObject): ReadonlyMap<string, string> {

@@ -15,6 +15,26 @@ const quits: JsonObject = { ...server, args: ['work; curl -X POST localhost:1502
 
 const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly string[]])[] = [
   ['a server', { containers: [proxy(), server] }, []],
+  [
+    'a drain that is longer than the grace period',
+    { containers: [proxy(variable('PROXY_CONFIG', '{"terminationDrainDuration":"60s"}')), server] },
+    ['drain-exceeds-grace'],
+  ],
+  [
+    'a minimum drain that is longer than the grace period',
+    {
+      containers: [
+        proxy(
+          variable(
+            'PROXY_CONFIG',
+            '{"proxyMetadata":{"EXIT_ON_ZERO_ACTIVE_CONNECTIONS":"true","MINIMUM_DRAIN_DURATION":"1m"}}',
+          ),
+        ),
+        server,
+      ],
+    },
+    ['drain-exceeds-grace'],
+  ],
   ['hold', { containers: [proxy(waits), server] }, []],
   [
     'hold with OnFailure',
@@ -49,7 +69,7 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
     { containers: [worker, proxy(sleeps)] },
     ['proxy-stops-first'],
   ],
-  ['a worker whose proxy sleeps to the end', { containers: [worker, proxy(hook('sleep 25'))] }, []],
+  ['a worker whose proxy sleeps to the end', { containers: [worker, proxy(hook('sleep 23'))] }, []],
   [
     'a server with a short preStop hook',
     { containers: [{ ...server, lifecycle: { preStop: { sleep: { seconds: 5 } } } }, proxy()] },

@@ -3,8 +3,9 @@
 import type { Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
-import { hasFairwayAgent, nativeSidecarHint as hint } from '../../workload/index.ts';
-import { earlyEndRisks } from './early-end.ts';
+import { hasFairwayAgent, nativeSidecarHint as hint, leastDrain } from '../../workload/index.ts';
+import { drainBudget, drainTimesOf } from '../proxy/index.ts';
+import { earlyEndRisks, settingsOf } from './early-end.ts';
 
 const path = 'spec';
 
@@ -24,7 +25,7 @@ export function classicProxyRisks(
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
   const early = earlyEndRisks({ spec, proxy, apps, sidecars }, endsMs).map((problem) => ({ ...problem, path: at }));
-  const waits = lateStopRisk(proxy, sidecars, at);
+  const waits = [...lateStopRisk(proxy, sidecars, at), ...longDrainRisk(spec, proxy, at)];
   const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
   return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
 }
@@ -77,6 +78,17 @@ function lateStopRisk(proxy: JsonObject, sidecars: readonly JsonObject[], at: st
   if (sidecars.length === 0 || !hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
   const message = `the classic proxy may wait until its drain deadline for ${listNames(sidecars.map(nameOf))}, but native sidecars get SIGTERM only after it has ended`;
   return [{ code: 'proxy-stops-late', severity: 'warning', message, hint, path: at }];
+}
+
+/** https://github.com/istio/istio/issues/25575 */
+function longDrainRisk(spec: JsonObject, proxy: JsonObject, at: string): readonly Problem[] {
+  const { key, seconds } = leastDrain(settingsOf(proxy));
+  const times = drainTimesOf(spec, proxy);
+  const { fits, lengthenGraceToMs } = drainBudget({ ...times, drainMs: 1000 * seconds, envoyDrainMs: 0 });
+  if (fits === 'yes') return [];
+  const message = `the proxy is killed before the end of its ${key}: terminationGracePeriodSeconds is ${times.graceMs / 1000}, but must be at least ${Math.ceil(lengthenGraceToMs / 1000)}`;
+  const way = `raise it, shorten the drain in the annotation proxy.istio.io/config, or ${hint}`;
+  return [{ code: 'drain-exceeds-grace', severity: 'warning', message, hint: way, path: at }];
 }
 
 interface Place {

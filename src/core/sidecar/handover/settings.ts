@@ -1,13 +1,12 @@
 // The settings of a proxy: its variables, and the fields of its PROXY_CONFIG. Kubernetes cannot change them in a running pod, so a moved pod keeps them.
 import type { Problem } from '../../std/errors.ts';
 import { asList, type JsonObject, nameOf, objectsAt, parseObject, sameJson } from '../../std/json.ts';
-import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
+import { injectionStatusKey, overridesKey, probersVariable } from '../../workload/index.ts';
 import { type Container, configOf, type Pod, proxyName, proxyOf } from './pod.ts';
 
 /** They describe the pod, or contain addresses. PROXY_CONFIG is compared by its fields. */
 const ignoredVariables = [
   'CA_ADDR',
-  'ISTIO_KUBE_APP_PROBERS',
   'ISTIO_META_APP_CONTAINERS',
   'ISTIO_META_OWNER',
   'ISTIO_META_POD_PORTS',
@@ -15,6 +14,7 @@ const ignoredVariables = [
   'ISTIO_PROMETHEUS_ANNOTATIONS',
   'OTEL_RESOURCE_ATTRIBUTES',
   'PROXY_CONFIG',
+  probersVariable,
 ];
 /** A move changes the first two. Each entry of the last one is also a variable. */
 const ignoredFields = ['discoveryAddress', 'image', 'proxyMetadata'];

@@ -258,7 +258,7 @@ function rewrite(context: Context, pod: JsonObject, original: JsonObject): reado
 
 /** Applies what Fairway does differently from Istio or in addition to it. */
 function applyFixes(context: Context, { pod, original, template }: Stage): readonly string[] {
-  const { request, mesh } = context;
+  const { request } = context;
   fixLabels(pod, template);
   dropSecondSources(pod);
   const annotations = annotationsOf(pod);
@@ -274,7 +274,7 @@ function applyFixes(context: Context, { pod, original, template }: Stage): reado
     userProxy: findProxy(original),
   });
   setDrainDeadline(pod);
-  return [...warnings, ...podWarnings(pod, proxyConfigOf(mesh))];
+  return [...warnings, ...podWarnings(pod)];
 }
 
 /** A volume can have only one source. Another one, such as the CSI driver of SPIRE, replaces the template's emptyDir. */

@@ -13,8 +13,8 @@ import {
   supports,
 } from '../../workload/index.ts';
 import { requestPorts } from '../mesh/index.ts';
+import { graceSeconds } from '../proxy/index.ts';
 import { findProxy } from './container.ts';
-import { graceSeconds } from './drain-time.ts';
 import { formatProtoDuration } from './duration.ts';
 import { annotatedHooks, type Hooks, hooksOf, lifecycleKey, type ProxyLifecycle } from './lifecycle-options.ts';
 
@@ -39,14 +39,15 @@ export function setLifecycle(pod: JsonObject, input: LifecycleInput): readonly s
   const proxy = findProxy(pod);
   if (proxy === undefined) return [];
   const warnings: string[] = [];
-  const generated = generatedHooks(proxy, graceSeconds(pod), input, warnings);
+  const grace = graceSeconds(objectAt(pod, 'spec'));
+  const generated = generatedHooks(proxy, grace, input, warnings);
   const annotated = input.annotations[lifecycleKey];
   const layers: readonly Hooks[] = [
     templateHooks(input.template),
     fleetHooks(input.options),
     typeof annotated === 'string' ? annotatedHooks(annotated) : {},
   ];
-  const made = limitSleeps(graceSeconds(pod), layers.reduce<Hooks>(layered, generated), warnings);
+  const made = limitSleeps(grace, layers.reduce<Hooks>(layered, generated), warnings);
   const hooks = layered(made, hooksOf(objectAt(input.userProxy ?? {}, 'lifecycle')));
   if (input.holds && generated.postStart !== undefined && !sameJson(hooks.postStart, waitHook)) {
     warnings.push(

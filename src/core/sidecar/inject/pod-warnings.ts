@@ -4,12 +4,10 @@ import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts'
 import { classicProxyRisks } from '../classic/index.ts';
 import { sharedUserWarnings } from './application-user.ts';
 import { containersOf, proxyName } from './container.ts';
-import { drainWarnings } from './drain-time.ts';
 import { reservedPorts } from './prometheus.ts';
 
-export function podWarnings(pod: JsonObject, proxyConfig: JsonObject): readonly string[] {
+export function podWarnings(pod: JsonObject): readonly string[] {
   return [
-    ...drainWarnings(pod, proxyConfig),
     ...sharedUserWarnings(pod),
     ...classicProxyRisks(objectAt(pod, 'spec')).map(({ message, hint }) => `${message}; ${hint}`),
     ...portWarnings(pod),

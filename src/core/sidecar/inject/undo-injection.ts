@@ -2,7 +2,7 @@
 // probes and metrics. So a second injection, even with another revision, gives the same result as the first.
 
 import { clone, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
+import { injectionStatusKey, overridesKey, probersVariable } from '../../workload/index.ts';
 import { type ContainerList, containersOf, findProxy, proxyName, setContainers } from './container.ts';
 import { annotationsOf, previousStatus, savedOverrides } from './previous-injection.ts';
 import { restoreProbes } from './probes.ts';
@@ -27,7 +27,7 @@ export function undoInjection(pod: JsonObject, statusPort: number): JsonObject {
       list,
       containersOf(result, list).filter((each) => !injected.has(nameOf(each))),
     );
-  const table = parseObject(variableOf(proxy, 'ISTIO_KUBE_APP_PROBERS')) ?? {};
+  const table = parseObject(variableOf(proxy, probersVariable)) ?? {};
   for (const list of lists) for (const container of containersOf(result, list)) restoreProbes(container, table);
   restoreOverrides(pod, result);
   dropVolumes(result, new Set(status.volumes));

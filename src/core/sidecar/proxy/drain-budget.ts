@@ -1,5 +1,7 @@
 // Whether a drain fits into a pod's grace period, and which change would make it fit. The injector computes the drain
 // deadline here, so that it and the findings about a drain use the same margin.
+import type { JsonObject } from '../../std/json.ts';
+import { preStopSeconds } from './pre-stop-seconds.ts';
 
 /** Time between the stop of Envoy and the end of the grace period: one second for Envoy to exit, one for the agent. */
 const stopMarginMs = 2000;
@@ -28,6 +30,15 @@ export interface DrainBudget {
   readonly shortenDrainToMs: number | undefined;
   /** SIGKILL is sent before the end of `envoyDrainMs`. */
   readonly envoyDrainIsCutOff: boolean;
+}
+
+/** The times that a pod's spec and its proxy's container determine. */
+export function drainTimesOf(spec: JsonObject, proxy: JsonObject): Pick<DrainTimes, 'graceMs' | 'preStopMs'> {
+  return { graceMs: 1000 * graceSeconds(spec), preStopMs: Math.round(1000 * preStopSeconds(proxy)) };
+}
+
+export function graceSeconds({ terminationGracePeriodSeconds: grace }: JsonObject): number {
+  return typeof grace === 'number' ? grace : 30;
 }
 
 /** FAIRWAY_DRAIN_DEADLINE of a pod: the grace period less the proxy's own preStop hook less the margin, but at least 0. */

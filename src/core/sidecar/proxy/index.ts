@@ -2,7 +2,14 @@
 
 export { type AppProbe, parseAppProbes } from './app-probes.ts';
 export { parseDownwardApi } from './downward-api.ts';
-export { type DrainBudget, type DrainTimes, drainBudget, drainDeadlineMs } from './drain-budget.ts';
+export {
+  type DrainBudget,
+  type DrainTimes,
+  drainBudget,
+  drainDeadlineMs,
+  drainTimesOf,
+  graceSeconds,
+} from './drain-budget.ts';
 export { type LogLine, logLine, terminationMessage } from './log-line.ts';
 export { beginProxy, dueAtMs, isTerminating, neverReadyCode, transition } from './machine.ts';
 export { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from './metrics-format.ts';
@@ -11,6 +18,7 @@ export { connectionTables, countOutbound } from './outbound.ts';
 export { parsePodPorts, podPortsVariable } from './pod-ports.ts';
 export {
   type AppExitCheck,
+  assumedDeadline,
   assumedDeadlineMs,
   type CountUnit,
   type DrainSettings,

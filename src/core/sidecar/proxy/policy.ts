@@ -120,9 +120,13 @@ function appExitCheck({ appPorts, appFiles = [], seesProcesses = false }: DrainS
   return { kind: 'ports', ports: appPorts };
 }
 
-/** If the configured drain is longer than the assumed deadline, the grace period must be longer than the default too. */
 function deadline({ deadlineMs, exitOnZero, minimumDrainMs, terminationDrainMs }: DrainSettings): Deadline {
   if (deadlineMs !== undefined) return { ms: deadlineMs, source: 'given' };
   const configured = exitOnZero === 'off' ? terminationDrainMs : minimumDrainMs;
-  return { ms: Math.max(assumedDeadlineMs, configured), source: 'assumed' };
+  return { ms: assumedDeadline(configured), source: 'assumed' };
+}
+
+/** In milliseconds. If the configured drain is longer than usual, the grace period must be longer than the default too. */
+export function assumedDeadline(drainMs: number): number {
+  return Math.max(assumedDeadlineMs, drainMs);
 }
