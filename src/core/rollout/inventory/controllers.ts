@@ -7,7 +7,8 @@ export function topWorkloads(workloads: readonly Workload[]): readonly Workload[
   const top = workloads.filter((workload) => controllersOf(workload).every((each) => !listed.has(workloadKey(each))));
   const groups = Map.groupBy(top, (workload) => workloadKey(controllerOf(workload) ?? workload));
   return [...groups.values()].flatMap((some) => {
-    const [first] = some;
+    // A Rollout keeps its old ReplicaSets, without pods.
+    const [first] = some.toSorted(({ replicas: a = 1 }, { replicas: b = 1 }) => b - a);
     const controller = first && controllerOf(first);
     if (first === undefined || controller === undefined) return some;
     return { ...first, ...controller, replicas: some.reduce((sum, { replicas = 1 }) => sum + replicas, 0) };

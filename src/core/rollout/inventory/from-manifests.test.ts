@@ -34,3 +34,15 @@ for (const [name, texts, isStuck] of rows)
       [isStuck ? 'undisrupted' : undefined],
     );
   });
+
+test('a Rollout that is not listed has the revision of the ReplicaSet with its pods', () => {
+  const set = (revision: string, replicas: number): string =>
+    `{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: web-${revision}, ownerReferences: [{kind: Rollout, name: web, controller: true}]}, spec: {replicas: ${replicas}, template: {metadata: {labels: {istio.io/rev: ${revision}}}, spec: {}}}}`;
+  const text = [set('a', 0), set('b', 3), set('c', 0)].join('\n---\n');
+  const file = { ...readWorkloads(byteText(toByteString(text))), file: 'all' };
+  const { workloads } = fromManifests([file], { namespace: 'shop' });
+  assert.deepEqual(
+    workloads.map(({ kind, revision, pods }) => [kind, revision, pods]),
+    [['Rollout', 'b', 3]],
+  );
+});
