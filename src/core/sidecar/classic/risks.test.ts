@@ -11,6 +11,10 @@ const hook = (script: string) => ({ lifecycle: { preStop: { exec: { command: ['s
 const variable = (name: string, value: string) => ({ env: [{ name, value }] });
 const server: JsonObject = { name: 'app', ports: [{ containerPort: 80 }] };
 const worker: JsonObject = { name: 'app' };
+const callsAgent: JsonObject = {
+  ...server,
+  lifecycle: { preStop: { httpGet: { path: '/app-lifecycle/app/prestopz' } } },
+};
 const quits: JsonObject = { ...server, args: ['work; curl -X POST localhost:15020/quitquitquit'] };
 
 const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly string[]])[] = [
@@ -35,6 +39,9 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
     },
     ['drain-exceeds-grace'],
   ],
+  ["a preStop hook through Istio's agent", { containers: [proxy(), callsAgent] }, ['proxy-stops-first']],
+  ["a preStop hook through Fairway's agent", { containers: [proxy({ image: 'p:1-fairway' }), callsAgent] }, []],
+  ['a preStop hook through a proxy that sleeps', { containers: [proxy(sleeps), callsAgent] }, []],
   ['hold', { containers: [proxy(waits), server] }, []],
   [
     'hold with OnFailure',

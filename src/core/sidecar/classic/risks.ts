@@ -25,7 +25,11 @@ export function classicProxyRisks(
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
   const early = earlyEndRisks({ spec, proxy, apps, sidecars }, endsMs).map((problem) => ({ ...problem, path: at }));
-  const waits = [...lateStopRisk(proxy, sidecars, at), ...longDrainRisk(spec, proxy, at)];
+  const waits = [
+    ...lateHookRisk(proxy, [...apps, ...sidecars], at),
+    ...lateStopRisk(proxy, sidecars, at),
+    ...longDrainRisk(spec, proxy, at),
+  ];
   const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
   return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
 }
@@ -43,11 +47,24 @@ function lateStartRisks(spec: JsonObject): readonly Problem[] {
 
 /** The kubelet starts the next container only after this hook, and kills the container if the hook fails. */
 function earlyHookRisk(container: JsonObject, index: number): readonly Problem[] {
-  const request = objectAt(objectAt(objectAt(container, 'lifecycle'), 'postStart'), 'httpGet');
-  if (textAt(request, 'path')?.startsWith('/app-lifecycle/') !== true) return [];
+  if (!usesAgent(container, 'postStart')) return [];
   const message = `the postStart hook of ${nameOf(container)} goes through the proxy, which starts only after it, so the container's first start fails`;
   const way = `${hint}, or set holdApplicationUntilProxyStarts`;
   return [{ code: 'proxy-starts-late', severity: 'warning', message, hint: way, path: `${path}.containers[${index}]` }];
+}
+
+/** The kubelet stops all containers at once. Istio's agent closes its status port at SIGTERM (pilot/cmd/pilot-agent/status/server.go, `Run`). */
+function lateHookRisk(proxy: JsonObject, others: readonly JsonObject[], at: string): readonly Problem[] {
+  const names = others.filter((each) => usesAgent(each, 'preStop')).map(nameOf);
+  const isDelayed = objectAt(proxy, 'lifecycle')['preStop'] !== undefined;
+  if (names.length === 0 || isDelayed || hasFairwayAgent(textAt(proxy, 'image') ?? '')) return [];
+  const message = `the preStop hook of ${listNames(names)} goes through Istio's agent, which refuses it after its own SIGTERM, so the hook may not run`;
+  return [{ code: 'proxy-stops-first', severity: 'warning', message, hint: `${hint}, or use an exec hook`, path: at }];
+}
+
+function usesAgent(container: JsonObject, hook: 'postStart' | 'preStop'): boolean {
+  const request = objectAt(objectAt(objectAt(container, 'lifecycle'), hook), 'httpGet');
+  return textAt(request, 'path')?.startsWith('/app-lifecycle/') === true;
 }
 
 /** https://github.com/istio/istio/issues/6324. An application can end the proxy with a request to its agent. */
