@@ -9,6 +9,7 @@ import {
   parseSnapshot,
   type Snapshot,
   withOwners,
+  withWritten,
 } from '../../core/rollout/inventory/index.ts';
 import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import type { Source } from '../mutate/sources.ts';
@@ -42,11 +43,13 @@ export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io)
     parts.push({ namespaces, workloads: [] });
   }
   const snapshot = flags.snapshot === undefined ? undefined : await readSnapshot(flags.snapshot, io);
-  if (snapshot !== undefined) parts.push(snapshot);
   const sources = flags.manifests === undefined ? [] : await readSources(flags.manifests, io);
-  if (sources.length > 0) parts.push(...(await readManifests(sources, flags, fleet)));
-  const inventory = withOwners({ ...joinInventories(parts), revisions: snapshot?.revisions }, fleet.ownerLabel);
-  return { inventory, clusters: snapshot?.clusters ?? new Map(), sources };
+  if (sources.length > 0) parts.push(await readManifests(sources, flags, fleet));
+  const [written, saved] = [joinInventories(parts), [...(snapshot?.clusters ?? [])]];
+  const all = saved.map(([, cluster]) => cluster);
+  const clusters = new Map(saved.map(([name, cluster]) => [name, withWritten(cluster, written, all)]));
+  const inventory = snapshot === undefined ? written : withWritten(snapshot, written, []);
+  return { inventory: withOwners(inventory, fleet.ownerLabel), clusters, sources };
 }
 
 /** The inventory of one cluster. @throws UsageError if the snapshot has several, but not this one */
@@ -77,7 +80,7 @@ async function readManifests(
   sources: readonly Source[],
   { namespace }: InventoryFlags,
   fleet: Fleet,
-): Promise<Inventory[]> {
+): Promise<Inventory> {
   const { readWorkloads } = await import('../../core/workload/manifests/index.ts');
   const options = { namespace, ownerLabel: fleet.ownerLabel };
   const files = sources.map((source) => ({ ...readWorkloads(source, fleet.kinds), file: source.name }));
@@ -86,5 +89,5 @@ async function readManifests(
   );
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);
   const entries = files.flatMap((file) => file.entries);
-  return [{ ...fromManifests(files, options), machines: machinesOf(entries, namespace) }];
+  return { ...fromManifests(files, options), machines: machinesOf(entries, namespace) };
 }

@@ -130,3 +130,19 @@ for (const [labels, step, isInSnapshot] of [
     assert.equal(adoption?.step, step);
     assert.equal(/hint: in shop, (.*)\. Then /.exec(stderr)?.[1], isInSnapshot ? adoption?.next : undefined);
   });
+
+test('manifests do not replace what a snapshot knows of a workload', async () => {
+  const web = { namespace: 'shop', kind: 'Deployment', name: 'web', replicas: 4, revision: '1-25-2' };
+  const workloads = [{ ...web, lostWith: { '1-26-0': ['shop/Service/web'] } }];
+  writeFileSync(join(cwd, 'web.json'), JSON.stringify({ version: 1, workloads }));
+  const manifests = listText(deployment('shop/web'), deployment('shop/cart'));
+  const { stdout, stderr } = await run(`${plan} --snapshot web.json --manifests -`, manifests);
+  assert.match(stderr, /selector-loses-pods/);
+  assert.match(stdout, /2 workloads.* 6 pods/);
+  writeFileSync(join(cwd, 'two.json'), JSON.stringify({ version: 1, clusters: { eu: { workloads }, us: {} } }));
+  const more = listText(deployment('shop/web'), deployment('shop/cart'), deployment('new/app'));
+  const planOf = async (name: string) =>
+    (await run(`${plan} --snapshot two.json --cluster ${name} --manifests -`, more)).stdout;
+  assert.match(await planOf('eu'), /3 workloads.* 8 pods/);
+  assert.match(await planOf('us'), /1 workload.* 2 pods/);
+});

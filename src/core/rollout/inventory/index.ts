@@ -17,3 +17,4 @@ export {
 export { countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
 export { type Namespace, parseNamespaces } from './namespaces.ts';
 export { parseSnapshot, type Snapshot, snapshotJsonSchema } from './snapshot.ts';
+export { withWritten } from './with-written.ts';
