@@ -43,6 +43,19 @@ type Row = readonly [name: string, rules: readonly JsonObject[], added: JsonObje
 const rows: readonly Row[] = [
   ['no rules', [], { containers: [app, proxy()] }, []],
   ['a request above its limit', [], { containers: [app, proxy(resources('4', '2'))] }, [/requests 4 of cpu/]],
+  ['a negative request', [], { containers: [app, proxy(resources('-1'))] }, [/cpu is negative/]],
+  [
+    'two ports with one name',
+    [],
+    { containers: [app, proxy({ ports: [{ name: 'p' }, { name: 'p' }, {}, {}] })] },
+    [/ports are called p/],
+  ],
+  [
+    'privileged without escalation',
+    [],
+    { containers: [app, proxy({ securityContext: { ...safe, privileged: true } })] },
+    [/needs allowPrivilegeEscalation/],
+  ],
   ['an invalid container', [], { containers: [app, proxy({ image: '' })] }, [/containers\[1\]\.image: Required value/]],
   ['two containers with one name', [], { containers: [app, proxy(), proxy()] }, [/Duplicate value: "istio-proxy"/]],
   [

@@ -1,7 +1,7 @@
 // Why the API server rejects a pod after containers were added to it, although it accepted the original.
 
-import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { formatQuantity, parseQuantity } from '../../std/quantity.ts';
+import type { JsonObject } from '../../std/json.ts';
+import { formatQuantity } from '../../std/quantity.ts';
 import {
   type PodResource,
   type PolicyOptions,
@@ -10,6 +10,7 @@ import {
   specProblems,
 } from '../lifecycle/index.ts';
 import { limitRangeRefusals, quotaRefusals, withDefaultResources } from './limits.ts';
+import { mergeRefusals } from './merge.ts';
 import { missingVolumes, mountRefusals } from './mounts.ts';
 import { addedContainers, containersOf, type Injection, type NamespaceRules } from './rules.ts';
 import { securityRefusals } from './security.ts';
@@ -36,31 +37,7 @@ export function refusals(
 
 /** They also concern a proxy that the pod had before, because the injector merges it with the template. */
 function containerRefusals(spec: JsonObject): readonly string[] {
-  return containersOf(spec).flatMap((container) => [
-    ...requestRefusals(container),
-    ...missingVolumes(spec, container),
-    ...envRefusals(container),
-  ]);
-}
-
-function envRefusals(container: JsonObject): readonly string[] {
-  return objectsAt(container, 'env')
-    .filter((variable) => (textAt(variable, 'value') ?? '') !== '' && isObject(variable['valueFrom']))
-    .map(
-      (variable) =>
-        `the API server rejects ${nameOf(container)}: its variable ${nameOf(variable)} has both value and valueFrom, because the template sets it too; remove it from the manifest`,
-    );
-}
-
-/** The injector adds its default limits also to a proxy whose pod has set only requests. */
-function requestRefusals(container: JsonObject): readonly string[] {
-  const resources = objectAt(container, 'resources');
-  return Object.keys(objectAt(resources, 'requests')).flatMap((name) => {
-    const [request = '', limit = ''] = ['requests', 'limits'].map((kind) => textAt(objectAt(resources, kind), name));
-    const most = parseQuantity(limit);
-    if (most === undefined || (parseQuantity(request) ?? 0n) <= most) return [];
-    return `the API server rejects the injected pod: ${nameOf(container)} requests ${request} of ${name}, but its limit is ${limit}; raise the limit`;
-  });
+  return containersOf(spec).flatMap((container) => [...mergeRefusals(container), ...missingVolumes(spec, container)]);
 }
 
 function invalidFields({ before, after }: Injection, version: PolicyOptions['version']): readonly string[] {
