@@ -1,7 +1,6 @@
 // Workloads that an earlier edit should have moved: their pods have another revision than rollouts.yml gives their namespace.
-import type { Inventory, InventoryWorkload } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, resolveTag } from '../inventory/index.ts';
 import { type Assignment, compareRevisions } from '../spec/index.ts';
-import { podsOf } from './scale.ts';
 
 /** Late workloads, summed by current and assigned revision. */
 export interface LatePair {
@@ -11,7 +10,10 @@ export interface LatePair {
   readonly pods: number;
 }
 
-export type LateWorkload = InventoryWorkload & { readonly revision: string; readonly to: string };
+/** The pods of a workload that have one revision. */
+export interface LatePods extends Omit<LatePair, 'workloads'> {
+  readonly workload: InventoryWorkload;
+}
 
 interface Edit {
   readonly resolved: ReadonlyMap<string, Assignment>;
@@ -20,24 +22,34 @@ interface Edit {
   readonly isTag: (label: string) => boolean;
 }
 
-/** Those whose current revision is known. What a tag means is not known, and a Job keeps its revision until it ends. */
-export function lateWorkloads({ workloads }: Inventory, { resolved, moving, isTag }: Edit): readonly LateWorkload[] {
+/** Those whose current revision is known. A Job keeps its revision until it ends. */
+export function latePods(
+  { workloads, revisions = new Map() }: Inventory,
+  { resolved, moving, isTag }: Edit,
+): readonly LatePods[] {
   return workloads.flatMap((workload) => {
-    const { namespace, kind, revision, outsideMesh } = workload;
+    const { namespace, kind, revision, running, outsideMesh } = workload;
     const assignment = resolved.get(namespace);
     if (outsideMesh || kind === 'Job' || moving.has(namespace) || assignment?.kind !== 'assigned') return [];
-    if (revision === undefined || revision === assignment.revision || isTag(revision)) return [];
-    return [{ ...workload, revision, to: assignment.revision }];
+    const to = assignment.revision;
+    // Krispr and moves give pods another revision than their template has.
+    if (running !== undefined)
+      return Object.entries(running)
+        .filter(([from]) => from !== resolveTag(to, revisions))
+        .map(([from, pods]) => ({ workload, from, to, pods }));
+    return revision === undefined || revision === to || isTag(revision)
+      ? []
+      : { workload, from: revision, to, pods: workload.pods };
   });
 }
 
-export function latePairs(late: readonly LateWorkload[]): readonly LatePair[] {
-  const groups = Map.groupBy(late, ({ revision, to }) => `${revision} ${to}`);
+export function latePairs(late: readonly LatePods[]): readonly LatePair[] {
+  const groups = Map.groupBy(late, ({ from, to }) => `${from} ${to}`);
   const pairs = Array.from(groups.values(), (some) => ({
-    from: some[0]?.revision ?? '',
+    from: some[0]?.from ?? '',
     to: some[0]?.to ?? '',
     workloads: some.length,
-    pods: podsOf(some),
+    pods: some.reduce((sum, { pods }) => sum + pods, 0),
   }));
   return pairs.sort((a, b) => compareRevisions(a.from, b.from) || compareRevisions(a.to, b.to));
 }

@@ -142,6 +142,19 @@ test('plan: pods that earlier edits have not moved are counted, also if this edi
   assert.match(`${inUse?.message}`, /1-24-5 as retired, but workloads still have it: shop\/Deployment\/web, /);
 });
 
+test('plan: the running pods count, and not their template', () => {
+  const to = side('production: {1-25-2: 100}\n', undefined, retired);
+  const db = { kind: 'StatefulSet', name: 'db', revision: '1-25-2', stuck: 'on-delete', replicas: 3 };
+  const some = ofShop(
+    { ...db, running: { '1-24-5': 2, '1-25-2': 1 } },
+    { ...web, revision: '1-23-0', running: { '1-25-2': 3 } },
+  );
+  const { late, stuck, problems } = plan({ from: to, to, inventory: some, nowMs: 0 });
+  assert.deepEqual(late, [{ from: '1-24-5', to: '1-25-2', workloads: 1, pods: 2 }]);
+  assert.deepEqual(stuck, [{ workload: 'shop/StatefulSet/db', pods: 3, because: 'on-delete' }]);
+  assert.match(`${problems.find(({ code }) => code === 'revision-in-use')?.message}`, /it: shop\/StatefulSet\/db$/);
+});
+
 const oldSide = side('production: {1-24-5: 100}\n');
 const newSide = side('production: {1-25-2: 100}\n');
 

@@ -9,7 +9,7 @@ import { isUnassigned } from '../reach/index.ts';
 import { type Assignment, createResolver, type Resolver, slots } from '../spec/index.ts';
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
-import { type LatePair, latePairs, lateWorkloads } from './late.ts';
+import { type LatePair, latePairs, latePods } from './late.ts';
 import { lostSidecars } from './lost-sidecars.ts';
 import { type Move, movesOf } from './moves.ts';
 import { movingSettings } from './moving-settings.ts';
@@ -85,11 +85,15 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   const buckets = bucketChanges(from, before, to, after);
   const isTag = tagTest(from === undefined ? [to] : [from, to], inventory);
   const relabels = relabelsAmong(shadowed, resolved, inventory, isTag);
-  const late = lateWorkloads(movable, { resolved: following, moving, isTag });
+  const late = latePods(movable, { resolved: following, moving, isTag });
   // A namespace that fairway.yml now excludes keeps its revision.
   const arriving = moves.filter((move) => move.to !== undefined);
   const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
-  const due = [...meshedIn(movable, arrivingNames), ...late, ...withOtherProxy(inventory, after.resolve)];
+  const due = [
+    ...meshedIn(movable, arrivingNames),
+    ...new Set(late.map(({ workload }) => workload)),
+    ...withOtherProxy(inventory, after.resolve),
+  ];
   const stuck = stuckAmong(due, { ...movementOf(after.resolve, to.fleet, inventory, isTag), mover: to.fleet.mover });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);

@@ -103,15 +103,29 @@ function unserved({ following, revisions }: Findings): Problem[] {
 
 /** One warning per revision. */
 function retiredInUse({ workloads, to: { fleet } }: Findings): Problem[] {
-  const revisionOf = ({ templateProxy, outsideMesh, revision = '' }: Findings['workloads'][number]): string =>
-    templateProxy ?? (outsideMesh ? '' : revision);
-  const using = workloads.filter((each) => fleet.revisions?.get(revisionOf(each))?.retired);
-  return Array.from(Map.groupBy(using, revisionOf), ([revision, some]) => {
-    const names = listNames(some.map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`));
-    const message = `fairway.yml marks ${revision} as retired, but workloads still have it: ${names}`;
-    const hint = `keep the control plane of ${revision} until their pods have moved: without it, these get no new configuration or certificates`;
-    return { code: 'revision-in-use', severity: 'warning', message, hint };
-  });
+  const uses = workloads.flatMap((workload) => revisionsOf(workload).map((revision) => ({ revision, workload })));
+  const retired = uses.filter(({ revision }) => fleet.revisions?.get(revision)?.retired);
+  return Array.from(
+    Map.groupBy(retired, ({ revision }) => revision),
+    ([revision, some]) => {
+      const names = listNames(some.map(({ workload }) => workloadKey(workload)));
+      const message = `fairway.yml marks ${revision} as retired, but workloads still have it: ${names}`;
+      const hint = `keep the control plane of ${revision} until their pods have moved: without it, these get no new configuration or certificates`;
+      return { code: 'revision-in-use', severity: 'warning', message, hint };
+    },
+  );
+}
+
+/** The control planes that its template or its running pods need. */
+function revisionsOf({
+  templateProxy,
+  outsideMesh,
+  revision,
+  running,
+  renewing,
+}: InventoryWorkload): readonly string[] {
+  const ofTemplate = templateProxy ?? (outsideMesh ? undefined : revision);
+  return [...new Set([ofTemplate ?? [], Object.keys({ ...running, ...renewing })].flat())];
 }
 
 /** One warning per object, also for workloads that an earlier edit moves. */
