@@ -353,7 +353,7 @@ test('plan: a snapshot of several clusters gives the totals, and a line for each
     /\neu +2 of 2 +2 +6 +2026-02-14 +1-24-5 → 1-26-0: 2\nus +1 of 2 [^]*\nold +0 of 2 +0 +0 +- +nothing\n/,
   );
   const markdown = await capture([...args, '-o', 'markdown'], { cwd });
-  assert.match(markdown.stdout, /^<!-- fairway plan -->\n[^]*<details><summary>eu<\/summary>/);
+  assert.match(markdown.stdout, /^<!-- fairway plan -->\n[^]*<details><summary><code>eu</);
   const one = await capture([...args, '--cluster', 'us'], { cwd });
   assert.match(one.stdout, /^1 of 2 namespaces move/);
   const unknown = await capture(['plan', '--from', 'none', '--snapshot', 'fleet.json', '--cluster', 'ap'], { cwd });

@@ -1,7 +1,7 @@
 // Prints the plans of several clusters: the totals first, then a line for each cluster.
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import { formatProblem, type Problem } from '../../core/std/errors.ts';
-import { markdownText as escape } from '../../core/std/escape-markdown.ts';
+import { markdownText as escape, htmlCode } from '../../core/std/escape-markdown.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table } from '../shared/print.ts';
@@ -78,7 +78,7 @@ function markdown(plans: Plans): string {
   const rows = [line(head), `|${head.map(() => ' --- |').join('')}`, ...Array.from(plans, row).map(line)].join('\n');
   const details = Map.groupBy(plans, ([, plan]) => planMarkdown(plan).split('\n').slice(titleLines).join('\n'));
   const folded = Array.from(details, ([text, some]) => {
-    const names = escape(some.map(([name]) => name).join(', '));
+    const names = some.map(([name]) => htmlCode(name)).join(', ');
     return `<details><summary>${names}</summary>\n\n${text}\n</details>`;
   });
   return `${[marker, `### Fairway plan\n\n**${escape(headline(plans))}**`, rows, ...folded].join('\n\n')}\n`;

@@ -146,3 +146,9 @@ test('manifests do not replace what a snapshot knows of a workload', async () =>
   assert.match(await planOf('eu'), /3 workloads.* 8 pods/);
   assert.match(await planOf('us'), /1 workload.* 2 pods/);
 });
+
+test('the name of a cluster cannot add HTML to the comment', async () => {
+  const snapshot = JSON.stringify({ version: 1, clusters: { '<h1>@a': {}, eu: {} } });
+  const { stdout } = await run(`${plan} --snapshot - -o markdown`, snapshot);
+  assert.match(stdout, /<summary><code>&#60;h1&#62;&#64;a<\/code>, <code>eu</);
+});

@@ -16,6 +16,10 @@ export function markdownText(text: string): string {
 /** A name or pattern as code, also in a table. Characters with a meaning in Markdown become entities, because code has no other escapes. */
 export function markdownCode(name: string): string {
   const shown = escapeControls(name.length > maxNameLength ? `${name.slice(0, maxNameLength)}…` : name);
-  if (!/[`|]|^\s|\s$|^$/.test(shown)) return `\`${shown}\``;
-  return `<code>${shown.replace(/[^\p{L}\p{N} ,()/-]/gu, (char) => `&#${char.codePointAt(0)};`)}</code>`;
+  return /[`|]|^\s|\s$|^$/.test(shown) ? htmlCode(shown) : `\`${shown}\``;
+}
+
+/** Text as code in a block of HTML, such as `<summary>`, where a backslash escapes nothing. */
+export function htmlCode(text: string): string {
+  return `<code>${escapeControls(text).replace(/[^\p{L}\p{N} ,()/-]/gu, (char) => `&#${char.codePointAt(0)};`)}</code>`;
 }
