@@ -388,6 +388,13 @@ test('--write removes temporary files also if no file changes, and does not read
   assert.deepEqual(readdirSync(cwd).sort(), ['.fairwayignore', 'a.yaml']);
 });
 
+test('with --revision, a fairway.yaml is reported', async () => {
+  const cwd = folderWith({ 'a.yaml': labelled, 'fairway.yaml': 'exclude: [shop]\n' });
+  assert.notEqual((await capture([...revision, '--strict', 'a.yaml'], { cwd })).code, 0);
+  for (const command of [revision, ['inject', '--proxy-image', 'p:1.25.2']])
+    assert.match((await capture([...command, 'a.yaml'], { cwd })).stderr, /fleet-ignored/);
+});
+
 test('JSON, a List, a stream of JSON, CRLF and a file without a last line end keep their style', async () => {
   const pod = '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"shop"}}';
   const added = pod.replace('"shop"', '"shop","labels":{"istio.io/rev":"1-25-2"}');

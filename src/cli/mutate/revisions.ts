@@ -76,12 +76,14 @@ interface Given {
 
 function hasFleet({ config, fleet, rollouts = 'rollouts.yml' }: RolloutFlags, { io, texts }: Given): boolean {
   const path = siblingPath(rollouts, 'fairway.yml');
-  return (config ?? fleet) !== undefined || texts[path] !== undefined || existsSync(resolve(io.cwd, path));
+  const exists = [path, siblingPath(path, 'fairway.yaml')].some((each) => existsSync(resolve(io.cwd, each)));
+  return (config ?? fleet) !== undefined || texts[path] !== undefined || exists;
 }
 
 async function loadFleet(flags: RolloutFlags, { io, texts }: Given): Promise<Pick<Revisions, 'fleet' | 'hasWarnings'>> {
-  const { loadFleetFile, usesCopy, withTexts } = await import('../shared/rollout-files.ts');
-  return { fleet: await loadFleetFile(flags, io, withTexts(texts, flags, io)), hasWarnings: await usesCopy(flags, io) };
+  const { loadFleetFile, usesCopy, warnOfIgnoredFleet, withTexts } = await import('../shared/rollout-files.ts');
+  const fleet = await loadFleetFile(flags, io, withTexts(texts, flags, io));
+  return { fleet, hasWarnings: (await warnOfIgnoredFleet(flags, io)) || (await usesCopy(flags, io)) };
 }
 
 async function unknownRevision(

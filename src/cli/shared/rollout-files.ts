@@ -9,6 +9,7 @@ import {
   type RolloutPaths,
   type RolloutRules,
   type RolloutTexts,
+  rolloutPaths,
 } from '../../core/rollout/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import type { ConfigFiles } from './config-files.ts';
@@ -128,4 +129,12 @@ export function withTexts(files: Readonly<Record<string, string>>, flags: Rollou
 export async function loadFleetFile(flags: RolloutFlags, io: Io, read: ReadFile = readerOf(flags, io)): Promise<Fleet> {
   const fleet = await readFleet(flags, read);
   return required(loadFleet(fleet, flags.cluster)).value;
+}
+
+/** Prints a warning for a fairway.yaml without a fairway.yml, and returns whether it did. `findRolloutFiles` returns its own warning. */
+export async function warnOfIgnoredFleet(flags: RolloutFlags, io: Io): Promise<boolean> {
+  const [read, path] = [readerOf(flags, io), rolloutPaths(flags).fleet];
+  const ignored = (await read(path)) === undefined ? await similarFile(path, read) : undefined;
+  if (ignored !== undefined) (await import('./print.ts')).writeProblems([ignoredFleet(ignored)], io);
+  return ignored !== undefined;
 }
