@@ -26,3 +26,9 @@ warning: shop/Deployment/web: its template has revision b, which no injector ser
 test('without findings there is one line', () => {
   assert.equal(findingsText([]), 'nothing found\n');
 });
+
+test('many findings with their own hints are one line too', () => {
+  const many = Array.from({ length: 53 }, (_, index) => ({ ...unserved(`team${index}`), hint: `deploy app${index}` }));
+  assert.match(findingsText(many), /^warning: 53 times .*\n  hint: for team0, deploy app0; -o json .*\n$/);
+  assert.match(findingsText(many.slice(0, 2)), /deploy app1\n$/);
+});
