@@ -126,10 +126,10 @@ function stemOf({ name }: Selecting): string {
 }
 
 /** Equal for an object and its copy for another revision. Undefined for selectors that no copy replaces. */
-function purposeOf({ path, versions, kind, namespace, isTooLarge }: Selecting): string | undefined {
+function purposeOf({ path, versions, kind, namespace, isTooLarge, limitsIstiod }: Selecting): string | undefined {
   if (isTooLarge === true) return undefined;
   if (versions !== undefined) return `${namespace} ${versions.applyTo}`;
-  return path === boundPath ? `${namespace} ${kind}` : undefined;
+  return path === boundPath || limitsIstiod === true ? `${namespace} ${kind}` : undefined;
 }
 
 /** The selector of a patch for some versions, with the revisions that have them. If that is unknown, only the old revision counts. */

@@ -23,12 +23,44 @@ const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespa
 
 /** Every selector in an object that depends on the revision of pods. */
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
-  const all = [...boundSelectors(object), ...selectorsByLabel(object, revisionKey)];
+  const byLabel = selectorsByLabel(object, revisionKey);
+  const all = [...boundSelectors(object), ...byLabel, ...istiodLimit(object, byLabel.filter(isEgressToIstiod))];
   const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
   if (exportTo.length === 0 || exportTo.includes('*')) return all;
   // Istio's configuration applies only to clients in the namespaces that it is exported to.
   const namespaces = ['.', ...exportTo];
   return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces } : each));
+}
+
+/** Pods of other revisions cannot reach their control plane. */
+function istiodLimit(object: JsonObject, peers: readonly PodSelector[]): readonly PodSelector[] {
+  const [first] = peers;
+  const lists = peers.map(({ selector }) => namedValues(selector, revisionKey));
+  if (first === undefined || lists.some(({ length }) => length === 0)) return [];
+  const { podSelector, endpointSelector, selector } = asObject(object['spec']);
+  const own =
+    typeof selector === 'string' ? calicoSelector(selector) : workloadSelector(podSelector ?? endpointSelector);
+  const { matchLabels = {}, matchExpressions = [] } = withPodKeys(own);
+  const allowed = { key: revisionKey, operator: 'In', values: lists.flat() };
+  const crossesNamespaces = globalKinds.has(textAt(object, 'kind'));
+  return [
+    {
+      path: first.path,
+      selector: { matchLabels, matchExpressions: [...matchExpressions, allowed] },
+      crossesNamespaces,
+      limitsIstiod: true,
+    },
+  ];
+}
+
+function isEgressToIstiod({ path, selector }: PodSelector): boolean {
+  const names = [...namedValues(selector, 'app'), ...namedValues(selector, 'istio')];
+  return path[1] === 'egress' && (names.includes('istiod') || names.includes('pilot'));
+}
+
+function namedValues({ matchLabels = {}, matchExpressions = [] }: Selector, key: string): readonly string[] {
+  const listed = matchExpressions.filter((each) => each.key === key && each.operator === 'In');
+  return [matchLabels[key] ?? [], ...listed.map(({ values = [] }) => values)].flat();
 }
 
 export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {

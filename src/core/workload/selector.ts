@@ -22,6 +22,8 @@ export interface PodSelector {
   readonly crossesNamespaces: boolean;
   /** Set if it selects pods only in these namespaces. "." is the object's own. */
   readonly namespaces?: readonly string[] | undefined;
+  /** At `path`, a policy allows egress only to the istiod of some revisions. `selector` selects the policy's pods of these revisions. */
+  readonly limitsIstiod?: true;
   /** Set for a patch of an EnvoyFilter that applies only to some versions of the proxy. */
   readonly versions?: {
     /** In RE2 syntax. It matches a part of the version. */

@@ -90,11 +90,16 @@ export function lostProblem(
     const message = `its label ${revisionKey} limits it to one revision, so it does not apply to ${pods}`;
     return { ...place, code: 'config-loses-pods', message, hint: `remove ${revisionKey} from its labels` };
   }
-  return { ...place, ...ofSelector(isGained, pods) };
+  return { ...place, ...ofSelector(selecting, isGained, pods) };
 }
 
-function ofSelector(isGained: boolean, pods: string): Pick<Problem, 'code' | 'message' | 'hint'> {
-  const message = `its selector contains ${revisionKey} and ${isGained ? 'starts to' : 'does not'} select ${pods}`;
+function ofSelector(
+  { limitsIstiod }: Selecting,
+  isGained: boolean,
+  pods: string,
+): Pick<Problem, 'code' | 'message' | 'hint'> {
+  const effect = limitsIstiod ? 'blocks the way to istiod for' : `${isGained ? 'starts to' : 'does not'} select`;
+  const message = `its selector contains ${revisionKey} and ${effect} ${pods}`;
   const code = isGained ? 'selector-gains-pods' : 'selector-loses-pods';
   return { code, message, hint: `remove ${revisionKey} from the selector` };
 }

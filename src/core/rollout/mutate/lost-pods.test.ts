@@ -362,3 +362,37 @@ for (const [selector, loses] of calico)
     const policy = object('projectcalico.org/v3 NetworkPolicy', JSON.stringify({ selector }));
     assert.equal(warnings(policy).length, loses ? 1 : 0);
   });
+
+const istiod = (revision: string): string => `{matchLabels: {app: istiod, istio.io/rev: ${revision}}}`;
+const egress = (own: string, ...allowed: readonly string[]): string => {
+  const peers = allowed.map((each) => `{namespaceSelector: {}, podSelector: ${istiod(each)}}`);
+  return object('networking.k8s.io/v1 NetworkPolicy', `{podSelector: ${own}, egress: [{to: [${peers.join(', ')}]}]}`);
+};
+for (const [what, text, count] of [
+  ['the old one', egress('{}', '1-25-2'), 1],
+  ['both', egress('{}', '1-25-2', '1-26-0'), 0],
+  ['both, in two policies', `${egress('{}', '1-25-2')}---\n${egress('{}', '1-26-0')}`, 0],
+  ['the old one, for other pods', egress('{matchLabels: {app: cart}}', '1-25-2'), 0],
+  [
+    'the old one, with Cilium',
+    object(
+      'cilium.io/v2 CiliumNetworkPolicy',
+      `{endpointSelector: {}, egress: [{toEndpoints: [${istiod('1-25-2')}]}]}`,
+    ),
+    1,
+  ],
+  [
+    'the old one, with Calico',
+    object(
+      'projectcalico.org/v3 NetworkPolicy',
+      `{selector: "app == 'shop'", egress: [{destination: {selector: "app == 'istiod' && istio.io/rev == '1-25-2'"}}]}`,
+    ),
+    1,
+  ],
+] as const)
+  test(`a policy that allows egress to the istiod of some revisions: ${what}`, () => {
+    assert.deepEqual(
+      warnings(text).map(({ message }) => message.includes('block the way to istiod')),
+      Array(count).fill(true),
+    );
+  });

@@ -75,7 +75,7 @@ function warningOf(
   const [revision, pods] = [after[revisionKey] ?? '', `the pods of ${nameOf(workload)}`];
   const text =
     wanted === undefined
-      ? selectorText(path, `${pods}, which get ${revision}`, isGained)
+      ? selectorText(selecting, `${pods}, which get ${revision}`, isGained)
       : patchText(`${path.slice(1, 3).join('.')} applies only to proxies whose version matches ${wanted.pattern}`, {
           pods,
           revision,
@@ -84,14 +84,15 @@ function warningOf(
   return { severity: 'warning', ...text, namespace, apiVersion, kind, name, document, offset };
 }
 
-function selectorText(path: readonly string[], pods: string, isGained: boolean): Text {
+function selectorText({ path, limitsIstiod }: RevisionSelector, pods: string, isGained: boolean): Text {
+  const effect = limitsIstiod ? 'will block the way to istiod for' : `will ${isGained ? 'start to' : 'not'} select`;
   const isBound = path === boundPath;
   const ofSelector = isGained ? 'selector-gains-pods' : 'selector-loses-pods';
   return {
     code: isBound ? 'config-loses-pods' : ofSelector,
     message: isBound
       ? `its label ${revisionKey} limits it to one revision, so it will not apply to ${pods}`
-      : `${path.join('.')} contains ${revisionKey} and will ${isGained ? 'start to' : 'not'} select ${pods}`,
+      : `${path.join('.')} contains ${revisionKey} and ${effect} ${pods}`,
     hint: `remove ${revisionKey} from ${isBound ? 'its labels' : 'this selector'} and apply that first`,
   };
 }
