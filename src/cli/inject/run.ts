@@ -19,7 +19,7 @@ import { findFiles, readSource, type Source } from '../mutate/sources.ts';
 import { print } from '../mutate/write.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
-import { loadFleetFile, warnOfIgnoredFleet } from '../shared/rollout-files.ts';
+import { loadLocalFleet } from '../shared/rollout-files.ts';
 import { injectors } from './config.ts';
 import type { InjectFlags } from './flags.ts';
 import { type InjectState, injectSource } from './inject-source.ts';
@@ -28,8 +28,7 @@ import { type InjectState, injectSource } from './inject-source.ts';
 export async function run(paths: readonly string[], flags: InjectFlags, io: Io): Promise<void> {
   if (paths.length === 0 && io.stdin.isTTY === true)
     throw new UsageError('nothing to read', { hint: 'name files or folders, or pipe manifests in' });
-  const fleet = await loadFleetFile(flags.fleet === undefined ? {} : { fleet: flags.fleet }, io);
-  if (flags.fleet === undefined) await warnOfIgnoredFleet({}, io);
+  const fleet = await loadLocalFleet(flags.fleet, io);
   checkRevision(flags, fleet);
   const sources: Source[] = [];
   for (const file of await findFiles(paths.length === 0 ? ['-'] : paths, io.cwd))

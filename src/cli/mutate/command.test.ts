@@ -395,6 +395,11 @@ test('with --revision, a fairway.yaml is reported', async () => {
     assert.match((await capture([...command, 'a.yaml'], { cwd })).stderr, /fleet-ignored/);
 });
 
+test('an empty list of namespaces is an error', async () => {
+  const cwd = folderWith({ 'a.yaml': labelled, list: '' });
+  assert.match((await capture([...revision, '--namespaces', 'list', 'a.yaml'], { cwd })).stderr, /lists no namespace/);
+});
+
 test('JSON, a List, a stream of JSON, CRLF and a file without a last line end keep their style', async () => {
   const pod = '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"shop"}}';
   const added = pod.replace('"shop"', '"shop","labels":{"istio.io/rev":"1-25-2"}');

@@ -14,7 +14,7 @@ import {
 import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import type { Source } from '../mutate/sources.ts';
 import type { Io } from '../shared/io.ts';
-import { loadNamespaces } from '../shared/namespace-list.ts';
+import { requireNamespaces } from '../shared/namespace-list.ts';
 import { requireText } from '../shared/read-text.ts';
 
 export interface InventoryFlags {
@@ -34,14 +34,8 @@ export interface ReadInventory {
 
 export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io): Promise<ReadInventory> {
   const parts: Inventory[] = [];
-  if (flags.namespaces !== undefined) {
-    const namespaces = await loadNamespaces(flags.namespaces, io);
-    if (namespaces.length === 0)
-      throw new UsageError(`--namespaces ${flags.namespaces} lists no namespace`, {
-        hint: '`kubectl get namespaces -o name` prints such a list; if it fails, the list is empty',
-      });
-    parts.push({ namespaces, workloads: [] });
-  }
+  if (flags.namespaces !== undefined)
+    parts.push({ namespaces: await requireNamespaces(flags.namespaces, io), workloads: [] });
   const snapshot = flags.snapshot === undefined ? undefined : await readSnapshot(flags.snapshot, io);
   const sources = flags.manifests === undefined ? [] : await readSources(flags.manifests, io);
   if (sources.length > 0) parts.push(await readManifests(sources, flags, fleet));

@@ -1,6 +1,6 @@
 // Lists of namespaces that commands read from a file or from standard input.
 import type { Namespace } from '../../core/rollout/inventory/index.ts';
-import { SpecError } from '../../core/std/errors.ts';
+import { SpecError, UsageError } from '../../core/std/errors.ts';
 import { isNamespaceName, namespaceRule } from '../../core/std/object-name.ts';
 import type { Io } from './io.ts';
 import { writeProblems } from './print.ts';
@@ -17,6 +17,15 @@ export async function loadNamespaces(path: string, io: Io): Promise<readonly Nam
     io,
   );
   return read.value;
+}
+
+/** @throws UsageError if the list is empty */
+export async function requireNamespaces(path: string, io: Io): Promise<readonly Namespace[]> {
+  const namespaces = await loadNamespaces(path, io);
+  if (namespaces.length > 0) return namespaces;
+  throw new UsageError(`--namespaces ${path} lists no namespace`, {
+    hint: '`kubectl get namespaces -o name` prints such a list; if it fails, the list is empty',
+  });
 }
 
 /** Writes one warning for all invalid namespace names. The commands resolve these names too. */

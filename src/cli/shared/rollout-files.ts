@@ -131,6 +131,12 @@ export async function loadFleetFile(flags: RolloutFlags, io: Io, read: ReadFile 
   return required(loadFleet(fleet, flags.cluster)).value;
 }
 
+/** The file of `--fleet`, or else the fairway.yml of the current folder. */
+export async function loadLocalFleet(fleet: string | undefined, io: Io): Promise<Fleet> {
+  if (fleet === undefined) await warnOfIgnoredFleet({}, io);
+  return await loadFleetFile(fleet === undefined ? {} : { fleet }, io);
+}
+
 /** Prints a warning for a fairway.yaml without a fairway.yml, and returns whether it did. `findRolloutFiles` returns its own warning. */
 export async function warnOfIgnoredFleet(flags: RolloutFlags, io: Io): Promise<boolean> {
   const [read, path] = [readerOf(flags, io), rolloutPaths(flags).fleet];

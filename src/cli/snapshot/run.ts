@@ -5,7 +5,7 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
-import { loadFleetFile, warnOfIgnoredFleet } from '../shared/rollout-files.ts';
+import { loadLocalFleet } from '../shared/rollout-files.ts';
 import { readInventory } from './read-cluster.ts';
 import { readLostFinder } from './selecting.ts';
 
@@ -14,8 +14,7 @@ export interface SnapshotFlags extends ClustersFlags {
 }
 
 export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
-  const fleet = await loadFleetFile(flags.fleet === undefined ? {} : { fleet: flags.fleet }, io);
-  if (flags.fleet === undefined) await warnOfIgnoredFleet({}, io);
+  const fleet = await loadLocalFleet(flags.fleet, io);
   const clusters = await readClusters(flags, io, async (cluster, name) => {
     const warn = (message: string): void => writeLine(io.stderr, `warning: ${message}`);
     const findLost = await readLostFinder(cluster, proxyVersions(fleet), warn);
