@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
@@ -22,6 +23,14 @@ test('idle connections do not block other clients', async () => {
     assert.match(String(await once(socket, 'data')), /ready/);
   }
   server.end();
+});
+
+test('a busy server keeps more connections waiting than Envoy opens', async (t) => {
+  const server = await serve(0, () => Promise.resolve({ status: 200, body: 'ready' }));
+  t.after(server.end);
+  const client = `let left = 1100; for (let i = left; i > 0; i--) net.connect(${server.port}, '127.0.0.1', () => --left || process.exit())`;
+  // This process accepts nothing until the client has ended.
+  assert.equal(spawnSync(process.execPath, ['-e', client], { timeout: 20_000 }).status, 0);
 });
 
 const get = 'GET / HTTP/1.1\r\nhost: x\r\n';

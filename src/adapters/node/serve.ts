@@ -26,6 +26,8 @@ const longestRequestMs = 10_000;
 const longestAnswerMs = 60_000;
 /** A connection uses up to 50 KB. */
 const maxConnections = 4000;
+/** Envoy forwards up to 1,024 requests at once from its health port. With Node's 511, the kernel would drop the kubelet's connection. */
+const backlog = 4096;
 
 /**
  * Listens on a port of all addresses; port 0 selects a free one. Each connection gets one answer. Rejects if the port is in use.
@@ -42,7 +44,7 @@ export async function serve(
   server.on('clientError', (_, socket) => rejectMalformed(socket));
   const deadlines = new Map<Duplex, NodeJS.Timeout>();
   const listener = acceptFor(server, deadlines);
-  await listenEverywhere(listener, { port, reusePort: isShared });
+  await listenEverywhere(listener, { port, reusePort: isShared, backlog });
   return {
     port: (listener.address() as AddressInfo).port,
     close: () => listener.close(),
