@@ -1,6 +1,10 @@
 // Reads the objects that may select pods by their revision.
-import { type RuleFacts, selectingFindings, type TemplateLabels } from '../../core/admission/injectors/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
+import {
+  type RuleFacts,
+  type Snapshot,
+  selectingFindings,
+  type TemplateLabels,
+} from '../../core/admission/injectors/index.ts';
 import { managedGatewayKey, type ProxyVersions } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Workload } from '../shared/lean-workload.ts';
@@ -17,9 +21,10 @@ export interface LostOptions {
 export async function readLost(
   cluster: Cluster,
   { workloads, rules, versions }: LostOptions,
-): Promise<readonly Problem[]> {
+): Promise<Pick<Snapshot, 'lost' | 'selectingServices'>> {
   const selecting = await readSelecting(cluster);
-  return selectingFindings({ selecting, templates: templateLabels(workloads), rules, versions });
+  const lost = selectingFindings({ selecting, templates: templateLabels(workloads), rules, versions });
+  return { lost, selectingServices: selecting.filter(({ kind }) => kind === 'Service') };
 }
 
 /** The labels of the workloads that are in the mesh. The pods of a Gateway have a proxy, although they switch injection off. */

@@ -64,9 +64,9 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     factsOf(cluster, workloads),
     probesOf(options, configurations, namespaces, rules),
   ]);
-  const looked = { configurations, namespaces, nodes, ...services, policy, stuck, lost, probes, workloads: described };
+  const looked = { configurations, namespaces, nodes, ...services, policy, stuck, ...lost, probes };
   const ofPods = { ...podFacts({ pods, replicaSets, kinds }), ...istiodFacts(istiods, configurations) };
-  return { ...looked, ...ofPods, rules, held, bundleExpiry, nowMs };
+  return { ...looked, ...ofPods, workloads: described, rules, held, bundleExpiry, nowMs };
 }
 
 async function withHolds({ cluster, read, nowMs }: DoctorOptions, known: Omit<ClusterFacts, 'rules'>) {

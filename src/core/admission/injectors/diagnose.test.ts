@@ -374,6 +374,24 @@ const severities: readonly (readonly [name: string, changes: Partial<Snapshot>, 
     ['warning revision-in-use'],
   ],
   [
+    'an unserved template whose label a Service selects',
+    {
+      ...everywhere,
+      workloads: workload('gone').map((each) => ({ ...each, podLabels: { 'istio.io/rev': 'gone' } })),
+      selectingServices: [
+        {
+          kind: 'Service',
+          namespace: 'shop',
+          name: 'web',
+          path: [],
+          crossesNamespaces: false,
+          selector: { matchLabels: { 'istio.io/rev': 'gone' } },
+        },
+      ],
+    },
+    ['error revision-in-use'],
+  ],
+  [
     'an unserved template without Krispr',
     { ...everywhere, configurations: injectors, workloads: workload('gone') },
     ['error revision-in-use', 'warning krispr-missing'],

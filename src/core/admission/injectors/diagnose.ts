@@ -11,7 +11,7 @@ import { type PolicyFacts, policyFindings } from './policy-findings.ts';
 import { type Probe, probeFindings } from './probe-findings.ts';
 import { missingProxyFindings, proxyFindings, type RunningProxies, type UninjectedPod } from './proxy-findings.ts';
 import { isDeactivated } from './switched-off.ts';
-import { templateFindings } from './template-findings.ts';
+import { type Injection, templateFindings } from './template-findings.ts';
 import { type Trust, trustFindings } from './trust.ts';
 import { type CheckedValidator, validatorFindings } from './validator-findings.ts';
 
@@ -38,6 +38,7 @@ export interface Snapshot extends AgingFacts {
   readonly stuck: readonly Problem[];
   /** Objects that do not select pods with the current revision. */
   readonly lost: readonly Problem[];
+  readonly selectingServices?: Injection['selectingServices'];
   /** Findings about holds. */
   readonly held?: readonly Problem[];
   /** When the last certificate of a bundle expires, or why the bundle cannot be read. */
@@ -46,12 +47,18 @@ export interface Snapshot extends AgingFacts {
 
 /** Errors come first, then warnings, both in a fixed order. `nextSteps` are those of `adopt`, by namespace. */
 export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, string>): readonly Problem[] {
-  const { configurations, namespaces, probes, policy, rules } = snapshot;
+  const { configurations, namespaces, probes, policy, rules, selectingServices } = snapshot;
   const injectors = injectorsOf(configurations);
   const krisprs = krisprsOf(configurations);
   const hasKrispr = krisprs.length > 0 || policy !== undefined;
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  const injection = { injectors, hasKrispr, rules, labelsOf: (namespace: string) => labels.get(namespace) ?? {} };
+  const injection: Injection = {
+    injectors,
+    hasKrispr,
+    rules,
+    selectingServices,
+    labelsOf: (at) => labels.get(at) ?? {},
+  };
   const controlPlanes = { injectors, istiods: snapshot.istiods, isRetired: rules?.isRetired ?? (() => false) };
   const untagged = { ...snapshot, workloads: snapshot.workloads.map((each) => withoutTag(each, injectors)) };
   const problems = [

@@ -1,7 +1,15 @@
 // Findings about the pod templates of workloads: those whose next pods get no proxy, those with a retired revision, and selectors that keep a
 // workload on its revision.
 import type { Problem } from '../../std/errors.ts';
-import { injectKey, type Labels, membershipOf, revisionKey, systemNamespaces } from '../../workload/index.ts';
+import {
+  injectKey,
+  type Labels,
+  membershipOf,
+  revisionKey,
+  type Selecting,
+  selects,
+  systemNamespaces,
+} from '../../workload/index.ts';
 import type { RuleFacts, WorkloadFacts } from './aging.ts';
 import { type Injector, matching, namedRevisions, revisionBehind } from './configuration.ts';
 
@@ -12,6 +20,8 @@ export interface Injection {
   readonly labelsOf: (namespace: string) => Labels;
   readonly hasKrispr: boolean;
   readonly rules: RuleFacts | undefined;
+  /** The selectors of Services that contain the revision label. Krispr does not change the label of their pods. */
+  readonly selectingServices?: readonly Selecting[] | undefined;
 }
 
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
@@ -88,8 +98,11 @@ function isInjected({ namespace, revision, podLabels }: WorkloadFacts, { injecto
 }
 
 /** Whether Krispr gives new pods of the workload a revision that an injector serves. */
-function isCorrected({ namespace, selectsRevision }: WorkloadFacts, injection: Injection): boolean {
-  return !selectsRevision && assignsServed(namespace, injection);
+function isCorrected({ namespace, selectsRevision, podLabels = {} }: WorkloadFacts, injection: Injection): boolean {
+  const isSelected = injection.selectingServices?.some(
+    (each) => each.namespace === namespace && selects(each.selector, podLabels),
+  );
+  return !selectsRevision && isSelected !== true && assignsServed(namespace, injection);
 }
 
 /** Whether Krispr can give new pods of the namespace a revision that an injector serves. Without rollouts.yml, ordinary namespaces count as assigned. */
