@@ -91,6 +91,11 @@ test('status prints the command that changes the label of a namespace, if the ne
   assert.match(stdout, /kubectl label namespace cart istio\.io\/rev=1-25-2 --overwrite\n/);
 });
 
+test('status warns if the revision of rollouts.yml is not installed', async () => {
+  const { stderr } = await status(pods('1-25-2'), 1);
+  assert.match(stderr, /1-26-0.*\[revision-unserved\]/);
+});
+
 test('status warns of objects that select the old revision, and lists the workload of such a Service', async () => {
   const [metadata, selector] = [
     { name: 'front', namespace: 'shop' },

@@ -2,7 +2,7 @@
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, workloadKey } from '../rollout/inventory/index.ts';
-import { lostPodWarnings } from '../rollout/plan/index.ts';
+import { lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
 import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
@@ -62,10 +62,13 @@ export function effectiveHolds({ holds, inventory, rollouts, lock, fleet }: Clus
   return new Map([...(holds ?? [])].filter(([namespace]) => wantedRevision(namespace, facts)?.hold !== undefined));
 }
 
-/** The warnings of `plan` about objects that lose pods with the revision of rollouts.yml. */
-export function lostPodProblems({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Problem[] {
+/** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
+export function revisionProblems({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Problem[] {
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
-  const problems = lostPodWarnings(inventory.workloads, resolve);
+  const { workloads, revisions } = inventory;
+  const withProxies = workloads.filter(({ running }) => running !== undefined);
+  const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
+  const problems = [...lostPodWarnings(workloads, resolve), ...unservedWarnings({ following, revisions })];
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }
 

@@ -112,7 +112,8 @@ test('plan finds nothing to move after the first files', () => {
   const { files } = describeClusters(new Map([['', eu]]));
   const to = rulesOf(files);
   const { late, somethingMoves } = plan({ from: to, to, inventory: eu, nowMs: 0 });
-  assert.deepEqual([late, somethingMoves], [[], false]);
+  // One namespace already has pods of two revisions.
+  assert.deepEqual([late, somethingMoves], [[{ from: '1-25-2', to: '1-26-0', workloads: 1, pods: 1 }], false]);
 });
 
 test('clusters that agree share rollouts.yml; another one has its own, and its own exclusions', () => {

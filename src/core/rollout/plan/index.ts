@@ -11,4 +11,4 @@ export { type Plan, type PlanInput, plan } from './plan.ts';
 export { longestDrainMs } from './scale.ts';
 export type { ShareRow } from './shares.ts';
 export type { Side } from './side.ts';
-export { lostPodWarnings, shadowedProblems } from './warnings.ts';
+export { lostPodWarnings, shadowedProblems, unservedWarnings } from './warnings.ts';

@@ -48,7 +48,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...keptByLabel(findings),
     ...(findings.lost ?? []),
     ...newlyExcluded(findings.moves),
-    ...unserved(findings),
+    ...unservedWarnings(findings),
     ...retiredInUse(findings),
     ...lostPodWarnings(findings.workloads, (namespace) => findings.following.get(namespace)),
     ...unreachedProblems(findings.stuck),
@@ -89,7 +89,7 @@ function newlyExcluded(moves: readonly Move[]): Problem[] {
 }
 
 /** Only a warning, because the revision may have been installed after the snapshot. */
-function unserved({ following, revisions }: Findings): Problem[] {
+export function unservedWarnings({ following, revisions }: Pick<Findings, 'following' | 'revisions'>): Problem[] {
   if (revisions === undefined) return [];
   const served = [...revisions].flatMap(([name, { tags = [] }]) => [name, ...tags]);
   const missing = [...following.values()]
