@@ -11,7 +11,7 @@ import { writeLine } from '../shared/print.ts';
 import { replaceFile } from '../shared/replace-file.ts';
 import type { RolloutFiles } from '../shared/rollout-files.ts';
 import type { InventoryFlags, ReadInventory } from './inventory.ts';
-import type { lostPodProblems } from './lost-pods.ts';
+import type { revisionProblems } from './lost-pods.ts';
 import { timeOf } from './place.ts';
 import type { SideFlags, Sides } from './sides.ts';
 
@@ -41,9 +41,9 @@ export async function compare(
 }
 
 /** Loaded only for manifests. */
-async function lostPodsIn(...input: Parameters<typeof lostPodProblems>): Promise<readonly Problem[]> {
+async function lostPodsIn(...input: Parameters<typeof revisionProblems>): Promise<readonly Problem[]> {
   const loaded = await import('./lost-pods.ts');
-  return loaded.lostPodProblems(...input);
+  return loaded.revisionProblems(...input);
 }
 
 /** Writes the lock atomically, and returns the new version with it. */

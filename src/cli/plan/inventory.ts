@@ -11,10 +11,11 @@ import {
   withOwners,
   withWritten,
 } from '../../core/rollout/inventory/index.ts';
-import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
+import { ManifestError, type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
 import type { Source } from '../mutate/sources.ts';
 import type { Io } from '../shared/io.ts';
 import { requireNamespaces } from '../shared/namespace-list.ts';
+import { writeProblems } from '../shared/print.ts';
 import { requireText } from '../shared/read-text.ts';
 
 export interface InventoryFlags {
@@ -38,7 +39,7 @@ export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io)
     parts.push({ namespaces: await requireNamespaces(flags.namespaces, io), workloads: [] });
   const snapshot = flags.snapshot === undefined ? undefined : await readSnapshot(flags.snapshot, io);
   const sources = flags.manifests === undefined ? [] : await readSources(flags.manifests, io);
-  if (sources.length > 0) parts.push(await readManifests(sources, flags, fleet));
+  if (sources.length > 0) parts.push(await readManifests(sources, flags, fleet, io));
   const [written, saved] = [joinInventories(parts), [...(snapshot?.clusters ?? [])]];
   const all = saved.map(([, cluster]) => cluster);
   const clusters = new Map(saved.map(([name, cluster]) => [name, withWritten(cluster, written, all)]));
@@ -72,8 +73,9 @@ async function readSources(paths: readonly string[], io: Io): Promise<readonly S
 /** Throws all problems of all files. */
 async function readManifests(
   sources: readonly Source[],
-  { namespace }: InventoryFlags,
+  { namespace, namespaces, snapshot }: InventoryFlags,
   fleet: Fleet,
+  io: Io,
 ): Promise<Inventory> {
   const { readWorkloads } = await import('../../core/workload/manifests/index.ts');
   const options = { namespace, ownerLabel: fleet.ownerLabel };
@@ -82,6 +84,17 @@ async function readManifests(
     [...facts.problems, ...namespaceProblems(facts.workloads, namespace)].map((problem) => ({ ...problem, file })),
   );
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);
+  const isOfCluster = files.some(({ workloads }) => workloads.some(({ controller }) => controller !== undefined));
+  const hasLabels = (namespaces ?? snapshot) !== undefined || files.some((file) => file.namespaces.length > 0);
+  if (isOfCluster && !hasLabels) writeProblems([unknownLabels], io);
   const entries = files.flatMap((file) => file.entries);
   return { ...fromManifests(files, options), machines: machinesOf(entries, namespace) };
 }
+
+const unknownLabels: Problem = {
+  code: 'namespaces-missing',
+  severity: 'warning',
+  message:
+    'the objects are from a cluster, but contain no Namespace: one whose own label keeps its pods is counted as moving',
+  hint: 'print them too: `kubectl get namespaces,all -A -o yaml`, or use `fairway snapshot`',
+};

@@ -152,3 +152,31 @@ test('the name of a cluster cannot add HTML to the comment', async () => {
   const { stdout } = await run(`${plan} --snapshot - -o markdown`, snapshot);
   assert.match(stdout, /<summary><code>&#60;h1&#62;&#64;a<\/code>, <code>eu</);
 });
+
+for (const [what, objects] of [
+  ['a template without the label', [deployment('shop/web'), pod('shop/web-0', 'Deployment/web', '1-25-2')]],
+  [
+    'a template with the other label',
+    [deployment('shop/web', { 'istio.io/rev': '1-26-0' }), pod('shop/web-0', 'Deployment/web', '1-25-2')],
+  ],
+  ['an operator', [pod('shop/web-0', 'Kafka/web', '1-25-2')]],
+] as const)
+  test(`a Service loses pods that have their label from Krispr: ${what}`, async () => {
+    const service = {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { namespace: 'shop', name: 'web' },
+      spec: { selector: { 'istio.io/rev': '1-25-2' } },
+    };
+    const injector = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', '1-26-0')) as object;
+    const snapshot = await snapshotOf(injector, namespace('shop'), service, ...objects);
+    assert.match((await run(`${plan} --snapshot -`, snapshot)).stderr, /shop\/Service\/web .*selector-loses-pods/);
+  });
+
+test('objects of a cluster without their namespaces are a warning', async () => {
+  const stderrOf = async (...objects: readonly object[]) =>
+    (await run(`${plan} --manifests -`, listText(...objects))).stderr;
+  const running = pod('shop/db-0', 'StatefulSet/db', '1-25-2');
+  assert.match(await stderrOf(running), /namespaces-missing/);
+  assert.deepEqual([await stderrOf(running, namespace('shop')), await stderrOf(deployment('shop/web'))], ['', '']);
+});

@@ -33,7 +33,7 @@ import type { Workload } from '../shared/lean-workload.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
 import { readActivity } from './read-activity.ts';
-import { countRunning, readProxies, withRunning } from './read-running.ts';
+import { countRunning, type Running, readProxies, withRunning } from './read-running.ts';
 import type { FindLost } from './selecting.ts';
 
 /** @param pods those that have not ended, if a `PodIndex` has them */
@@ -49,7 +49,7 @@ export async function readInventory(
     readProxies(cluster, pods),
   ]);
   const revisions = revisionsOf(configurations);
-  const objects = { configurations, namespaces, replicaSets, revisions };
+  const objects = { configurations, namespaces, replicaSets, revisions, running: countRunning(proxies, replicaSets) };
   const known = await readKnown(cluster, { ...objects, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
   collectGarbage();
@@ -58,7 +58,7 @@ export async function readInventory(
     ...(await readNodes(cluster)),
     activity: known.activity,
     namespaces: namespaces.map((each) => ({ name: each.name, labels: usedLabels(each.labels, ownerLabel) })),
-    workloads: withRunning(known.workloads, countRunning(proxies, replicaSets)),
+    workloads: known.workloads,
     machines: machinesOf((await entriesOf(cluster)) ?? []),
   };
 }
@@ -70,29 +70,42 @@ interface KnownOptions extends Pick<Fleet, 'kinds'> {
   readonly namespaces: readonly LabelledNamespace[];
   readonly replicaSets: readonly Named[];
   readonly revisions: ReturnType<typeof revisionsOf>;
+  readonly running: ReadonlyMap<string, Running>;
 }
 
-/** The workloads, without their running pods. */
 async function readKnown(
   cluster: ApiServer,
-  { configurations, namespaces, replicaSets, revisions, kinds, ownerLabel, findLost }: KnownOptions,
+  options: KnownOptions,
 ): Promise<Required<Pick<ClusterInventory, 'workloads' | 'activity'>>> {
+  const { kinds, replicaSets, revisions, running, findLost } = options;
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
-  const facts = await factsOf(cluster, workloads);
+  const summaries = summariesOf(workloads, await factsOf(cluster, workloads), options);
+  const all = withRunning(summaries, running, ({ namespace, labels = {}, counts }) =>
+    findLost?.({ namespace, labels, injected: undefined, running: [...counts.keys()] }, revisions),
+  );
+  return { workloads: all, activity: await readActivity(cluster, workloads, replicaSets) };
+}
+
+/** Without the numbers of their running pods. */
+function summariesOf(
+  workloads: readonly Workload[],
+  facts: readonly WorkloadFacts[],
+  { configurations, namespaces, revisions, running, ownerLabel, findLost }: KnownOptions,
+): readonly InventoryWorkload[] {
   const injectors = injectorsOf(configurations);
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  const summaries = workloads.map((workload, index) => {
+  return workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
     const own = summaryOf(workload, { facts: of, injected, ownerLabel });
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     const isGateway = summary.kind === 'Gateway';
     if (summary.outsideMesh && !isGateway) return summary;
-    const proxy = isGateway ? of.templateProxy : injected;
-    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, injected: proxy }, revisions);
+    const counts = running.get(of.key)?.counts.keys() ?? [];
+    const proxy = { injected: isGateway ? of.templateProxy : injected, running: [...counts] };
+    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, ...proxy }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });
-  return { workloads: summaries, activity: await readActivity(cluster, workloads, replicaSets) };
 }
 
 /** Whether only the ambient mode keeps `fairway mutate` from changing it. Injectors ignore that mode. */

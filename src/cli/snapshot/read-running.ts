@@ -8,6 +8,7 @@ import {
   directController,
   gatewayNameKey,
   injectedRevision,
+  type Labels,
   moverKey,
   proxyRevision,
   revisionKey,
@@ -17,8 +18,9 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { runningPods } from '../shared/pods.ts';
 
-interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
+export interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
   readonly counts: Map<string, number>;
+  readonly labels: PodProxy['labels'];
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
   unfinishedMoves?: number;
@@ -31,6 +33,8 @@ interface PodProxy {
   readonly namespace: string;
   readonly controller: Controller;
   readonly label: string | undefined;
+  /** Only for a pod whose owner may not be listed with a template, to save memory. */
+  readonly labels: Labels | undefined;
   readonly proxy: string;
   readonly injected: string;
   readonly move: 'call' | 'moving' | 'bridged' | 'unfinished' | undefined;
@@ -45,14 +49,18 @@ export async function readProxies(
   return await list(cluster, runningPods, metadataOnly, (pod) => proxyOf(pod as Named));
 }
 
+const listedKinds: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job']);
+
 function proxyOf({ metadata }: Named): PodProxy | undefined {
   const recorded = proxyRevision(metadata);
   if (recorded === undefined) return undefined;
   const { namespace = '', labels = {} } = metadata;
   const gateway = labels[gatewayNameKey] || undefined;
+  const controller = gateway === undefined ? directController({ metadata }) : { kind: 'Gateway', name: gateway };
   return {
     namespace,
-    controller: gateway === undefined ? directController({ metadata }) : { kind: 'Gateway', name: gateway },
+    controller,
+    labels: listedKinds.has(controller.kind) ? undefined : labels,
     label: labels[revisionKey] || undefined,
     proxy: validRevisionName(recorded),
     injected: validRevisionName(injectedRevision(metadata) ?? recorded),
@@ -78,10 +86,17 @@ export function countRunning(
   const found = new Map<string, Running>();
   for (const pod of proxies) {
     if (pod === undefined) continue;
-    const { namespace, controller, label: revision } = pod;
+    const { namespace, controller, label: revision, labels } = pod;
     const { kind, name = '' } = topOf(namespace, controller);
     const key = workloadKey({ namespace, kind, name });
-    const workload = found.get(key) ?? { namespace, kind, name, counts: new Map(), ...withoutUndefined({ revision }) };
+    const workload = found.get(key) ?? {
+      namespace,
+      kind,
+      name,
+      labels,
+      counts: new Map(),
+      ...withoutUndefined({ revision }),
+    };
     addProxy(workload, pod);
     found.set(key, workload);
   }
@@ -105,6 +120,7 @@ function increment(revision: string, counts = new Map<string, number>()): Map<st
 export function withRunning(
   known: readonly InventoryWorkload[],
   running: ReadonlyMap<string, Running>,
+  lostOf: (pods: Running) => InventoryWorkload['lostWith'],
 ): readonly InventoryWorkload[] {
   const keys = new Set(known.map(workloadKey));
   const others = [...running].filter(([key]) => !keys.has(key));
@@ -112,7 +128,10 @@ export function withRunning(
     const found = running.get(workloadKey(workload));
     return found === undefined ? workload : { ...workload, ...countsOf(found) };
   });
-  return [...counted, ...others.map(([, found]) => hidden(found))];
+  return [
+    ...counted,
+    ...others.map(([, found]) => ({ ...hidden(found), ...withoutUndefined({ lostWith: lostOf(found) }) })),
+  ];
 }
 
 function countsOf(found: Running): Partial<InventoryWorkload> {

@@ -16,6 +16,8 @@ interface Pods {
   readonly namespace: string;
   readonly labels: Labels;
   readonly injected: string | undefined;
+  /** The revisions of the running proxies. Krispr and moves give pods other revisions than their template has. */
+  readonly running: readonly string[];
 }
 
 export type FindLost = (pods: Pods, installed: ClusterInventory['revisions']) => InventoryWorkload['lostWith'];
@@ -37,7 +39,7 @@ export async function readLostFinder(
 
 function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {
   const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
-  return ({ namespace, labels, injected }, installed) => {
+  return ({ namespace, labels, injected, running }, installed) => {
     const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] => {
       if (from === undefined || from === to) return [];
       const pods = { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: to } };
@@ -45,11 +47,12 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
         .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(to) !== undefined)
         .map(({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`);
     };
+    const others = running.filter((revision) => revision !== injected);
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
       const names = [
-        ...lost(selectors, labels[revisionKey] ?? injected, label),
-        ...lost(configuration, injected, resolveTag(label, installed)),
+        ...[labels[revisionKey] ?? injected, ...others].flatMap((from) => lost(selectors, from, label)),
+        ...[injected, ...others].flatMap((from) => lost(configuration, from, resolveTag(label, installed))),
       ];
       return names.length === 0 ? [] : [[label, limitNames(names, namespace)] as const];
     });
