@@ -306,3 +306,9 @@ for (const [args, message] of pulled)
     const line = stdout.split('\n').find((each) => each.includes('event Pulled'));
     assert.equal(line?.split(/event Pulled +/)[1]?.trim(), message);
   });
+
+test('explain says that a pod of the mesh has no proxy yet', async () => {
+  const stdin =
+    '{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {istio.io/rev: a}}, spec: {containers: [{name: c, image: c}]}}';
+  assert.match((await capture(['pod', 'explain', '-'], { stdin })).stdout, /the pod has no proxy yet/);
+});

@@ -8,11 +8,12 @@ import {
   describeStart,
   startSteps,
 } from '../../../core/pod/forecast/index.ts';
-import type { PodSpec } from '../../../core/pod/lifecycle/index.ts';
+import type { Pod, PodSpec } from '../../../core/pod/lifecycle/index.ts';
 import { classicProxyRisks } from '../../../core/sidecar/classic/index.ts';
 import { bridgeRisks } from '../../../core/sidecar/handover/index.ts';
 import { type Finding, formatProblem } from '../../../core/std/errors.ts';
 import { asObject } from '../../../core/std/json.ts';
+import { revisionKey } from '../../../core/workload/index.ts';
 import {
   assumptionsOf,
   describeTermination,
@@ -44,7 +45,7 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   const simulated = simulateTermination({ manifest, scenario, policy });
   const risks = [...risksOf(manifest.spec, termination, simulated), ...unknownFileFindings(manifest, scenario)];
   const findings = [...risks, ...terminationFindings(simulated, termination)];
-  const assumptions = assumptionsOf(manifest, scenario);
+  const assumptions = [...missingProxy(manifest), ...assumptionsOf(manifest, scenario)];
   if (findings.some(({ severity }) => severity === 'error')) io.exitCode = 1;
   if (flags.output !== 'text')
     return printData(io, flags.output, { start, termination, drill: simulated, findings, assumptions });
@@ -68,7 +69,20 @@ function risksOf(
   // A container that is killed has its own finding.
   const ends = simulated.kind === 'drilled' ? simulated.ends.filter(({ killMs }) => killMs === undefined) : [];
   const endsMs = new Map(ends.map(({ container, exit }) => [container, exit?.atMs ?? 0]));
-  return [...classicProxyRisks(asObject(spec), endsMs), ...bridgeRisks(spec), ...budgetFindings(spec, termination)];
+  const unknownHooks = termination.steps
+    .filter(({ preStop }) => preStop.kind === 'unknown')
+    .map((step) => step.container);
+  return [
+    ...classicProxyRisks(asObject(spec), { endsMs, unknownHooks }),
+    ...bridgeRisks(spec),
+    ...budgetFindings(spec, termination),
+  ];
+}
+
+function missingProxy({ metadata, spec }: Pick<Pod, 'metadata' | 'spec'>): readonly string[] {
+  const hasProxy = [...spec.containers, ...(spec.initContainers ?? [])].some(({ name }) => name === 'istio-proxy');
+  if (hasProxy || metadata.labels?.[revisionKey] === undefined) return [];
+  return ['the pod has no proxy yet; to include it, explain the output of `fairway inject`'];
 }
 
 function describeFindings(findings: readonly Finding[]): readonly string[] {

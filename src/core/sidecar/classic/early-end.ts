@@ -1,8 +1,9 @@
 // Why a classic proxy may end before the application.
 
 import { parseDurationMs } from '../../std/duration.ts';
-import type { Problem } from '../../std/errors.ts';
+import type { Finding, Problem } from '../../std/errors.ts';
 import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { listNames } from '../../std/list-names.ts';
 import {
   hasFairwayAgent,
   nativeSidecarHint as hint,
@@ -11,7 +12,14 @@ import {
   longestSleepSeconds,
   shortDrain,
 } from '../../workload/index.ts';
-import { assumedDeadline, drainDeadlineMs, drainTimesOf, graceSeconds, preStopSeconds } from '../proxy/index.ts';
+import {
+  assumedDeadline,
+  drainDeadlineMs,
+  drainTimesOf,
+  graceSeconds,
+  hasUncountedSleep,
+  preStopSeconds,
+} from '../proxy/index.ts';
 
 interface ClassicPod {
   readonly spec: JsonObject;
@@ -23,13 +31,40 @@ interface ClassicPod {
 
 const warning = { code: 'proxy-stops-first', severity: 'warning' } as const;
 
-/** @param endsMs how long after the deletion each container ends, as far as that is known */
-export function earlyEndRisks(pod: ClassicPod, endsMs: ReadonlyMap<string, number>): readonly Problem[] {
+/** What a simulation of the pod has found. */
+export interface Simulated {
+  /** How long after the deletion each container ends, as far as that is known. */
+  readonly endsMs: ReadonlyMap<string, number>;
+  /** The containers whose preStop hook takes an unknown time. */
+  readonly unknownHooks: readonly string[];
+}
+
+export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly Finding[] {
   const { apps, sidecars } = pod;
+  const { endsMs = new Map<string, number>(), unknownHooks } = simulated ?? {};
   const hookSeconds = Math.max(0, ...[...apps, ...sidecars].map(preStopSeconds));
   const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
   const what = endSeconds > hookSeconds ? 'termination' : 'preStop hook';
-  return [...shortDrain(endSeconds, drainOf(pod), what), ...deadlineRisk(pod, endSeconds), ...unseenRisk(pod)];
+  return [
+    ...shortDrain(endSeconds, drainOf(pod), what),
+    ...deadlineRisk(pod, endSeconds),
+    ...unseenRisk(pod),
+    ...unknownHookRisk(pod, unknownHooks),
+  ];
+}
+
+/** Without a simulation, only hooks that sleep are reported, because most others end at once. */
+function unknownHookRisk(pod: ClassicPod, unknownHooks: readonly string[] | undefined): readonly Finding[] {
+  const unknown = [...pod.apps, ...pod.sidecars].filter(
+    (each) => unknownHooks?.includes(nameOf(each)) ?? hasUncountedSleep(each),
+  );
+  if (unknown.length === 0 || hasFairwayAgent(textAt(pod.proxy, 'image') ?? '') || staysToTheEnd(pod)) return [];
+  const { key, seconds } = leastDrain(settingsOf(pod.proxy));
+  const endSeconds = preStopSeconds(pod.proxy) + seconds;
+  if (endSeconds >= longestSleepSeconds(graceSeconds(pod.spec))) return [];
+  const message = `how long the preStop hook of ${listNames(unknown.map(nameOf))} takes is not known, but Istio's agent may end the proxy after ${endSeconds} s`;
+  const severity = unknown.some(hasUncountedSleep) ? 'warning' : 'note';
+  return [{ ...warning, severity, message, hint: `${hint}, or raise ${key} in the annotation proxy.istio.io/config` }];
 }
 
 function unseenRisk(pod: ClassicPod): readonly Problem[] {

@@ -42,6 +42,18 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
   ["a preStop hook through Istio's agent", { containers: [proxy(), callsAgent] }, ['proxy-stops-first']],
   ["a preStop hook through Fairway's agent", { containers: [proxy({ image: 'p:1-fairway' }), callsAgent] }, []],
   ['a preStop hook through a proxy that sleeps', { containers: [proxy(sleeps), callsAgent] }, []],
+  ['a sleep with a variable', { containers: [proxy(), { ...server, ...hook('sleep $DRAIN') }] }, ['proxy-stops-first']],
+  [
+    'a sleep in a loop',
+    { containers: [proxy(), { ...server, ...hook('while pgrep x; do sleep 1; done') }] },
+    ['proxy-stops-first'],
+  ],
+  [
+    "a sleep in a loop, with Fairway's agent",
+    { containers: [proxy({ image: 'p:1-fairway' }), { ...server, ...hook('while x; do sleep 1; done') }] },
+    [],
+  ],
+  ['a hook without a sleep', { containers: [proxy(), { ...server, ...hook('nginx -s quit') }] }, []],
   ['hold', { containers: [proxy(waits), server] }, []],
   [
     'hold with OnFailure',
@@ -197,7 +209,17 @@ test('a postStart hook that goes through a later proxy is a warning', () => {
 
 test('a native sidecar that ends after the classic proxy is not a risk', () => {
   const spec = { initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers: [server, proxy()] };
-  assert.deepEqual(classicProxyRisks(spec, new Map([['logs', 6000]])), []);
+  assert.deepEqual(classicProxyRisks(spec, { endsMs: new Map([['logs', 6000]]), unknownHooks: [] }), []);
+});
+
+test('a simulation decides which hooks take an unknown time', () => {
+  const severities = (script: string, unknownHooks: readonly string[]) =>
+    classicProxyRisks(
+      { containers: [proxy(), { ...server, ...hook(script) }] },
+      { endsMs: new Map(), unknownHooks },
+    ).map(({ severity }) => severity);
+  assert.deepEqual(severities('/drain.sh', ['app']), ['note']);
+  assert.deepEqual(severities('for i in 1 2; do sleep 1; done', []), []);
 });
 
 test("Fairway's agent in a classic proxy may wait for a native sidecar", () => {

@@ -1,22 +1,16 @@
 // What can go wrong at the start or end of a pod whose proxy is a classic sidecar.
 
-import type { Problem } from '../../std/errors.ts';
+import type { Finding, Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
 import { hasFairwayAgent, nativeSidecarHint as hint, leastDrain } from '../../workload/index.ts';
 import { drainBudget, drainTimesOf } from '../proxy/index.ts';
-import { earlyEndRisks, settingsOf } from './early-end.ts';
+import { earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
 
 const path = 'spec';
 
-/**
- * The risks of a pod's spec after the injection; none if its proxy is a native sidecar.
- * @param endsMs how long after the deletion each container ends, as far as that is known
- */
-export function classicProxyRisks(
-  spec: JsonObject,
-  endsMs: ReadonlyMap<string, number> = new Map(),
-): readonly Problem[] {
+/** The risks of a pod's spec after the injection; none if its proxy is a native sidecar. */
+export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): readonly Finding[] {
   const containers = objectsAt(spec, 'containers');
   const proxy = containers.find((container) => nameOf(container) === 'istio-proxy');
   if (proxy === undefined) return [];
@@ -24,7 +18,7 @@ export function classicProxyRisks(
   const sidecars = objectsAt(spec, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
   const endless = endlessRisk(spec, { apps, at });
-  const early = earlyEndRisks({ spec, proxy, apps, sidecars }, endsMs).map((problem) => ({ ...problem, path: at }));
+  const early = earlyEndRisks({ spec, proxy, apps, sidecars }, simulated).map((problem) => ({ ...problem, path: at }));
   const waits = [
     ...lateHookRisk(proxy, [...apps, ...sidecars], at),
     ...lateStopRisk(proxy, sidecars, at),
@@ -85,7 +79,9 @@ function holdRisk(spec: JsonObject, proxy: JsonObject, at: string): readonly Pro
   const isHeld = Array.isArray(command) && command[0] === 'pilot-agent' && command[1] === 'wait';
   if (!isHeld || policy === 'Always') return [];
   const why =
-    policy === 'Never' ? 'and does not restart it' : "and does not restart it, because Istio's agent then exits with 0";
+    policy === 'Never'
+      ? 'and does not restart it'
+      : "and does not restart it if its agent then exits with 0, as Istio's does";
   const message = `the application waits for the proxy (hold), but restartPolicy is ${policy}: the kubelet kills a proxy that is not ready in time ${why}, so the pod hangs without a network`;
   return [{ code: 'hold-without-restart', severity: 'warning', message, hint, path: `${at}.lifecycle.postStart` }];
 }

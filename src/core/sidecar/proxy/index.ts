@@ -29,7 +29,7 @@ export {
   type ProxyPolicy,
   proxyPolicy,
 } from './policy.ts';
-export { preStopSeconds } from './pre-stop-seconds.ts';
+export { hasUncountedSleep, preStopSeconds } from './pre-stop-seconds.ts';
 export { effectiveProxyConfig, type ProxyConfig, type ProxyConfigSources } from './proxy-config.ts';
 export type { ExitStatus, ProxyEffect, ProxyEvent, ProxyInput, ProxyState, StopReason } from './proxy-state.ts';
 export {

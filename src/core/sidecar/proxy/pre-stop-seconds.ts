@@ -3,14 +3,29 @@ import { asList, asObject, type JsonObject, objectAt } from '../../std/json.ts';
 
 /** The sum of the hook's sleeps. A sleep in a loop counts once, and other commands count as 0. */
 export function preStopSeconds(container: JsonObject): number {
-  const { sleep, exec } = objectAt(objectAt(container, 'lifecycle'), 'preStop');
+  const { sleep } = objectAt(objectAt(container, 'lifecycle'), 'preStop');
   const seconds = asObject(sleep)['seconds'];
   if (typeof seconds === 'number') return seconds;
-  const command = asList(asObject(exec)['command'])
+  const amounts = [...commandOf(container).matchAll(sleeps)].flatMap(([text]) => [
+    ...text.matchAll(/([\d.]+)([smhd]?)/g),
+  ]);
+  return amounts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
+}
+
+/** Whether the hook sleeps in a loop, or for the time in a variable. */
+export function hasUncountedSleep(container: JsonObject): boolean {
+  const command = commandOf(container);
+  return (
+    /\bsleep\s+["']?\$/.test(command) ||
+    (/\bsleep\s/.test(command) && /\bdone\b/.test(command) && /\bdo\s/.test(command))
+  );
+}
+
+function commandOf(container: JsonObject): string {
+  const { command } = objectAt(objectAt(objectAt(container, 'lifecycle'), 'preStop'), 'exec');
+  return asList(command)
     .filter((word) => typeof word === 'string')
     .join(' ');
-  const amounts = [...command.matchAll(sleeps)].flatMap(([text]) => [...text.matchAll(/([\d.]+)([smhd]?)/g)]);
-  return amounts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
 }
 
 /** `sleep` adds up its arguments. A number before `>` is a file descriptor. */
