@@ -151,9 +151,17 @@ function compare(theirs: Result, mine: Result): string | undefined {
       : `Istio: ${theirs.error}\nours: ${mine.error}`;
   const found = [
     ...differences(mine.grpc, withoutKnownDifferences(theirs.grpc), 'grpc'),
-    ...differences(withoutKnownDifferences(mine.bootstrap), withoutKnownDifferences(theirs.bootstrap), 'bootstrap'),
+    ...differences(
+      withoutKnownDifferences(mine.bootstrap),
+      withoutKnownDifferences(withExactPath(theirs.bootstrap)),
+      'bootstrap',
+    ),
   ];
   return found.length === 0 ? undefined : found.join('\n');
+}
+
+function withExactPath(bootstrap: unknown): unknown {
+  return JSON.parse(JSON.stringify(bootstrap).replaceAll('"prefix":"/stats/prometheus"', '"path":"/stats/prometheus"'));
 }
 
 /** The paths with different values, each with both values. */

@@ -79,6 +79,9 @@ for (const version of envoyVersions) {
       await getOnce(ports.inbound, '/');
       await getOnce(ports.envoyStatus, '/healthz/ready');
       assert.match(await textAt(ports.prometheus, '/stats/prometheus'), /envoy_cluster_manager_cds_update_success/);
+      for (const up of ['..', '%2e%2e'])
+        await assert.rejects(getOnce(ports.prometheus, `/stats/prometheus/${up}/${up}/server_info`), /status 404/);
+      await getOnce(ports.prometheus, '/stats/prometheus?usedonly');
       const shown = await textAt(ports.admin, '/config_dump');
       assert.match(shown, /"id": "sidecar~10\.0\.0\.7~web-1\.shop~shop\.svc\.cluster\.local"/);
       assert.match(shown, /"cluster": "web\.shop"/);

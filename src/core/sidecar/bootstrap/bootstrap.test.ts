@@ -159,6 +159,17 @@ test('a template can use the variables of Istio', () => {
   assert.throws(() => renderBootstrap('{{ .a.b.c }', parameters, {}), GoTemplateError);
 });
 
+test("a template cannot open Envoy's admin API with a prefix for the metrics", () => {
+  const render = (text: string) => renderBootstrap(text, sampleParameters().parameters, {});
+  assert.equal(
+    render('{"match": {\n "prefix": "/stats/prometheus"\n}}'),
+    '{"match": {\n "path": "/stats/prometheus"\n}}',
+  );
+  assert.equal(render('match: {prefix: /stats/prometheus}'), 'match: {path: /stats/prometheus}');
+  for (const other of ['prefix: /stats/prometheus2 ', 'path_separated_prefix: /stats/prometheus '])
+    assert.equal(render(other), other);
+});
+
 test('grpcFiles returns the certificate files of a gRPC bootstrap', () => {
   const { node } = sampleNode({ node: { env: { ISTIO_META_MESH_ID: 'm', ISTIO_META_UNKNOWN: 'x' } } });
   const made = grpcBootstrap({ node, xdsSocket: './p/XDS', certificatesFolder: '/c' });

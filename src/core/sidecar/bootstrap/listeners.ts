@@ -19,12 +19,19 @@ export function staticListeners(parameters: BootstrapParameters): JsonObject[] {
   ];
 }
 
-function route(prefix: string, cluster: string): JsonObject {
-  return { match: { prefix }, route: { cluster } };
+/** With a prefix, every client could use Envoy's whole admin API: `/stats/prometheus/../../quitquitquit`. */
+function route(path: string, cluster: string): JsonObject {
+  return { match: path === metricsPath ? { path } : { prefix: path }, route: { cluster } };
 }
 
-const toEnvoy = route('/stats/prometheus', 'prometheus_stats');
-const mergedRoutes = [route('/stats/prometheus', 'agent'), route('/metrics', 'agent')];
+/** Makes the same route exact in the text of another bootstrap, as JSON or YAML. */
+export function withExactMetricsPath(bootstrap: string): string {
+  return bootstrap.replaceAll(/\bprefix(?="?\s*:\s*["']?\/stats\/prometheus["'\s,}])/g, 'path');
+}
+
+const metricsPath = '/stats/prometheus';
+const toEnvoy = route(metricsPath, 'prometheus_stats');
+const mergedRoutes = [route(metricsPath, 'agent'), route('/metrics', 'agent')];
 
 /** `other` is the second address with dual stack. */
 function onPort(address: string, other: string | undefined, port: number): JsonObject {

@@ -15,6 +15,7 @@ import { formatDuration } from '../../std/duration.ts';
 import type { HostPort } from '../../std/host-port.ts';
 import { isObject, type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
 import { meshType } from '../mesh/index.ts';
+import { withExactMetricsPath } from './listeners.ts';
 import type { BootstrapParameters } from './parameters.ts';
 import type { Keepalive, RemoteService } from './services.ts';
 
@@ -27,7 +28,7 @@ export function renderBootstrap(source: string, parameters: BootstrapParameters,
     toJSON: new GoFunction(['any'], undefined, ([value]) => goJson(value) ?? '{}'),
     env: new GoFunction(['string'], undefined, ([name]) => env[name as string] ?? ''),
   };
-  return parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters));
+  return withExactMetricsPath(parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters)));
 }
 
 /** The variables of the template. Undefined ones are left out. */
