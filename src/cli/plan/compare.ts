@@ -11,7 +11,7 @@ import { writeLine } from '../shared/print.ts';
 import { replaceFile } from '../shared/replace-file.ts';
 import type { RolloutFiles } from '../shared/rollout-files.ts';
 import type { InventoryFlags, ReadInventory } from './inventory.ts';
-import type { revisionProblems } from './lost-pods.ts';
+import type { lostPodProblems } from './lost-pods.ts';
 import { timeOf } from './place.ts';
 import type { SideFlags, Sides } from './sides.ts';
 
@@ -28,7 +28,7 @@ export interface Comparison extends Sides {
 
 /** The plan, with the problems of all files and of the manifests. */
 export async function compare(
-  { from, to, toPlace, inventory, sources }: Comparison & Pick<ReadInventory, 'sources'>,
+  { from, to, toPlace, inventory, sources, warnings }: Comparison & Pick<ReadInventory, 'sources' | 'warnings'>,
   flags: PlanFlags,
   io: Io,
 ): Promise<Plan> {
@@ -37,13 +37,13 @@ export async function compare(
   const comparison = plan({ from, to, inventory, nowMs, nextSteps: inventorySteps(inventory) });
   const names = inventory.namespaces.map(({ name }) => name);
   const conflicts = findConflicts(to.rollouts, names).filter(({ code }) => code !== 'pattern-tie');
-  return { ...comparison, problems: [...to.warnings, ...conflicts, ...comparison.problems, ...lost] };
+  return { ...comparison, problems: [...to.warnings, ...warnings, ...conflicts, ...comparison.problems, ...lost] };
 }
 
 /** Loaded only for manifests. */
-async function lostPodsIn(...input: Parameters<typeof revisionProblems>): Promise<readonly Problem[]> {
+async function lostPodsIn(...input: Parameters<typeof lostPodProblems>): Promise<readonly Problem[]> {
   const loaded = await import('./lost-pods.ts');
-  return loaded.revisionProblems(...input);
+  return loaded.lostPodProblems(...input);
 }
 
 /** Writes the lock atomically, and returns the new version with it. */

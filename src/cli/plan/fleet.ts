@@ -87,7 +87,7 @@ export async function planClusters(
   const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
   const plans = new Map<string, Plan>();
   for (const [name, { sides, inventory, isMissing }] of locked) {
-    const result = await compare({ ...sides, inventory, sources: read.sources }, flags, io);
+    const result = await compare({ ...read, ...sides, inventory }, flags, io);
     plans.set(
       name,
       isMissing && name !== unnamed ? { ...result, problems: [missingCluster, ...result.problems] } : result,

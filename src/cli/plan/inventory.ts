@@ -15,7 +15,6 @@ import { ManifestError, type Problem, SpecError, UsageError } from '../../core/s
 import type { Source } from '../mutate/sources.ts';
 import type { Io } from '../shared/io.ts';
 import { requireNamespaces } from '../shared/namespace-list.ts';
-import { writeProblems } from '../shared/print.ts';
 import { requireText } from '../shared/read-text.ts';
 
 export interface InventoryFlags {
@@ -31,6 +30,7 @@ export interface ReadInventory {
   readonly clusters: ReadonlyMap<string, Inventory>;
   /** The manifests. */
   readonly sources: readonly Source[];
+  readonly warnings: readonly Problem[];
 }
 
 export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io): Promise<ReadInventory> {
@@ -39,12 +39,22 @@ export async function readInventory(flags: InventoryFlags, fleet: Fleet, io: Io)
     parts.push({ namespaces: await requireNamespaces(flags.namespaces, io), workloads: [] });
   const snapshot = flags.snapshot === undefined ? undefined : await readSnapshot(flags.snapshot, io);
   const sources = flags.manifests === undefined ? [] : await readSources(flags.manifests, io);
-  if (sources.length > 0) parts.push(await readManifests(sources, flags, fleet, io));
-  const [written, saved] = [joinInventories(parts), [...(snapshot?.clusters ?? [])]];
-  const all = saved.map(([, cluster]) => cluster);
-  const clusters = new Map(saved.map(([name, cluster]) => [name, withWritten(cluster, written, all)]));
-  const inventory = snapshot === undefined ? written : withWritten(snapshot, written, []);
-  return { inventory: withOwners(inventory, fleet.ownerLabel), clusters, sources };
+  const manifests = sources.length === 0 ? undefined : await readManifests(sources, flags, fleet);
+  const written = joinInventories(manifests === undefined ? parts : [...parts, manifests.inventory]);
+  const saved = [...(snapshot?.clusters ?? [])];
+  const complete = withWritten(
+    written,
+    saved.map(([, cluster]) => cluster),
+  );
+  const clusters = new Map(saved.map(([name, cluster]) => [name, complete(cluster)]));
+  const inventory = withOwners(snapshot === undefined ? written : complete(snapshot), fleet.ownerLabel);
+  const hasLabels = snapshot !== undefined || written.namespaces.some(({ labels }) => labels.size > 0);
+  return {
+    inventory,
+    clusters,
+    sources,
+    warnings: manifests?.lacksNamespaces === true && !hasLabels ? [unknownLabels] : [],
+  };
 }
 
 /** The inventory of one cluster. @throws UsageError if the snapshot has several, but not this one */
@@ -73,10 +83,9 @@ async function readSources(paths: readonly string[], io: Io): Promise<readonly S
 /** Throws all problems of all files. */
 async function readManifests(
   sources: readonly Source[],
-  { namespace, namespaces, snapshot }: InventoryFlags,
+  { namespace }: InventoryFlags,
   fleet: Fleet,
-  io: Io,
-): Promise<Inventory> {
+): Promise<{ readonly inventory: Inventory; readonly lacksNamespaces: boolean }> {
   const { readWorkloads } = await import('../../core/workload/manifests/index.ts');
   const options = { namespace, ownerLabel: fleet.ownerLabel };
   const files = sources.map((source) => ({ ...readWorkloads(source, fleet.kinds), file: source.name }));
@@ -85,16 +94,15 @@ async function readManifests(
   );
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);
   const isOfCluster = files.some(({ workloads }) => workloads.some(({ controller }) => controller !== undefined));
-  const hasLabels = (namespaces ?? snapshot) !== undefined || files.some((file) => file.namespaces.length > 0);
-  if (isOfCluster && !hasLabels) writeProblems([unknownLabels], io);
   const entries = files.flatMap((file) => file.entries);
-  return { ...fromManifests(files, options), machines: machinesOf(entries, namespace) };
+  const inventory = { ...fromManifests(files, options), machines: machinesOf(entries, namespace) };
+  return { inventory, lacksNamespaces: isOfCluster && files.every(({ namespaces }) => namespaces.length === 0) };
 }
 
 const unknownLabels: Problem = {
   code: 'namespaces-missing',
   severity: 'warning',
   message:
-    'the objects are from a cluster, but contain no Namespace: one whose own label keeps its pods is counted as moving',
+    'the objects are from a cluster, but contain no Namespace, so the plan ignores labels of namespaces that override rollouts.yml',
   hint: 'print them too: `kubectl get namespaces,all -A -o yaml`, or use `fairway snapshot`',
 };

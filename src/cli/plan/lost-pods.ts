@@ -22,10 +22,7 @@ interface Planned {
   readonly namespace: string | undefined;
 }
 
-export function revisionProblems(
-  sources: readonly Source[],
-  { to, inventory, namespace }: Planned,
-): readonly Problem[] {
+export function lostPodProblems(sources: readonly Source[], { to, inventory, namespace }: Planned): readonly Problem[] {
   const { resolve } = createResolver(to);
   const labels = new Map(inventory.namespaces.map((each) => [each.name, Object.fromEntries(each.labels)]));
   const revisionOf: RevisionOf = (name) => (name === undefined ? { kind: 'no-namespace' } : resolve(name));

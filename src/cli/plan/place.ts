@@ -29,10 +29,8 @@ export async function parsePlace(text: string, usualPath: string, io: Io): Promi
 async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
   if (place.revision.startsWith('-')) return false;
   const args = ['rev-parse', '--verify', '--quiet', `${place.revision}^{commit}`];
-  return gitAt(
-    gitPlace(place, io).cwd,
-    io,
-  )(args).then(
+  const git = gitAt(gitPlace(place, io).cwd, io);
+  return git(args).then(
     () => true,
     () => false,
   );
@@ -69,7 +67,8 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
 /** Whether the revision has the file's folder. If so, links in the working tree are ignored, because a pull request can change them. */
 async function hasFolder(revision: string, { cwd, path }: GitPlace, io: Io): Promise<boolean> {
   const object = `${revision}:./${dirname(path)}/\n`;
-  const answer = await gitAt(cwd, io)(['cat-file', '--batch-check', '--follow-symlinks'], object).catch(() => '');
+  const git = gitAt(cwd, io);
+  const answer = await git(['cat-file', '--batch-check', '--follow-symlinks'], object).catch(() => '');
   return /^\w+ tree /.test(answer);
 }
 
@@ -108,10 +107,8 @@ export async function timeOf(place: Place, io: Io): Promise<number> {
   const { revision } = place;
   if (revision === undefined) return io.nowMs();
   const { cwd } = gitPlace(place, io);
-  const stdout = await gitAt(
-    cwd,
-    io,
-  )(['show', '--no-patch', '--format=%ct', revision]).catch(explain(revision, cwd, io));
+  const git = gitAt(cwd, io);
+  const stdout = await git(['show', '--no-patch', '--format=%ct', revision]).catch(explain(revision, cwd, io));
   return Number(stdout.trim().split('\n').at(-1)) * 1000;
 }
 

@@ -25,7 +25,7 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
     only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
   const sides = hasRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
-  const result = await compare({ ...sides, to, inventory, sources: read.sources }, flags, io);
+  const result = await compare({ ...read, ...sides, to, inventory }, flags, io);
   await printPlan(result, flags.output, io);
   finish([result], [...result.problems, ...removedClusters(fleetSides)], flags, io);
 }

@@ -17,12 +17,13 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
 
-export const runningPods = `/api/v1/pods?fieldSelector=${encodeURIComponent(notEnded)}`;
+const onlyRunning = `fieldSelector=${encodeURIComponent(notEnded)}`;
+export const runningPods = `/api/v1/pods?${onlyRunning}`;
 
 /** Of all namespaces, unless one is given. */
 export async function readPods(cluster: ApiServer, namespace?: string): Promise<readonly Named[]> {
   const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  return await list<Named>(cluster, runningPods.replace('/pods', `${scope}/pods`), metadataOnly);
+  return await list<Named>(cluster, `/api/v1${scope}/pods?${onlyRunning}`, metadataOnly);
 }
 
 export interface PodOptions {

@@ -80,10 +80,14 @@ async function readKnown(
   const { kinds, replicaSets, revisions, running, findLost } = options;
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const summaries = summariesOf(workloads, await factsOf(cluster, workloads), options);
-  const all = withRunning(summaries, running, ({ namespace, labels = {}, counts }) =>
-    findLost?.({ namespace, labels, injected: undefined, running: [...counts.keys()] }, revisions),
+  const all = withRunning(summaries, running, ({ namespace, labels = {}, ...pods }) =>
+    findLost?.({ namespace, labels, injected: undefined, ...revisionsOfPods(pods) }, revisions),
   );
   return { workloads: all, activity: await readActivity(cluster, workloads, replicaSets) };
+}
+
+function revisionsOfPods(pods: Pick<Running, 'counts' | 'revision'> | undefined) {
+  return { running: [...(pods?.counts.keys() ?? [])], runningLabel: pods?.revision };
 }
 
 /** Without the numbers of their running pods. */
@@ -101,8 +105,7 @@ function summariesOf(
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     const isGateway = summary.kind === 'Gateway';
     if (summary.outsideMesh && !isGateway) return summary;
-    const counts = running.get(of.key)?.counts.keys() ?? [];
-    const proxy = { injected: isGateway ? of.templateProxy : injected, running: [...counts] };
+    const proxy = { injected: isGateway ? of.templateProxy : injected, ...revisionsOfPods(running.get(of.key)) };
     const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, ...proxy }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });

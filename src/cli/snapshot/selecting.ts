@@ -18,6 +18,8 @@ interface Pods {
   readonly injected: string | undefined;
   /** The revisions of the running proxies. Krispr and moves give pods other revisions than their template has. */
   readonly running: readonly string[];
+  /** The revision label of a running pod. It can be a tag. */
+  readonly runningLabel: string | undefined;
 }
 
 export type FindLost = (pods: Pods, installed: ClusterInventory['revisions']) => InventoryWorkload['lostWith'];
@@ -39,7 +41,7 @@ export async function readLostFinder(
 
 function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {
   const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
-  return ({ namespace, labels, injected, running }, installed) => {
+  return ({ namespace, labels, injected, running, runningLabel }, installed) => {
     const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] => {
       if (from === undefined || from === to) return [];
       const pods = { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: to } };
@@ -51,7 +53,9 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
       const names = [
-        ...[labels[revisionKey] ?? injected, ...others].flatMap((from) => lost(selectors, from, label)),
+        ...[...new Set([labels[revisionKey] ?? injected, runningLabel, ...others])].flatMap((from) =>
+          lost(selectors, from, label),
+        ),
         ...[injected, ...others].flatMap((from) => lost(configuration, from, resolveTag(label, installed))),
       ];
       return names.length === 0 ? [] : [[label, limitNames(names, namespace)] as const];

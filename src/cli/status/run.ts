@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   labelCommands,
   type Progress,
+  planWarnings,
   progressOf,
-  revisionProblems,
   uncountedProblems,
 } from '../../core/progress/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
@@ -81,7 +81,7 @@ async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const { clusters, unreachable } = states;
   const unread = flags.allContexts === true ? unreadClusters(states) : undefined;
   if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; name a context after each cluster`);
-  writeProblems([...clusters.flatMap(revisionProblems), ...clusters.flatMap(uncountedProblems)], io);
+  writeProblems([...clusters.flatMap(planWarnings), ...clusters.flatMap(uncountedProblems)], io);
   const editedMs = flags.edited === undefined ? undefined : parseTime(flags.edited);
   const files = new Set(clusters.map(({ paths }) => paths.rollouts));
   const edits = new Map([...files].map((file) => [file, editedMs ?? lastEditMs(resolve(io.cwd, flags.config, file))]));

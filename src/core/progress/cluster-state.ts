@@ -1,7 +1,7 @@
 // What is known of one cluster, and whether its mover works.
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
-import { type ClusterInventory, workloadKey } from '../rollout/inventory/index.ts';
+import { type ClusterInventory, labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
 import { lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
 import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
@@ -63,10 +63,13 @@ export function effectiveHolds({ holds, inventory, rollouts, lock, fleet }: Clus
 }
 
 /** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
-export function revisionProblems({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Problem[] {
+export function planWarnings({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Problem[] {
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
   const { workloads, revisions } = inventory;
-  const withProxies = workloads.filter(({ running }) => running !== undefined);
+  const labelled = new Set(
+    inventory.namespaces.filter((each) => labelledRevision(each, revisions) !== undefined).map((each) => each.name),
+  );
+  const withProxies = workloads.filter(({ namespace, running }) => running !== undefined && !labelled.has(namespace));
   const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
   const problems = [...lostPodWarnings(workloads, resolve), ...unservedWarnings({ following, revisions })];
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));

@@ -1,6 +1,6 @@
 // Public API of progress: how far an upgrade is.
 
-export { type ClusterState, revisionProblems, uncountedProblems } from './cluster-state.ts';
+export { type ClusterState, planWarnings, uncountedProblems } from './cluster-state.ts';
 export { type MeshStatus, meshDefinition, meshPath, meshResource, newMesh } from './mesh-definition.ts';
 export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
 export {

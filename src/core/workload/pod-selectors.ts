@@ -3,7 +3,7 @@
 import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
 import { calicoNotSelector, calicoSelector } from './calico-selector.ts';
-import { labelText, namespaceNameKey, revisionKey } from './labels.ts';
+import { controlPlaneNamespace, labelText, namespaceNameKey, revisionKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 const selecting: ReadonlySet<string> = new Set([
@@ -24,7 +24,7 @@ const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespa
 /** Every selector in an object that depends on the revision of pods. */
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
   const byLabel = selectorsByLabel(object, revisionKey);
-  const all = [...boundSelectors(object), ...byLabel, ...istiodLimit(object, byLabel.filter(isEgressToIstiod))];
+  const all = [...boundSelectors(object), ...byLabel, ...(byLabel.some(isEgress) ? istiodLimit(object) : [])];
   const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
   if (exportTo.length === 0 || exportTo.includes('*')) return all;
   // Istio's configuration applies only to clients in the namespaces that it is exported to.
@@ -32,30 +32,41 @@ export function selectorsByRevision(object: JsonObject): readonly PodSelector[] 
   return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces } : each));
 }
 
-/** Pods of other revisions cannot reach their control plane. */
-function istiodLimit(object: JsonObject, peers: readonly PodSelector[]): readonly PodSelector[] {
-  const [first] = peers;
+/** A policy that allows egress only to the istiod of some revisions, as a selector of its pods with these revisions. */
+function istiodLimit(object: JsonObject): readonly PodSelector[] {
+  const spec = asObject(object['spec']);
+  const allows = ({ path }: PodSelector): boolean =>
+    (textAt(asObject(asList(spec['egress'])[Number(path[2])]), 'action') ?? 'Allow') === 'Allow';
+  const found = Array.from(selectorsBelow(object, [], isOfCalico(object)), (each) => ({
+    ...each,
+    selector: withPodKeys(each.selector),
+  }));
+  const own = found.find(({ path }) => path.length === 2)?.selector;
+  const peers = found.filter((each) => isEgress(each) && allows(each) && selectsIstiod(each));
   const lists = peers.map(({ selector }) => namedValues(selector, revisionKey));
-  if (first === undefined || lists.some(({ length }) => length === 0)) return [];
-  const { podSelector, endpointSelector, selector } = asObject(object['spec']);
-  const own =
-    typeof selector === 'string' ? calicoSelector(selector) : workloadSelector(podSelector ?? endpointSelector);
-  const { matchLabels = {}, matchExpressions = [] } = withPodKeys(own);
-  const allowed = { key: revisionKey, operator: 'In', values: lists.flat() };
-  const crossesNamespaces = globalKinds.has(textAt(object, 'kind'));
-  return [
-    {
-      path: first.path,
-      selector: { matchLabels, matchExpressions: [...matchExpressions, allowed] },
-      crossesNamespaces,
-      limitsIstiod: true,
-    },
+  if (own === undefined || peers[0] === undefined || lists.some(({ length }) => length === 0)) return [];
+  const matchExpressions = [
+    ...(own.matchExpressions ?? []),
+    { key: revisionKey, operator: 'In', values: lists.flat() },
   ];
+  const isGlobal = globalKinds.has(textAt(object, 'kind'));
+  const scope = { crossesNamespaces: isGlobal, namespaces: isGlobal ? undefined : ['.'] };
+  return [{ path: peers[0].path, selector: { ...own, matchExpressions }, ...scope, limitsIstiod: true }];
 }
 
-function isEgressToIstiod({ path, selector }: PodSelector): boolean {
-  const names = [...namedValues(selector, 'app'), ...namedValues(selector, 'istio')];
-  return path[1] === 'egress' && (names.includes('istiod') || names.includes('pilot'));
+function isEgress({ path }: PodSelector): boolean {
+  return path[1] === 'egress';
+}
+
+function selectsIstiod({ selector, namespaces }: PodSelector): boolean {
+  const names = ['app', 'istio', 'app.kubernetes.io/name'].flatMap((key) => namedValues(selector, key));
+  const isOfNamespace =
+    namespaces?.includes(controlPlaneNamespace) === true && keysOf(selector).every((key) => key === revisionKey);
+  return isOfNamespace || names.includes('istiod') || names.includes('pilot');
+}
+
+function isOfCalico(object: JsonObject): boolean {
+  return textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
 }
 
 function namedValues({ matchLabels = {}, matchExpressions = [] }: Selector, key: string): readonly string[] {
@@ -64,7 +75,7 @@ function namedValues({ matchLabels = {}, matchExpressions = [] }: Selector, key:
 }
 
 export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
-  const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
+  const isCalico = isOfCalico(object);
   const isGlobal = globalKinds.has(textAt(object, 'kind'));
   const all: PodSelector[] = [];
   // One at a time, because an object can have 500,000 selectors without the key.

@@ -13,7 +13,7 @@ import { classicProxyRisks } from '../../../core/sidecar/classic/index.ts';
 import { bridgeRisks } from '../../../core/sidecar/handover/index.ts';
 import { type Finding, formatProblem } from '../../../core/std/errors.ts';
 import { asObject } from '../../../core/std/json.ts';
-import { revisionKey } from '../../../core/workload/index.ts';
+import { injectKey, revisionKey } from '../../../core/workload/index.ts';
 import {
   assumptionsOf,
   describeTermination,
@@ -81,7 +81,7 @@ function risksOf(
 
 function missingProxy({ metadata, spec }: Pick<Pod, 'metadata' | 'spec'>): readonly string[] {
   const hasProxy = [...spec.containers, ...(spec.initContainers ?? [])].some(({ name }) => name === 'istio-proxy');
-  if (hasProxy || metadata.labels?.[revisionKey] === undefined) return [];
+  if (hasProxy || metadata.labels?.[revisionKey] === undefined || metadata.labels[injectKey] === 'false') return [];
   return ['the pod has no proxy yet; to include it, explain the output of `fairway inject`'];
 }
 

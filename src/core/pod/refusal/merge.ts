@@ -22,7 +22,7 @@ function requestRefusals(container: JsonObject): readonly string[] {
   return Object.keys(objectAt(resources, 'requests')).flatMap((name) => {
     const [request = '', limit = ''] = ['requests', 'limits'].map((kind) => textAt(objectAt(resources, kind), name));
     if ([request, limit].some((amount) => (parseQuantity(amount) ?? 0n) < 0n))
-      return `the API server rejects ${nameOf(container)}: its amount of ${name} is negative`;
+      return `the API server rejects ${nameOf(container)}: its request or limit of ${name} is negative`;
     const most = parseQuantity(limit);
     if (most === undefined || (parseQuantity(request) ?? 0n) <= most) return [];
     return `the API server rejects the injected pod: ${nameOf(container)} requests ${request} of ${name}, but its limit is ${limit}; raise the limit`;
@@ -42,6 +42,6 @@ function privilegeRefusals(container: JsonObject): readonly string[] {
     context['privileged'] === true || asList(objectAt(context, 'capabilities')['add']).includes('CAP_SYS_ADMIN');
   if (!isPrivileged || context['allowPrivilegeEscalation'] !== false) return [];
   return [
-    `the API server rejects ${nameOf(container)}: privileged or CAP_SYS_ADMIN needs allowPrivilegeEscalation: true; set that too`,
+    `the API server rejects ${nameOf(container)}: a container that is privileged or has CAP_SYS_ADMIN needs allowPrivilegeEscalation: true`,
   ];
 }

@@ -1,5 +1,7 @@
 // `kubectl get all` also prints the pods, ReplicaSets and Jobs of other workloads. They are counted as the object that controls them.
+import { revisionKey } from '../../workload/index.ts';
 import { type Workload, workloadKey } from '../../workload/manifests/index.ts';
+import { compareRevisions } from '../spec/index.ts';
 
 /** The workloads without those that another one of them controls. If the controller is not among them, its pods stand for it. */
 export function topWorkloads(workloads: readonly Workload[]): readonly Workload[] {
@@ -7,12 +9,16 @@ export function topWorkloads(workloads: readonly Workload[]): readonly Workload[
   const top = workloads.filter((workload) => controllersOf(workload).every((each) => !listed.has(workloadKey(each))));
   const groups = Map.groupBy(top, (workload) => workloadKey(controllerOf(workload) ?? workload));
   return [...groups.values()].flatMap((some) => {
-    // A Rollout keeps its old ReplicaSets, without pods.
-    const [first] = some.toSorted(({ replicas: a = 1 }, { replicas: b = 1 }) => b - a);
+    const first = some.filter(({ replicas }) => replicas !== 0).sort(byRevision)[0] ?? some[0];
     const controller = first && controllerOf(first);
     if (first === undefined || controller === undefined) return some;
     return { ...first, ...controller, replicas: some.reduce((sum, { replicas = 1 }) => sum + replicas, 0) };
   });
+}
+
+/** A Rollout has ReplicaSets of several revisions. The oldest revision with pods is the one that must still move. */
+function byRevision({ pod: a }: Workload, { pod: b }: Workload): number {
+  return compareRevisions(a?.labels[revisionKey] ?? '', b?.labels[revisionKey] ?? '');
 }
 
 const controlledKinds: readonly string[] = ['Pod', 'ReplicaSet', 'ReplicationController', 'Job'];

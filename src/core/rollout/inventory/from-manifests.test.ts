@@ -35,14 +35,14 @@ for (const [name, texts, isStuck] of rows)
     );
   });
 
-test('a Rollout that is not listed has the revision of the ReplicaSet with its pods', () => {
+test('a Rollout that is not listed has the oldest revision of its pods', () => {
   const set = (revision: string, replicas: number): string =>
     `{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: web-${revision}, ownerReferences: [{kind: Rollout, name: web, controller: true}]}, spec: {replicas: ${replicas}, template: {metadata: {labels: {istio.io/rev: ${revision}}}, spec: {}}}}`;
-  const text = [set('a', 0), set('b', 3), set('c', 0)].join('\n---\n');
+  const text = [set('v1', 0), set('v3', 2), set('v2', 1)].join('\n---\n');
   const file = { ...readWorkloads(byteText(toByteString(text))), file: 'all' };
   const { workloads } = fromManifests([file], { namespace: 'shop' });
   assert.deepEqual(
     workloads.map(({ kind, revision, pods }) => [kind, revision, pods]),
-    [['Rollout', 'b', 3]],
+    [['Rollout', 'v2', 3]],
   );
 });

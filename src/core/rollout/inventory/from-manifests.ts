@@ -29,8 +29,7 @@ type FileFacts = Omit<ManifestFacts, 'problems' | 'entries'> & { readonly file: 
  * Budgets and owners also count for the workloads of other files. Files that repeat a workload are meant for different clusters, so they
  * get only the budgets of their folder. Workloads without a namespace are left out.
  */
-export function fromManifests(all: readonly FileFacts[], options: ManifestOptions): Inventory {
-  const files = withoutPatches(all, options.namespace);
+export function fromManifests(files: readonly FileFacts[], options: ManifestOptions): Inventory {
   const keysIn = ({ workloads }: FileFacts) => new Set(withNamespaces(workloads, options.namespace).map(workloadKey));
   const uses = Map.groupBy(
     files.flatMap((file) => [...keysIn(file)]),
@@ -41,17 +40,6 @@ export function fromManifests(all: readonly FileFacts[], options: ManifestOption
   const budgetFiles = Map.groupBy(shared.flatMap(onlyBudgets), folderOf);
   const groups = [shared, ...alone.map((file) => [...(budgetFiles.get(folderOf(file)) ?? []), file])];
   return joinInventories(groups.map((some) => inventoryOf(some, options)));
-}
-
-/** An overlay of Kustomize repeats a workload with only some of its fields, usually without the selector. */
-function withoutPatches(files: readonly FileFacts[], usual: string | undefined): readonly FileFacts[] {
-  const keyOf = (workload: Workload): string => workloadKey({ ...workload, namespace: workload.namespace ?? usual });
-  const hasSelector = ({ selector }: Workload): boolean => selector !== undefined;
-  const whole = new Set(files.flatMap(({ workloads }) => workloads.filter(hasSelector).map(keyOf)));
-  return files.map((file) => ({
-    ...file,
-    workloads: file.workloads.filter((each) => hasSelector(each) || !whole.has(keyOf(each))),
-  }));
 }
 
 function onlyBudgets({ file, budgets }: FileFacts): readonly FileFacts[] {

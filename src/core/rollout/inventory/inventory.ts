@@ -104,7 +104,8 @@ export function joinInventories(parts: readonly Inventory[]): Inventory {
   const workloads = new Map<string, InventoryWorkload>();
   for (const part of parts) {
     for (const workload of part.workloads) {
-      workloads.set(workloadKey(workload), workload);
+      const known = workloads.get(workloadKey(workload));
+      workloads.set(workloadKey(workload), known === undefined ? workload : combineWorkloads(known, workload));
       if (!labels.has(workload.namespace)) labels.set(workload.namespace, noLabels);
     }
     for (const { name, labels: more } of part.namespaces) {
@@ -119,6 +120,18 @@ export function joinInventories(parts: readonly Inventory[]): Inventory {
     namespaces: namespaces.sort((a, b) => compareCodePoints(a.name, b.name)),
     workloads: [...workloads.values()],
     ...(machines.length === 0 ? {} : { machines }),
+  };
+}
+
+/** Two descriptions of one workload, such as a base and its patch. The second wins, but cannot hide an obstacle or a longer time. */
+export function combineWorkloads(first: InventoryWorkload, second: InventoryWorkload): InventoryWorkload {
+  const graceSeconds = Math.max(first.graceSeconds ?? -1, second.graceSeconds ?? -1);
+  return {
+    ...first,
+    ...second,
+    pods: Math.max(first.pods, second.pods),
+    outsideMesh: first.outsideMesh && second.outsideMesh,
+    ...(graceSeconds < 0 ? {} : { graceSeconds }),
   };
 }
 

@@ -1,26 +1,28 @@
-// Adds manifests and lists of namespaces to the inventory of a cluster.
-import { withoutUndefined } from '../../std/json.ts';
+// Adds manifests and lists of namespaces to the inventories of clusters.
 import { workloadKey } from '../../workload/manifests/index.ts';
-import { type Inventory, joinInventories } from './inventory.ts';
+import { combineWorkloads, type Inventory, joinInventories } from './inventory.ts';
 
 /**
- * The cluster's facts win; manifests only add what the next deploy of a workload may bring. They name no cluster, so a namespace or workload is
- * added only if none of `fleet` has it.
+ * Returns a function for each of `clusters`. Manifests name no cluster, so a workload is added only if no cluster has it, and not to a
+ * cluster that lacks a namespace which others have.
  */
-export function withWritten(cluster: Inventory, written: Inventory, fleet: readonly Inventory[]): Inventory {
+export function withWritten(written: Inventory, clusters: readonly Inventory[]): (cluster: Inventory) => Inventory {
+  if (written.namespaces.length === 0) return (cluster) => cluster;
   const byKey = new Map(written.workloads.map((each) => [workloadKey(each), each]));
-  const workloads = cluster.workloads.map((running) => {
-    const { owner, stuck, pinnedImage } = byKey.get(workloadKey(running)) ?? {};
-    return { ...withoutUndefined({ owner, stuck, pinnedImage }), ...running };
-  });
-  const keys = new Set(fleet.flatMap((each) => each.workloads.map(workloadKey)));
-  const elsewhere = new Set(fleet.flatMap(namespacesOf)).difference(new Set(namespacesOf(cluster)));
-  const added = {
-    ...written,
-    namespaces: written.namespaces.filter(({ name }) => !elsewhere.has(name)),
-    workloads: written.workloads.filter((each) => !keys.has(workloadKey(each)) && !elsewhere.has(each.namespace)),
+  const keys = new Set(clusters.flatMap(({ workloads }) => workloads.map(workloadKey)));
+  const newWorkloads = written.workloads.filter((each) => !keys.has(workloadKey(each)));
+  const existing = new Set(clusters.flatMap(namespacesOf));
+  return (cluster) => {
+    const own = new Set(namespacesOf(cluster));
+    const belongs = (name: string): boolean => own.has(name) || !existing.has(name);
+    const namespaces = written.namespaces.filter(({ name }) => belongs(name));
+    const added = { ...written, namespaces, workloads: newWorkloads.filter(({ namespace }) => belongs(namespace)) };
+    const workloads = cluster.workloads.map((each) => ({
+      ...combineWorkloads(byKey.get(workloadKey(each)) ?? each, each),
+      pods: each.pods,
+    }));
+    return { ...cluster, ...joinInventories([added, { ...cluster, workloads }]) };
   };
-  return { ...cluster, ...joinInventories([added, { ...cluster, workloads }]) };
 }
 
 function namespacesOf({ namespaces }: Inventory): readonly string[] {

@@ -370,6 +370,16 @@ const egress = (own: string, ...allowed: readonly string[]): string => {
 };
 for (const [what, text, count] of [
   ['the old one', egress('{}', '1-25-2'), 1],
+  ['the old one, in istio-system', egress('{}', '1-25-2').replace('namespace: shop', 'namespace: istio-system'), 0],
+  ['the old one, and any', egress('{}', '1-25-2', 'any').replace(', istio.io/rev: any', ''), 0],
+  [
+    'a denial',
+    object(
+      'projectcalico.org/v3 NetworkPolicy',
+      `{selector: "app == 'shop'", egress: [{action: Deny, destination: {selector: "app == 'istiod' && istio.io/rev == '1-25-2'"}}]}`,
+    ),
+    0,
+  ],
   ['both', egress('{}', '1-25-2', '1-26-0'), 0],
   ['both, in two policies', `${egress('{}', '1-25-2')}---\n${egress('{}', '1-26-0')}`, 0],
   ['the old one, for other pods', egress('{matchLabels: {app: cart}}', '1-25-2'), 0],

@@ -22,7 +22,7 @@ interface Edit {
   readonly isTag: (label: string) => boolean;
 }
 
-/** Those whose current revision is known. A Job keeps its revision until it ends. */
+/** Only workloads whose current revision is known count. A Job keeps its revision until it ends. */
 export function latePods(
   { workloads, revisions = new Map() }: Inventory,
   { resolved, moving, isTag }: Edit,

@@ -13,7 +13,7 @@ import {
   shortDrain,
 } from '../../workload/index.ts';
 import {
-  assumedDeadline,
+  deadlineWithoutGraceMs,
   drainDeadlineMs,
   drainTimesOf,
   graceSeconds,
@@ -109,7 +109,7 @@ function deadlineRisk({ spec, proxy }: ClassicPod, endSeconds: number): readonly
 
 function deadlineOf(proxy: JsonObject): number {
   const givenMs = parseDurationMs(variablesOf(proxy).get('FAIRWAY_DRAIN_DEADLINE') ?? '');
-  return givenMs ?? assumedDeadline(1000 * leastDrain(settingsOf(proxy)).seconds);
+  return givenMs ?? deadlineWithoutGraceMs(1000 * leastDrain(settingsOf(proxy)).seconds);
 }
 
 /** The proxy's settings for its drain, as text for `leastDrain`. */

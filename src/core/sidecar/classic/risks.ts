@@ -79,9 +79,7 @@ function holdRisk(spec: JsonObject, proxy: JsonObject, at: string): readonly Pro
   const isHeld = Array.isArray(command) && command[0] === 'pilot-agent' && command[1] === 'wait';
   if (!isHeld || policy === 'Always') return [];
   const why =
-    policy === 'Never'
-      ? 'and does not restart it'
-      : "and does not restart it if its agent then exits with 0, as Istio's does";
+    policy === 'Never' ? 'and does not restart it' : "and with Istio's agent, which exits with 0, does not restart it";
   const message = `the application waits for the proxy (hold), but restartPolicy is ${policy}: the kubelet kills a proxy that is not ready in time ${why}, so the pod hangs without a network`;
   return [{ code: 'hold-without-restart', severity: 'warning', message, hint, path: `${at}.lifecycle.postStart` }];
 }

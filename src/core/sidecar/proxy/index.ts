@@ -18,10 +18,10 @@ export { connectionTables, countOutbound } from './outbound.ts';
 export { parsePodPorts, podPortsVariable } from './pod-ports.ts';
 export {
   type AppExitCheck,
-  assumedDeadline,
   assumedDeadlineMs,
   type CountUnit,
   type DrainSettings,
+  deadlineWithoutGraceMs,
   type Improvement,
   improvementDocs,
   improvements,

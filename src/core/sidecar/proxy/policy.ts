@@ -123,10 +123,10 @@ function appExitCheck({ appPorts, appFiles = [], seesProcesses = false }: DrainS
 function deadline({ deadlineMs, exitOnZero, minimumDrainMs, terminationDrainMs }: DrainSettings): Deadline {
   if (deadlineMs !== undefined) return { ms: deadlineMs, source: 'given' };
   const configured = exitOnZero === 'off' ? terminationDrainMs : minimumDrainMs;
-  return { ms: assumedDeadline(configured), source: 'assumed' };
+  return { ms: deadlineWithoutGraceMs(configured), source: 'assumed' };
 }
 
 /** In milliseconds. If the configured drain is longer than usual, the grace period must be longer than the default too. */
-export function assumedDeadline(drainMs: number): number {
+export function deadlineWithoutGraceMs(drainMs: number): number {
   return Math.max(assumedDeadlineMs, drainMs);
 }

@@ -16,7 +16,7 @@ export function preStopSeconds(container: JsonObject): number {
 export function hasUncountedSleep(container: JsonObject): boolean {
   const command = commandOf(container);
   return (
-    /\bsleep\s+["']?\$/.test(command) ||
+    /\bsleep\s+["']?[$`]/.test(command) ||
     (/\bsleep\s/.test(command) && /\bdone\b/.test(command) && /\bdo\s/.test(command))
   );
 }
