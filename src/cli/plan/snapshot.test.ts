@@ -180,3 +180,48 @@ test('objects of a cluster without their namespaces are a warning', async () => 
   assert.match(await stderrOf(running), /namespaces-missing/);
   assert.deepEqual([await stderrOf(running, namespace('shop')), await stderrOf(deployment('shop/web'))], ['', '']);
 });
+
+const inShop = (apiVersion: string, kind: string, rest: object, metadata: object = {}): object => ({
+  apiVersion,
+  kind,
+  metadata: { namespace: 'shop', name: 'web', ...metadata },
+  ...rest,
+});
+const service = inShop('v1', 'Service', { spec: { selector: { app: 'web', 'istio.io/rev': '1-25-2' } } });
+const ofRollout = {
+  ownerReferences: [{ apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', name: 'web', controller: true }],
+};
+const withLabels = (object: object, labels: object): object => ({
+  ...object,
+  metadata: { ...(object as { metadata: object }).metadata, labels },
+});
+const newInjector = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', '1-26-0')) as object;
+const onlyOldIstiod = inShop('networking.k8s.io/v1', 'NetworkPolicy', {
+  spec: {
+    podSelector: {},
+    egress: [{ to: [{ podSelector: { matchLabels: { app: 'istiod', 'istio.io/rev': '1-25-2' } } }] }],
+  },
+});
+for (const [what, objects, lost] of [
+  ['a workload without label and pods', [deployment('shop/web', { app: 'web' }), service], 'shop/Service/web'],
+  [
+    'a ReplicaSet whose owner is not listed',
+    [
+      inShop('apps/v1', 'ReplicaSet', {}, ofRollout),
+      withLabels(pod('shop/web-1', 'ReplicaSet/web', '1-25-2'), { app: 'web', 'istio.io/rev': '1-25-2' }),
+      service,
+    ],
+    'shop/Service/web',
+  ],
+  [
+    'pods with a revision tag',
+    [withLabels(pod('shop/web-1', 'Cluster/web', '1-25-2'), { 'istio.io/rev': 'stable' }), onlyOldIstiod],
+    'shop/NetworkPolicy/web',
+  ],
+] as const)
+  test(`a snapshot has the objects that lose ${what}`, async () => {
+    const { workloads } = JSON.parse(await snapshotOf(namespace('shop'), newInjector, ...objects)) as {
+      workloads: { lostWith?: Record<string, string[]> }[];
+    };
+    assert.deepEqual(workloads[0]?.lostWith?.['1-26-0'], [lost]);
+  });

@@ -80,7 +80,7 @@ async function readKnown(
   const { kinds, replicaSets, revisions, running, findLost } = options;
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const summaries = summariesOf(workloads, await factsOf(cluster, workloads), options);
-  const all = withRunning(summaries, running, ({ namespace, labels = {}, ...pods }) =>
+  const all = withRunning(summaries, running, ({ namespace, labels, ...pods }) =>
     findLost?.({ namespace, labels, injected: undefined, ...revisionsOfPods(pods) }, revisions),
   );
   return { workloads: all, activity: await readActivity(cluster, workloads, replicaSets) };

@@ -33,8 +33,8 @@ interface PodProxy {
   readonly namespace: string;
   readonly controller: Controller;
   readonly label: string | undefined;
-  /** Only for a pod whose owner may not be listed with a template, to save memory. */
-  readonly labels: Labels | undefined;
+  /** Those of the first pod of its controller, to save memory. */
+  readonly labels: Labels;
   readonly proxy: string;
   readonly injected: string;
   readonly move: 'call' | 'moving' | 'bridged' | 'unfinished' | undefined;
@@ -46,10 +46,15 @@ export async function readProxies(
   pods: Iterable<Named> | undefined,
 ): Promise<Iterable<PodProxy | undefined>> {
   if (pods !== undefined) return Iterator.from(pods).map(proxyOf);
-  return await list(cluster, runningPods, metadataOnly, (pod) => proxyOf(pod as Named));
+  const firstLabels = new Map<string, Labels>();
+  return await list(cluster, runningPods, metadataOnly, (pod) => {
+    const proxy = proxyOf(pod as Named);
+    if (proxy === undefined) return undefined;
+    const key = `${proxy.namespace}/${proxy.controller.kind}/${proxy.controller.name}`;
+    if (!firstLabels.has(key)) firstLabels.set(key, proxy.labels);
+    return { ...proxy, labels: firstLabels.get(key) ?? proxy.labels };
+  });
 }
-
-const listedKinds: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job']);
 
 function proxyOf({ metadata }: Named): PodProxy | undefined {
   const recorded = proxyRevision(metadata);
@@ -60,7 +65,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
   return {
     namespace,
     controller,
-    labels: listedKinds.has(controller.kind) ? undefined : labels,
+    labels,
     label: labels[revisionKey] || undefined,
     proxy: validRevisionName(recorded),
     injected: validRevisionName(injectedRevision(metadata) ?? recorded),

@@ -43,20 +43,23 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
   const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
   return ({ namespace, labels, injected, running, runningLabel }, installed) => {
     const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] => {
-      if (from === undefined || from === to) return [];
-      const pods = { namespace, before: { ...labels, [revisionKey]: from }, after: { ...labels, [revisionKey]: to } };
+      if (from === to) return [];
+      const before = from === undefined ? labels : { ...labels, [revisionKey]: from };
+      const pods = { namespace, before, after: { ...labels, [revisionKey]: to } };
       return lostSelections(some, [pods], versions)
         .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(to) !== undefined)
         .map(({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`);
     };
     const others = running.filter((revision) => revision !== injected);
+    const proxies = [injected ?? [], others].flat();
+    const known = [...new Set([labels[revisionKey] ?? injected ?? [], runningLabel ?? [], others].flat())];
+    // A workload without a label and without pods may have had any revision.
+    const oldLabels = known.length === 0 ? [undefined] : known;
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
       const names = [
-        ...[...new Set([labels[revisionKey] ?? injected, runningLabel, ...others])].flatMap((from) =>
-          lost(selectors, from, label),
-        ),
-        ...[injected, ...others].flatMap((from) => lost(configuration, from, resolveTag(label, installed))),
+        ...oldLabels.flatMap((from) => lost(selectors, from, label)),
+        ...proxies.flatMap((from) => lost(configuration, from, resolveTag(label, installed))),
       ];
       return names.length === 0 ? [] : [[label, limitNames(names, namespace)] as const];
     });

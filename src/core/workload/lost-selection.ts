@@ -59,8 +59,8 @@ export function lostSelections<S extends Selecting, P extends ChangedPods>(
 }
 
 /** Whether the object depends on the revision of the proxy. Other selectors compare the label, which can be a revision tag. */
-export function isConfiguration({ path, versions }: Selecting): boolean {
-  return path === boundPath || versions !== undefined;
+export function isConfiguration({ path, versions, limitsIstiod }: Selecting): boolean {
+  return path === boundPath || versions !== undefined || limitsIstiod === true;
 }
 
 /**

@@ -3,7 +3,7 @@
 import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
 import { calicoNotSelector, calicoSelector } from './calico-selector.ts';
-import { controlPlaneNamespace, labelText, namespaceNameKey, revisionKey } from './labels.ts';
+import { controlPlaneNamespace, defaultRevision, labelText, namespaceNameKey, revisionKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 const selecting: ReadonlySet<string> = new Set([
@@ -23,8 +23,7 @@ const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespa
 
 /** Every selector in an object that depends on the revision of pods. */
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
-  const byLabel = selectorsByLabel(object, revisionKey);
-  const all = [...boundSelectors(object), ...byLabel, ...(byLabel.some(isEgress) ? istiodLimit(object) : [])];
+  const all = [...boundSelectors(object), ...selectorsByLabel(object, revisionKey), ...istiodLimit(object)];
   const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
   if (exportTo.length === 0 || exportTo.includes('*')) return all;
   // Istio's configuration applies only to clients in the namespaces that it is exported to.
@@ -35,6 +34,7 @@ export function selectorsByRevision(object: JsonObject): readonly PodSelector[] 
 /** A policy that allows egress only to the istiod of some revisions, as a selector of its pods with these revisions. */
 function istiodLimit(object: JsonObject): readonly PodSelector[] {
   const spec = asObject(object['spec']);
+  if (spec['egress'] === undefined) return [];
   const allows = ({ path }: PodSelector): boolean =>
     (textAt(asObject(asList(spec['egress'])[Number(path[2])]), 'action') ?? 'Allow') === 'Allow';
   const found = Array.from(selectorsBelow(object, [], isOfCalico(object)), (each) => ({
@@ -43,7 +43,7 @@ function istiodLimit(object: JsonObject): readonly PodSelector[] {
   }));
   const own = found.find(({ path }) => path.length === 2)?.selector;
   const peers = found.filter((each) => isEgress(each) && allows(each) && selectsIstiod(each));
-  const lists = peers.map(({ selector }) => namedValues(selector, revisionKey));
+  const lists = peers.map(({ selector }) => istiodRevisions(selector));
   if (own === undefined || peers[0] === undefined || lists.some(({ length }) => length === 0)) return [];
   const matchExpressions = [
     ...(own.matchExpressions ?? []),
@@ -52,6 +52,21 @@ function istiodLimit(object: JsonObject): readonly PodSelector[] {
   const isGlobal = globalKinds.has(textAt(object, 'kind'));
   const scope = { crossesNamespaces: isGlobal, namespaces: isGlobal ? undefined : ['.'] };
   return [{ path: peers[0].path, selector: { ...own, matchExpressions }, ...scope, limitsIstiod: true }];
+}
+
+/** The warning for a selector with `limitsIstiod`. `pods` names the pods that it loses. */
+export function istiodLimitText(pods: string): Readonly<Record<'code' | 'message' | 'hint', string>> {
+  return {
+    code: 'selector-loses-pods',
+    message: `it allows egress only to the istiod of other revisions, so it blocks the way to istiod for ${pods}`,
+    hint: 'select istiod only by `app: istiod`, and apply that first',
+  };
+}
+
+/** Empty: all. In Istio's chart, only the istiod without a revision has the label `istio: pilot`. */
+function istiodRevisions(selector: Selector): readonly string[] {
+  const named = namedValues(selector, revisionKey);
+  return named.length === 0 && namedValues(selector, 'istio').join() === 'pilot' ? [defaultRevision] : named;
 }
 
 function isEgress({ path }: PodSelector): boolean {

@@ -6,6 +6,7 @@ import {
   boundPath,
   type ChangedPods,
   isConfiguration,
+  istiodLimitText,
   type Labels,
   type LostSelection,
   lostSelections,
@@ -98,7 +99,8 @@ function ofSelector(
   isGained: boolean,
   pods: string,
 ): Pick<Problem, 'code' | 'message' | 'hint'> {
-  const effect = limitsIstiod ? 'blocks the way to istiod for' : `${isGained ? 'starts to' : 'does not'} select`;
+  if (limitsIstiod) return istiodLimitText(pods);
+  const effect = `${isGained ? 'starts to' : 'does not'} select`;
   const message = `its selector contains ${revisionKey} and ${effect} ${pods}`;
   const code = isGained ? 'selector-gains-pods' : 'selector-loses-pods';
   return { code, message, hint: `remove ${revisionKey} from the selector` };

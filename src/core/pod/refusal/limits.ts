@@ -93,10 +93,14 @@ function violation(key: (typeof bounds)[number], bound: string, { name, request,
   const [asked, most, allowed] = [amountOf(request), amountOf(limit), amountOf(bound)];
   switch (key) {
     case 'min':
-      return asked < allowed ? `it requests ${text(request)} of ${name}, the minimum is ${bound}` : undefined;
+      if (asked < allowed) return `it requests ${text(request)} of ${name}, the minimum is ${bound}`;
+      return limit !== undefined && most < allowed
+        ? `its limit of ${name} is ${text(limit)}, the minimum is ${bound}`
+        : undefined;
     case 'max':
       if (limit === undefined) return `it has no limit of ${name}, the maximum is ${bound}`;
-      return most > allowed ? `its limit of ${name} is ${text(limit)}, the maximum is ${bound}` : undefined;
+      if (most > allowed) return `its limit of ${name} is ${text(limit)}, the maximum is ${bound}`;
+      return asked > allowed ? `it requests ${text(request)} of ${name}, the maximum is ${bound}` : undefined;
     case 'maxLimitRequestRatio':
       if (most === 0n) return `it has no limit of ${name}, which may be at most ${bound} times its request`;
       return asked === 0n || most * unit > asked * allowed
@@ -153,11 +157,14 @@ function quotaProblem(
   const missing = addedContainers(injection)
     .filter((container) => effective(container)[kind][resource] === undefined)
     .map(nameOf);
-  if (missing.length > 0 && Object.keys(objectAt(after, 'resources')).length === 0)
-    return `${missing.join(', ')} must specify ${kind}.${resource}`;
+  if (missing.length > 0 && !hasOwnResources(after)) return `${missing.join(', ')} must specify ${kind}.${resource}`;
   const used = podTotals(after)[kind][resource];
   const isNew = amountOf(podTotals(before)[kind][resource]) <= amountOf(hard);
   return isNew && amountOf(used) > amountOf(hard)
     ? `one pod has ${kind}.${resource} ${text(used)}, the quota is ${hard}`
     : undefined;
+}
+
+function hasOwnResources(spec: JsonObject): boolean {
+  return ['requests', 'limits'].some((kind) => Object.keys(objectAt(objectAt(spec, 'resources'), kind)).length > 0);
 }

@@ -119,6 +119,24 @@ const rows: readonly Row[] = [
     [/its limit of cpu is 3, the maximum is 1/],
   ],
   [
+    'the minimum for pods also applies to their limit',
+    [range({ min: { cpu: '2' } }, 'Pod')],
+    { containers: [{ ...app, ...resources('2') }, proxy(resources('100m', '250m'))] },
+    [/its limit of cpu is 250m, the minimum is 2/],
+  ],
+  [
+    'the maximum for pods also applies to their request',
+    [range({ max: { cpu: '2' } }, 'Pod')],
+    { containers: [{ ...app, ...resources('1', '1') }, proxy(resources('4'))] },
+    [/it requests 5 of cpu, the maximum is 2/],
+  ],
+  [
+    'empty resources of the pod do not satisfy a quota',
+    [quota({ 'limits.cpu': '10' })],
+    { resources: { requests: {} }, containers: [app, proxy(resources('100m'))] },
+    [/istio-proxy must specify limits.cpu/],
+  ],
+  [
     'a quota that needs limits',
     [quota({ 'limits.cpu': '10', pods: '4' })],
     { containers: [app, proxy(resources('100m'))] },

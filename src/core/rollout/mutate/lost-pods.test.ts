@@ -380,6 +380,7 @@ for (const [what, text, count] of [
     ),
     0,
   ],
+  ['that without a revision', egress('{}', 'x').replace('istio.io/rev: x', 'istio: pilot'), 0],
   ['both', egress('{}', '1-25-2', '1-26-0'), 0],
   ['both, in two policies', `${egress('{}', '1-25-2')}---\n${egress('{}', '1-26-0')}`, 0],
   ['the old one, for other pods', egress('{matchLabels: {app: cart}}', '1-25-2'), 0],
@@ -402,7 +403,13 @@ for (const [what, text, count] of [
 ] as const)
   test(`a policy that allows egress to the istiod of some revisions: ${what}`, () => {
     assert.deepEqual(
-      warnings(text).map(({ message }) => message.includes('block the way to istiod')),
+      warnings(text).map(({ message }) => message.includes('blocks the way to istiod')),
       Array(count).fill(true),
     );
   });
+
+test('`istio: pilot` selects only the istiod without a revision', () => {
+  const policy = egress('{}', 'x').replace(istiod('x'), '{matchLabels: {istio: pilot}}');
+  assert.equal(warnings(policy, 'istio.io/rev: default').length, 1);
+  assert.equal(warnings(policy.replace('istio: pilot', 'app: istiod'), 'istio.io/rev: default').length, 0);
+});

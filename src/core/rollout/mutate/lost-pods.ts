@@ -4,6 +4,7 @@ import { type ByteText, byteText } from '../../formats/manifest/index.ts';
 import {
   boundPath,
   type ChangedPods,
+  istiodLimitText,
   type KindRule,
   type LostSelection,
   lostSelections,
@@ -85,7 +86,8 @@ function warningOf(
 }
 
 function selectorText({ path, limitsIstiod }: RevisionSelector, pods: string, isGained: boolean): Text {
-  const effect = limitsIstiod ? 'will block the way to istiod for' : `will ${isGained ? 'start to' : 'not'} select`;
+  if (limitsIstiod) return istiodLimitText(pods);
+  const effect = `will ${isGained ? 'start to' : 'not'} select`;
   const isBound = path === boundPath;
   const ofSelector = isGained ? 'selector-gains-pods' : 'selector-loses-pods';
   return {

@@ -43,9 +43,11 @@ export function revisionSelectors(
 ): readonly RevisionSelector[] {
   const { tape, number } = document;
   const found = find(startOf(tape, object.root), endOf(tape, object.root));
-  if (found.length === 0 && !isEnvoyFilter(object.apiVersion, object.kind)) return none;
+  // These can depend on the revision without its label: by the version of the proxy, or by another label of istiod.
+  const needsNoLabel = isEnvoyFilter(object.apiVersion, object.kind) || object.kind?.endsWith('NetworkPolicy') === true;
+  if (found.length === 0 && !needsNoLabel) return none;
   // With an alias, labels can also be a selector.
-  const isConfig = mayBeBound(object.apiVersion, object.kind);
+  const isConfig = needsNoLabel || mayBeBound(object.apiVersion, object.kind);
   const isSimple = !isConfig && !tape.hasProperties && found.length <= maxPaths;
   if (isSimple && found.every((offset) => isMetadata(pathAt(tape, object.root, offset)))) return none;
   const { namespace, apiVersion, kind, name } = readIdentity(document, object);

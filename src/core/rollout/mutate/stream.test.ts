@@ -176,6 +176,15 @@ test('an unknown kind with a pod template: said once, with the line that makes i
   );
 });
 
+test('a workload in a Template of OpenShift is reported', () => {
+  const objects = '[{kind: Deployment, spec: {template: {spec: {containers: [{name: a}]}}}}]';
+  const { remarks } = mutate(`apiVersion: v1\nkind: Template\nmetadata: {name: a}\nobjects: ${objects}\n`);
+  assert.deepEqual(
+    remarks.map(({ code }) => code),
+    ['unknown-kind'],
+  );
+});
+
 test('an unknown kind that is called Job is reported too', () => {
   const text = `apiVersion: batch.volcano.sh/v1alpha1\nkind: Job\nmetadata:\n  name: a\n${template}`;
   const { remarks } = mutate(text.replace('app: x', 'istio.io/rev: old'));

@@ -46,8 +46,8 @@ export function unlistedTemplate(
   { mutators, namespace, find, listed }: Setting,
 ): Unlisted | undefined {
   const { apiVersion, kind } = object;
-  // Kubernetes' own kinds with a template are listed. Most other objects are of this version.
-  if (apiVersion === undefined || kind === undefined || apiVersion === 'v1') return undefined;
+  // Kubernetes' own kinds with a template are listed. Most other objects are of this version, and so was OpenShift's Template.
+  if (apiVersion === undefined || kind === undefined || (apiVersion === 'v1' && kind !== 'Template')) return undefined;
   // Kyverno's policies contain patterns for pods. A label there would be required of every pod.
   if (apiVersion.startsWith('kyverno.io/')) return undefined;
   const ofTemplates = mutators.filter(({ target }) => target === 'template');
