@@ -17,17 +17,8 @@ import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
 import { unfinishedCallHint } from '../sidecar/handover/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
 import { shellFlag } from '../std/shell-flag.ts';
-import {
-  defaultRevision,
-  labelGatewaysArguments,
-  losingNamespace,
-  overridingLabelHint,
-  relabelCommand,
-  reselectHint,
-  revisionKey,
-  withoutOverriding,
-} from '../workload/index.ts';
 import { type ClusterState, effectiveHolds, moverCondition } from './cluster-state.ts';
+import { labelRemedyFinder } from './label-remedy.ts';
 import { failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
@@ -53,7 +44,7 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
 }
 
 /**
- * The commands among the remedies of `namespace-label`, each once and sorted. A shell may run them, because `labelRemedy` builds
+ * The commands among the remedies of `namespace-label`, each once and sorted. A shell may run them, because `labelRemedyFinder` builds
  * them from quoted names. All other texts of a straggler can contain what a tenant has written.
  */
 export function labelCommands(stragglers: readonly Straggler[]): readonly string[] {
@@ -112,7 +103,7 @@ function stopFinder(
 
 /** The function returns a reason if the label of the namespace gives new pods another revision than rollouts.yml. */
 function labelReasonFinder(cluster: ClusterState): (workload: Counted) => Reason | undefined {
-  const labelledOf = labelledFinder(cluster);
+  const [labelledOf, remedyOf] = [labelledFinder(cluster), labelRemedyFinder(cluster)];
   return (workload) => {
     const { stuck, remaining } = workload;
     const labelled = labelledOf(workload);
@@ -122,7 +113,7 @@ function labelReasonFinder(cluster: ClusterState): (workload: Counted) => Reason
       : labelled !== remaining.to && stuck !== 'own-proxy' && stuck !== 'gateway';
     if (!isKept) return undefined;
     const message = remaining.from.length === 0 ? { message: `new pods get ${labelled}` } : {};
-    return { because: 'namespace-label', ...message, remedy: labelRemedy(workload, cluster) };
+    return { because: 'namespace-label', ...message, remedy: remedyOf(workload) };
   };
 }
 
@@ -152,27 +143,6 @@ function held(
   return {
     because: 'held',
     message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}${isBridged ? `; ${bridged.message}` : ''}`,
-    remedy: `wait, or run: ${releaseCommand(namespace)}${contextFlag(cluster)}`,
+    remedy: `wait, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
   };
-}
-
-/** The label changes only to a revision that is installed: without an injector, new pods have no sidecar. */
-function labelRemedy({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {
-  const { inventory, selections = [], namespaceLabels, unlabelledGateways = [] } = cluster;
-  if (!inventory.revisions.has(to)) return overridingLabelHint;
-  if (cluster.silent?.includes(to) === true)
-    return `first start the control plane of ${to}, or its injector: \`fairway doctor\` shows which one is down`;
-  const before = namespaceLabels?.get(namespace) ?? {};
-  const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
-  if (selecting.length > 0) return reselectHint(selecting);
-  // Such a Gateway would change its istiod at once, together with the namespace.
-  const gateways = unlabelledGateways.filter((key) => key.startsWith(`${namespace}/`));
-  const current = `${revisionKey}=${before[revisionKey] ?? defaultRevision}`;
-  if (gateways.length > 0)
-    return `kubectl ${labelGatewaysArguments(namespace, gateways, current)}${contextFlag(cluster)}`;
-  return `${relabelCommand(namespace, to, namespaceLabels?.get(namespace))}${contextFlag(cluster)}`;
-}
-
-function contextFlag({ name }: ClusterState): string {
-  return shellFlag('context', name);
 }
