@@ -100,9 +100,17 @@ for (const [namespaceLabels, change] of [
     assert.equal(prepared.refusal.cause, 'namespace-label');
     assert.deepEqual(prepared.refusal.hint?.split(' # '), [
       `check that b-2 is installed, then run: kubectl label namespace shop ${change} --overwrite`,
-      'unless discoverySelectors, NetworkPolicies or Gateways use the old label',
+      'unless discoverySelectors, policies, Gateways or objects of Istio use the old revision',
     ]);
   });
+
+test('another label for the namespace is not suggested while the pod would lose a policy', async () => {
+  const metadata = { namespace: 'shop', name: 'deny', labels: { 'istio.io/rev': 'a-1' } };
+  const selecting = selectingOf({ apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata });
+  const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false, selecting });
+  assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
+  assert.match(prepared.refusal.hint ?? '', /^first change shop\/AuthorizationPolicy\/deny: its label/);
+});
 
 test('a refusal says if the pod has the revision, and only new pods get another one', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'a-1', isBack: false });

@@ -121,7 +121,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
   if (injected === undefined || destination === undefined) return refused(notServed(revision));
   const isOther = revision !== undefined && destination.revision !== revision;
   if (isOther && !(await isTag(cluster, pod, injected, { namespace, revision })))
-    return refused(withOwnRevision(await overridden(cluster, injected, namespace, revision), pod, revision));
+    return refused(await overriddenRefusal(cluster, { pod, injected, revision }, wanted));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
   const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(wanted) };
@@ -132,8 +132,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const { revision, selecting } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
-  const own = wanted.isBack || isRescue(wanted) ? withoutForeign(selecting, namespace) : undefined;
-  const stopping = own === undefined ? lost : lostObjects(pod, destination, { namespace, selecting: own });
+  const stopping = lostObjects(pod, destination, { namespace, selecting: stoppingSelectors(wanted) });
   const refusal =
     bridgeRefusal(pod, wanted.metrics.get(name), revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
@@ -163,8 +162,23 @@ function isCurrent(pod: Pod, { revision, image }: Pick<Destination, 'revision' |
   return isSame && recordOf(pod)?.call === undefined && !isDrained(pod) && !hasRunningBridge(pod);
 }
 
-/** A pod that went back to its first proxy can have a revision that new pods do not get. */
-function withOwnRevision(refusal: Refusal, pod: Pod, revision: string): Refusal {
-  if (!isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' })) return refusal;
-  return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
+/** Suggests no other label for the namespace while new pods would lose an object with it. */
+async function overriddenRefusal(
+  cluster: Cluster,
+  { pod, injected, revision }: { readonly pod: Pod; readonly injected: Pod; readonly revision: string },
+  wanted: Wanted,
+): Promise<Refusal> {
+  const { namespace } = wanted;
+  const refusal = await overridden(cluster, injected, namespace, revision);
+  // A pod that went back to its first proxy can have a revision that new pods do not get.
+  if (isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' }))
+    return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
+  const [lost] = lostObjects(pod, { revision, image: '' }, { namespace, selecting: stoppingSelectors(wanted) });
+  return lost === undefined ? refusal : { ...refusal, hint: `first change ${lost.path}: ${lost.message}` };
+}
+
+/** Objects of other teams do not stop the way back. */
+function stoppingSelectors(wanted: Wanted): readonly Selecting[] {
+  const { namespace, selecting, isBack } = wanted;
+  return isBack || isRescue(wanted) ? withoutForeign(selecting, namespace) : selecting;
 }
