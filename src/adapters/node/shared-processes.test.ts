@@ -31,6 +31,7 @@ const pods: readonly (readonly [name: string, processes: readonly Process[], sha
   ['the application runs', [pause, ...agent, ['40', 'worker', '0::/../app']], true, true],
   ['the application has ended', [pause, ...agent], true, false],
   ['the application was not reaped', [pause, ...agent, ['40', 'worker', '0::/../app', '']], true, false],
+  ['on OpenShift', [['1', 'pod', '0::/../pod'], ...agent, ['40', 'worker', '0::/../app']], true, true],
   ['the machine itself', [['1', 'systemd', '0::/init.scope'], ...agent], false, false],
 ];
 for (const [name, processes, shared, others] of pods)

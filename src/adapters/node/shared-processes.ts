@@ -2,9 +2,12 @@
 // differ in their control group.
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Whether process 1 is Kubernetes' pause program, which starts first in a shared process namespace. */
+/** Kubernetes' own, and that of OpenShift. */
+const pausePrograms: readonly string[] = ['pause', 'pod'];
+
+/** Whether process 1 is a pause program, which starts first in a shared process namespace. */
 export function areShared(proc = '/proc'): boolean {
-  return read(`${proc}/1/comm`).trim() === 'pause';
+  return pausePrograms.includes(read(`${proc}/1/comm`).trim());
 }
 
 /** Whether a process of another container runs. */

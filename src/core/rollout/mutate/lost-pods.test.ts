@@ -39,6 +39,7 @@ const otherPod = (spec: string) => object('v1 Pod', `{${spec}, containers: []}`)
 
 const losing: readonly (readonly [what: string, text: string, path: string])[] = [
   ['a Service', object('v1 Service', `{selector: {${pinned}}}`), 'spec.selector'],
+  ['a Service with an unset value', object('v1 Service', `{selector: {${pinned}, track: null}}`), 'spec.selector'],
   [
     'a Service in JSON',
     JSON.stringify({
