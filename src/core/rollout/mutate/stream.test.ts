@@ -366,6 +366,16 @@ test('a namespace that cannot exist has no revision, unless one is given for all
   assert.deepEqual(mutate(placeholder).codes, []);
 });
 
+test('a retired label in an excluded namespace is a warning', () => {
+  const excluded = { kind: 'outside', namespace: 'shop', reason: 'excluded', pattern: 'shop' } as const;
+  const text = JSON.stringify({ ...pod, metadata: { ...pod.metadata, labels: { 'istio.io/rev': '1-24-5' } } });
+  const severities = (retired: string) =>
+    mutate(text, [revisionLabel({ revisionOf: () => excluded, isRetired: (each) => each === retired })]).remarks.map(
+      ({ severity }) => severity,
+    );
+  assert.deepEqual([severities('1-24-5'), severities('1-23-0')], [['warning'], ['note']]);
+});
+
 test('a label that stays is reported as retired', () => {
   const spec = { template: { metadata: { labels: { 'istio.io/rev': '1-24-5' } } } };
   const job = JSON.stringify({ apiVersion: 'batch/v1', kind: 'Job', metadata: pod.metadata, spec });

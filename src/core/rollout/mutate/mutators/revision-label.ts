@@ -121,11 +121,16 @@ function withoutRevision(assignment: Exclude<NamespaceRevision, { kind: 'assigne
 
 /** Says more about a label that stays, if its revision is retired. */
 function withRetired(verdict: Verdict, subject: Subject, { isRetired }: Pick<Settings, 'isRetired'>): Verdict {
-  if (verdict.kind !== 'skips' || verdict.remark.severity !== 'warning') return verdict;
+  if (verdict.kind !== 'skips') return verdict;
+  const isExcluded = verdict.remark.code === 'excluded';
+  if (!isExcluded && verdict.remark.severity !== 'warning') return verdict;
   const present = textOf(subject.at('template', path)) ?? '';
   if (!isRetired(present)) return verdict;
   const message = `${verdict.remark.message}. ${present} is retired, so new pods start without a sidecar`;
-  return { kind: 'skips', remark: { ...verdict.remark, message, hint: 'recreate it with the new label' } };
+  const remark = isExcluded
+    ? { ...warning('revision-in-use', message), hint: 'change the label yourself, or remove it' }
+    : { ...verdict.remark, message, hint: 'recreate it with the new label' };
+  return { kind: 'skips', remark };
 }
 
 /** Pods with a changed label would no longer belong to an owner that selects by it, and the owner would create new pods without end. */
