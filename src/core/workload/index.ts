@@ -1,6 +1,6 @@
 // Public API of workload: the decisions about workloads that every command shares.
 
-export { injectedKeys } from './added-labels.ts';
+export { forTemplate, injectedKeys } from './added-labels.ts';
 export {
   agentName,
   hasFairwayAgent,

@@ -2,6 +2,7 @@
 // workload on its revision.
 import type { Problem } from '../../std/errors.ts';
 import {
+  forTemplate,
   injectKey,
   type Labels,
   membershipOf,
@@ -100,7 +101,7 @@ function isInjected({ namespace, revision, podLabels }: WorkloadFacts, { injecto
 /** Whether Krispr gives new pods of the workload a revision that an injector serves. */
 function isCorrected({ namespace, selectsRevision, podLabels = {} }: WorkloadFacts, injection: Injection): boolean {
   const isSelected = injection.selectingServices?.some(
-    (each) => each.namespace === namespace && selects(each.selector, podLabels),
+    (each) => each.namespace === namespace && selects(forTemplate(each.selector, podLabels), podLabels),
   );
   return !selectsRevision && isSelected !== true && assignsServed(namespace, injection);
 }
