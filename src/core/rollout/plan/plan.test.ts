@@ -344,6 +344,14 @@ test('plan: objects that a Gateway loses are reported also in an excluded namesp
   assert.match(problems.map(({ message }) => message).join(), /AuthorizationPolicy\/deny depends on the revision/);
 });
 
+test('plan: objects that lose pods are reported also if the label of the namespace decides about the proxy', () => {
+  const lostWith = { '1-26-0': ['pay/NetworkPolicy/allow'] };
+  const workloads = [{ namespace: 'pay', kind: 'Deployment', name: 'web', pods: 1, outsideMesh: false, lostWith }];
+  const namespaces = [{ name: 'pay', labels: new Map([['istio.io/rev', '1-25-2']]) }];
+  const { problems } = plan({ to: side('production: {1-26-0: 100}'), inventory: { namespaces, workloads }, nowMs: 0 });
+  assert.ok(problems.some(({ code }) => code === 'selector-loses-pods'));
+});
+
 test('plan: if the old revisions are unknown, the longest setting counts', () => {
   const to = side('production: {1-24-5: 100}\n', undefined, 'revisions: {1-24-5: {}, 1-25-2: {remutateAfter: 60d}}\n');
   assert.equal(planOf(undefined, to).bound.ageMs, 60 * dayMs);

@@ -50,7 +50,8 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...newlyExcluded(findings.moves),
     ...unservedWarnings(findings),
     ...retiredInUse(findings),
-    ...lostPodWarnings(findings.workloads, (namespace) => findings.following.get(namespace)),
+    // The label of a namespace decides about the proxy, but pods still get another label.
+    ...lostPodWarnings(findings.workloads, (namespace) => findings.resolved.get(namespace)),
     ...unreachedProblems(findings.stuck),
     ...unassignedProblems(findings.unassigned),
   ];
