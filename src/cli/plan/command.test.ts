@@ -304,6 +304,32 @@ test('plan: for a shallow clone, the hint is to fetch its history', async () => 
   assert.match(stderr, /no Git revision "HEAD\^"\n.*fetch-depth: 0/);
 });
 
+test('plan: the pods in the output of kubectl count, because Krispr labels their successors', async () => {
+  const cwd = mkdtempSync(join(top, 'running-'));
+  const labels = { app: 'web', 'istio.io/rev': '1-24-5' };
+  const ownerReferences = [{ apiVersion: 'db.example/v1', kind: 'Cluster', name: 'web', controller: true }];
+  const metadata = { name: 'web', namespace: 'shop' };
+  const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata };
+  writeFileSync(join(cwd, 'old.yml'), 'production: {1-24-5: 100}\n');
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-25-2: 100}\n');
+  const warns = async (phase: string): Promise<boolean> => {
+    const pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { ...metadata, labels, ownerReferences },
+      status: { phase },
+    };
+    const items = [
+      { ...pod, spec: { containers: [] } },
+      { ...policy, spec: { podSelector: { matchLabels: labels } } },
+    ];
+    const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+    const { stderr } = await capture(['plan', '--from', 'old.yml', '--manifests', '-'], { cwd, stdin });
+    return stderr.includes('[selector-loses-pods]');
+  };
+  assert.deepEqual([await warns('Running'), await warns('Succeeded')], [true, false]);
+});
+
 test('plan: warns of objects in the manifests that select pods by their old revision', async () => {
   const cwd = mkdtempSync(join(top, 'selectors-'));
   const labels = '{app: web, istio.io/rev: 1-24-5}';

@@ -34,7 +34,7 @@ export function lostPodProblems(sources: readonly Source[], { to, inventory, nam
   const options = { mutators: [label], kinds, ...(namespace === undefined ? {} : { namespace }) };
   const streams = sources.map((source) => ({ source, result: mutateStream(source, options) }));
   const versions = proxyVersions(to.fleet);
-  const lost = lostPods(streams, { kinds, namespace, versions });
+  const lost = lostPods(streams, { kinds, namespace, versions, revisionOf });
   const rendered = renderedNamespaces(streams, { kinds, namespace, revisionOf });
   return sources.flatMap((source, i) =>
     [...(lost[i] ?? []), ...(rendered[i] ?? [])].map((remark) => ({

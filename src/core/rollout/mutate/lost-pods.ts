@@ -8,10 +8,12 @@ import {
   type KindRule,
   type LostSelection,
   lostSelections,
+  membershipOf,
   type ProxyVersions,
   revisionKey,
 } from '../../workload/index.ts';
 import { readWorkloads, type Workload } from '../../workload/manifests/index.ts';
+import type { RevisionOf } from './mutators/revision-label.ts';
 import { nameOf } from './named.ts';
 import type { PlacedRemark } from './object-remark.ts';
 import type { RevisionSelector } from './revision-selectors.ts';
@@ -28,6 +30,8 @@ interface Setting {
   /** For manifests that name no namespace. */
   readonly namespace?: string | undefined;
   readonly versions: ProxyVersions;
+  /** With it, the objects that controllers have created count too, because Krispr labels their next pods. */
+  readonly revisionOf?: RevisionOf;
 }
 
 /** A workload whose pods get another revision label. */
@@ -45,17 +49,14 @@ export function lostPods(streams: readonly MutatedStream[], setting: Setting): r
       namespace: selector.namespace ?? setting.namespace,
     })),
   );
-  const moved = streams.flatMap((stream) => movedOf(stream, setting));
+  const moved = [movedOf, controlledOf].flatMap((find) => streams.flatMap((stream) => find(stream, setting)));
   const lost = lostSelections(selecting, moved, setting.versions);
   return streams.map((_, stream) =>
     lost.flatMap((each) => (each.selecting.stream === stream ? [warningOf(each, setting.versions)] : [])),
   );
 }
 
-function movedOf(
-  { source, result }: MutatedStream,
-  { kinds, namespace }: Pick<Setting, 'kinds' | 'namespace'>,
-): readonly Moved[] {
+function movedOf({ source, result }: MutatedStream, { kinds, namespace }: Setting): readonly Moved[] {
   if (result.edits.length === 0) return [];
   const after = readWorkloads(byteText(mutatedText(source, result)), kinds).workloads;
   return readWorkloads(source, kinds).workloads.flatMap((workload, i) => {
@@ -66,6 +67,18 @@ function movedOf(
   });
 }
 
+function controlledOf({ source }: MutatedStream, { kinds, revisionOf }: Setting): readonly Moved[] {
+  if (revisionOf === undefined) return [];
+  return readWorkloads(source, kinds).workloads.flatMap((workload) => {
+    const { controller, isFinished, replicas, namespace, pod } = workload;
+    if (controller === undefined || isFinished || replicas === 0 || pod === undefined) return [];
+    const [assignment, label] = [revisionOf(namespace), pod.labels[revisionKey]];
+    if (assignment.kind !== 'assigned' || label === undefined || label === assignment.revision) return [];
+    if (membershipOf({ pod, namespace: { name: namespace } }).kind === 'out') return [];
+    return [{ workload, namespace, before: pod.labels, after: { ...pod.labels, [revisionKey]: assignment.revision } }];
+  });
+}
+
 type Text = Pick<PlacedRemark, 'code' | 'message' | 'hint'>;
 
 function warningOf(
@@ -73,7 +86,8 @@ function warningOf(
   versions: ProxyVersions,
 ): PlacedRemark {
   const { path, versions: wanted, namespace, apiVersion, kind, name, document, offset } = selecting;
-  const [revision, pods] = [after[revisionKey] ?? '', `the pods of ${nameOf(workload)}`];
+  const revision = after[revisionKey] ?? '';
+  const pods = `${workload.kind === 'Pod' ? 'pods such as' : 'the pods of'} ${nameOf(workload)}`;
   const text =
     wanted === undefined
       ? selectorText(selecting, `${pods}, which get ${revision}`, isGained)
