@@ -366,3 +366,26 @@ test('a workload that SOPS has encrypted is refused, and other encrypted objects
   assert.deepEqual([code, stdout, (await run(service)).code], [2, '', 0]);
   assert.match(stderr, /SOPS has encrypted it/);
 });
+
+const meshMap = { apiVersion: 'v1', kind: 'ConfigMap', data: { mesh: 'trustDomain: corp.example' } };
+const listOf = (...items: readonly object[]) => ({ apiVersion: 'v1', kind: 'List', items });
+for (const [flag, what, content] of [
+  ['--template', "the mesh's ConfigMap", meshMap],
+  ['--template', 'rollouts.yml', { production: { '1-25-2': 100 } }],
+  ['--mesh-config', "the injector's ConfigMap", { ...meshMap, data: { config: 'policy: enabled' } }],
+  ['--mesh-config', 'an IstioOperator', { apiVersion: 'install.istio.io/v1alpha1', kind: 'IstioOperator' }],
+  ['--mesh-config', 'Helm values', { meshConfig: { trustDomain: 'corp.example' } }],
+  ['--mesh-config', 'two meshes', listOf(meshMap, meshMap)],
+] as const)
+  test(`${flag} with ${what} is an error`, async () => {
+    const file = put('other.json', JSON.stringify(content));
+    const { code, stderr } = await capture(['inject', ...image, flag, file, '-'], { stdin: pod(), cwd: folder });
+    assert.equal(code, 2);
+    assert.match(stderr, /other\.json .*ConfigMap.*\n.*hint: use the output of `kubectl/);
+  });
+
+test('the ConfigMap of the mesh may be in a List', async () => {
+  const file = put('list.json', JSON.stringify(listOf({ ...meshMap, data: {} }, meshMap)));
+  const { stdout } = await capture(['inject', ...image, '--mesh-config', file, '-'], { stdin: pod(), cwd: folder });
+  assert.match(stdout, /corp\.example/);
+});

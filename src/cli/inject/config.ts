@@ -1,9 +1,6 @@
 // The injector of each revision for `fairway inject`, from the files that the flags name, or from Fairway's own template and the settings of
 // fairway.yml.
 
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { type Json, readYaml, YamlError } from '../../core/formats/yaml/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import {
   defaultConfigText,
@@ -17,8 +14,8 @@ import { SpecError, UsageError } from '../../core/std/errors.ts';
 import { asObject, isObject, textAt } from '../../core/std/json.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
-import { systemFailure } from '../shared/system-error.ts';
 import type { InjectFlags } from './flags.ts';
+import { mapOf, readInjectorFiles } from './injector-files.ts';
 
 /** Returns the injector of a revision. Each is parsed once. @throws UsageError, SpecError */
 export function injectors(flags: InjectFlags, fleet: Fleet | undefined, io: Io): (revision: string) => InjectorConfig {
@@ -27,8 +24,7 @@ export function injectors(flags: InjectFlags, fleet: Fleet | undefined, io: Io):
       hint: 'give the injector’s ConfigMap with --template, or use lifecycle and revisions of fairway.yml',
     });
   }
-  const read = (name: string | undefined) => (name === undefined ? undefined : readText(name, io));
-  const files: Files = { template: read(flags.template), values: read(flags.values), mesh: read(flags.meshConfig) };
+  const files = readInjectorFiles(flags, io);
   const known = new Map<string, InjectorConfig>();
   return (revision) => {
     const found = known.get(revision) ?? parsed(textsFor(revision, files, { flags, fleet }), flags);
@@ -37,25 +33,9 @@ export function injectors(flags: InjectFlags, fleet: Fleet | undefined, io: Io):
   };
 }
 
-interface Files {
-  readonly template: string | undefined;
-  readonly values: string | undefined;
-  readonly mesh: string | undefined;
-}
-
 interface Setting {
   readonly flags: InjectFlags;
   readonly fleet: Fleet | undefined;
-}
-
-function readText(name: string, io: Io): string {
-  try {
-    const text = readFileSync(resolve(io.cwd, name), 'utf8');
-    if (text.trim() !== '') return text;
-  } catch (error) {
-    throw systemFailure(error, `read ${name}`);
-  }
-  throw new UsageError(`${name} is empty`, { hint: 'it may have been truncated: write it again' });
 }
 
 function parsed(texts: InjectorTexts, { template, values, meshConfig }: InjectFlags): InjectorConfig {
@@ -70,19 +50,18 @@ function parsed(texts: InjectorTexts, { template, values, meshConfig }: InjectFl
   }
 }
 
-function textsFor(revision: string, { template, values, mesh }: Files, setting: Setting): InjectorTexts {
-  const data = template === undefined ? undefined : configMapData(template);
-  const meshText = mesh === undefined ? '{}' : (configMapData(mesh)?.['mesh'] ?? mesh);
+function textsFor(
+  revision: string,
+  { config = defaultConfigText(), values, mesh }: Partial<InjectorTexts>,
+  setting: Setting,
+): InjectorTexts {
+  const meshText = mesh ?? '{}';
   const given = discoveryIn(meshText);
   const discovery = given ?? discoveryOf(revision, setting.fleet);
   const keepsMesh = given !== undefined || (mesh !== undefined && setting.flags.compat === 'istio');
-  const config = template === undefined ? defaultConfigText() : (data?.['config'] ?? asConfig(template));
   return {
     config,
-    values:
-      values === undefined
-        ? (data?.['values'] ?? ownValues(revision, discovery, setting))
-        : (configMapData(values)?.['values'] ?? values),
+    values: values ?? ownValues(revision, discovery, setting),
     mesh: keepsMesh ? meshText : withDiscovery(meshText, discovery),
   };
 }
@@ -115,28 +94,4 @@ function ownValues(revision: string, discovery: string, { flags, fleet }: Settin
     });
   }
   return defaultValuesText({ image, discovery, revision });
-}
-
-/** Returns the `data` of a ConfigMap; undefined if the text is not a ConfigMap. */
-function configMapData(text: string): Readonly<Record<string, string>> | undefined {
-  const object = mapOf(text);
-  return object?.['kind'] === 'ConfigMap' ? (object['data'] as Readonly<Record<string, string>>) : undefined;
-}
-
-/** An injector configuration has `templates`; any other text is a single template. */
-function asConfig(text: string): string {
-  if (mapOf(text)?.['templates'] !== undefined) return text;
-  return JSON.stringify({ policy: 'enabled', defaultTemplates: ['sidecar'], templates: { sidecar: text } });
-}
-
-function mapOf(text: string): Readonly<Record<string, Json>> | undefined {
-  try {
-    const data = readYaml(text);
-    return typeof data === 'object' && data !== null && !Array.isArray(data)
-      ? (data as Readonly<Record<string, Json>>)
-      : undefined;
-  } catch (error) {
-    if (error instanceof YamlError) return undefined;
-    throw error;
-  }
 }

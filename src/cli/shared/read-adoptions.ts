@@ -52,6 +52,7 @@ export function adoptionFacts(
       )
       .map(templateOf),
     operatorPods,
+    indirectTemplates: workloads.filter((each) => each.isOutside !== true && each.isIndirect === true).map(templateOf),
     ambientTemplates: workloads.map(templateOf).filter(({ labels }) => labels[dataplaneModeKey] === 'ambient'),
     dryRuns: new Map(),
   };

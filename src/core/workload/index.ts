@@ -10,11 +10,13 @@ export {
   unsupportedProbers,
 } from './agent-version.ts';
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
+export { selectorsByRevision } from './by-revision.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { hasNoShell, holdHook, longestSleepSeconds } from './hold-hook.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
+export { istiodLimitText } from './istiod-limits.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
 export {
   controlPlaneNamespace,
@@ -74,7 +76,7 @@ export { sidecarKindDependence } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export { overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
-export { istiodLimitText, selectorsByLabel, selectorsByRevision } from './pod-selectors.ts';
+export { selectorsByLabel } from './pod-selectors.ts';
 export {
   injectedRevision,
   managedGatewayKey,

@@ -1,9 +1,8 @@
 // Where objects of any kind select pods by their labels: Services, budgets, policies, affinity, Istio's resources,
 // monitors.
-import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
-import { boundSelectors } from './bound-config.ts';
+import { asList, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { calicoNotSelector, calicoSelector } from './calico-selector.ts';
-import { controlPlaneNamespace, defaultRevision, labelText, namespaceNameKey, revisionKey } from './labels.ts';
+import { labelText, namespaceNameKey } from './labels.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 const selecting: ReadonlySet<string> = new Set([
@@ -21,88 +20,23 @@ const ofPeers: ReadonlySet<string> = new Set(['sourceLabels', 'fromEndpoints', '
 /** The keys of parts that select namespaces. */
 const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespaces']);
 
-/** Every selector in an object that depends on the revision of pods. */
-export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
-  const all = [...boundSelectors(object), ...selectorsByLabel(object, revisionKey), ...istiodLimit(object)];
-  const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
-  if (exportTo.length === 0 || exportTo.includes('*')) return all;
-  // Istio's configuration applies only to clients in the namespaces that it is exported to.
-  const namespaces = ['.', ...exportTo];
-  return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces } : each));
-}
-
-/** A policy that allows egress only to the istiod of some revisions, as a selector of its pods with these revisions. */
-function istiodLimit(object: JsonObject): readonly PodSelector[] {
-  const spec = asObject(object['spec']);
-  if (spec['egress'] === undefined) return [];
-  const allows = ({ path }: PodSelector): boolean =>
-    (textAt(asObject(asList(spec['egress'])[Number(path[2])]), 'action') ?? 'Allow') === 'Allow';
-  const found = Array.from(selectorsBelow(object, [], isOfCalico(object)), (each) => ({
-    ...each,
-    selector: withPodKeys(each.selector),
-  }));
-  const own = found.find(({ path }) => path.length === 2)?.selector;
-  const peers = found.filter((each) => isEgress(each) && allows(each) && selectsIstiod(each));
-  const lists = peers.map(({ selector }) => istiodRevisions(selector));
-  if (own === undefined || peers[0] === undefined || lists.some(({ length }) => length === 0)) return [];
-  const matchExpressions = [
-    ...(own.matchExpressions ?? []),
-    { key: revisionKey, operator: 'In', values: lists.flat() },
-  ];
-  const isGlobal = globalKinds.has(textAt(object, 'kind'));
-  const scope = { crossesNamespaces: isGlobal, namespaces: isGlobal ? undefined : ['.'] };
-  return [{ path: peers[0].path, selector: { ...own, matchExpressions }, ...scope, limitsIstiod: true }];
-}
-
-/** The warning for a selector with `limitsIstiod`. `pods` names the pods that it loses. */
-export function istiodLimitText(pods: string): Readonly<Record<'code' | 'message' | 'hint', string>> {
-  return {
-    code: 'selector-loses-pods',
-    message: `it allows egress only to the istiod of other revisions, so it blocks the way to istiod for ${pods}`,
-    hint: 'select istiod only by `app: istiod`, and apply that first',
-  };
-}
-
-/** Empty: all. In Istio's chart, only the istiod without a revision has the label `istio: pilot`. */
-function istiodRevisions(selector: Selector): readonly string[] {
-  const named = namedValues(selector, revisionKey);
-  return named.length === 0 && namedValues(selector, 'istio').join() === 'pilot' ? [defaultRevision] : named;
-}
-
-function isEgress({ path }: PodSelector): boolean {
-  return path[1] === 'egress';
-}
-
-function selectsIstiod({ selector, namespaces }: PodSelector): boolean {
-  const names = ['app', 'istio', 'app.kubernetes.io/name'].flatMap((key) => namedValues(selector, key));
-  const isOfNamespace =
-    namespaces?.includes(controlPlaneNamespace) === true && keysOf(selector).every((key) => key === revisionKey);
-  return isOfNamespace || names.includes('istiod') || names.includes('pilot');
-}
-
-function isOfCalico(object: JsonObject): boolean {
-  return textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
-}
-
-function namedValues({ matchLabels = {}, matchExpressions = [] }: Selector, key: string): readonly string[] {
-  const listed = matchExpressions.filter((each) => each.key === key && each.operator === 'In');
-  return [matchLabels[key] ?? [], ...listed.map(({ values = [] }) => values)].flat();
-}
-
 export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
-  const isCalico = isOfCalico(object);
-  const isGlobal = globalKinds.has(textAt(object, 'kind'));
   const all: PodSelector[] = [];
   // One at a time, because an object can have 500,000 selectors without the key.
-  for (const found of selectorsBelow(object, [], isCalico)) {
-    const selector = withPodKeys(found.selector);
-    if (keysOf(selector).includes(key))
-      all.push({ ...found, selector, crossesNamespaces: found.crossesNamespaces || isGlobal });
-  }
+  for (const found of selectorsIn(object)) if (keysOf(found.selector).includes(key)) all.push(found);
   return all;
 }
 
-const globalKinds: ReadonlySet<string | undefined> = new Set(['CiliumClusterwideNetworkPolicy', 'GlobalNetworkPolicy']);
+export function* selectorsIn(object: JsonObject): Iterable<PodSelector> {
+  const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
+  const isGlobal = isGlobalPolicy(object);
+  for (const found of selectorsBelow(object, [], isCalico))
+    yield { ...found, selector: withPodKeys(found.selector), crossesNamespaces: found.crossesNamespaces || isGlobal };
+}
+
+export function isGlobalPolicy(object: JsonObject): boolean {
+  return /^(?:CiliumClusterwide|Global|Admin|BaselineAdmin)NetworkPolicy$/.test(textAt(object, 'kind') ?? '');
+}
 
 /** Cilium's keys can start with the source of the label. */
 const source = /^(?:k8s|any):/;

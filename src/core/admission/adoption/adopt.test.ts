@@ -105,6 +105,18 @@ const rows: readonly (readonly [
     { templates: [labelled], configuration: policyOf('1-25-2') },
     'configure',
   ],
+  [
+    'a policy of the present revision, which Krispr replaces in the pods',
+    enabled,
+    { templates: [pods('Deployment/web', '1-25-2')], configuration: policyOf('1-25-2') },
+    'configure',
+  ],
+  [
+    'a policy of the present revision, and only pods of operators',
+    enabled,
+    { configuration: policyOf('1-25-2') },
+    'configure',
+  ],
   ['a policy of the next revision', enabled, { templates: [labelled], configuration: policyOf('1-26-0') }, 'remove'],
   ['a revision whose injector is down', enabled, { templates: [labelled], silent: ['1-26-0'] }, 'serve'],
   ['no workload', enabled, {}, 'remove'],

@@ -62,10 +62,26 @@ function adoptionOf(
     { name, labels, revisionsNow, revisionsThen },
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
-  const step = ambientStep(change, progress, facts) ?? withConfiguration(nextStep(progress), templates, change, facts);
-  const revisions = { now: unique(templates.flatMap(revisionsNow)), after: unique(templates.flatMap(revisionsThen)) };
+  const newPods = [...templates, ...(isLabelled ? labelledByKrispr(name, [...templates, ...operatorPods], facts) : [])];
+  const step = ambientStep(change, progress, facts) ?? withConfiguration(nextStep(progress), newPods, change, facts);
+  const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;
   return { namespace: name, namespaceLabels, workloads: templates.length, labelled, ...step, coverage, ...revisions };
+}
+
+/** Krispr can give the revision of rollouts.yml to each new pod, also to one that has no template here. */
+function labelledByKrispr(
+  namespace: string,
+  templates: readonly PodTemplate[],
+  { hasKrispr, rules, indirectTemplates = [] }: AdoptionFacts,
+): readonly PodTemplate[] {
+  const revision = rules?.revisionOf(namespace);
+  if (!hasKrispr || revision === undefined) return [];
+  const others = [
+    { workload: '', namespace, labels: {} },
+    ...indirectTemplates.filter((each) => each.namespace === namespace),
+  ];
+  return [...templates, ...others].map((each) => ({ ...each, labels: { ...each.labels, [revisionKey]: revision } }));
 }
 
 /** The revisions that inject the pods of a template in a namespace with these labels. */

@@ -16,6 +16,8 @@ export interface AdoptionFacts extends CoverageFacts {
   readonly templates: readonly PodTemplate[];
   /** Running pods that stand for the template of an owner that Krispr does not watch. They keep their revision label. */
   readonly operatorPods?: readonly PodTemplate[];
+  /** Of workloads that CI cannot label, such as those of operators. */
+  readonly indirectTemplates?: readonly PodTemplate[];
   /** Of workloads that only the ambient label of their pods excludes. Injectors ignore that label. */
   readonly ambientTemplates?: readonly PodTemplate[];
   /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */

@@ -382,6 +382,36 @@ for (const [what, text, count] of [
     0,
   ],
   ['that without a revision', egress('{}', 'x').replace('istio.io/rev: x', 'istio: pilot'), 0],
+  ['the old one, without a podSelector', egress('null', '1-25-2'), 1],
+  ...['istiod-1-25-2', 'istiod-1-26-0'].flatMap((name, i) => [
+    [
+      `the Service ${name}, with Calico`,
+      object('projectcalico.org/v3 GlobalNetworkPolicy', `{egress: [{destination: {services: {name: ${name}}}}]}`),
+      1 - i,
+    ] as const,
+    [
+      `the Service ${name}, in the specs of Cilium`,
+      object(
+        'cilium.io/v2 CiliumNetworkPolicy',
+        `null\nspecs: [{endpointSelector: {}, egress: [{toServices: [{k8sService: {serviceName: ${name}}}]}]}]`,
+      ),
+      1 - i,
+    ] as const,
+  ]),
+  ...(
+    [
+      ['namespaces: {}', 1],
+      ['namespaces: {matchLabels: {kubernetes.io/metadata.name: cart}}', 0],
+      ['pods: {namespaceSelector: {}, podSelector: {matchLabels: {app: cart}}}', 0],
+    ] as const
+  ).map(([subject, count]) => {
+    const spec = `{subject: {${subject}}, egress: [{action: Allow, to: [{pods: {podSelector: ${istiod('1-25-2')}}}]}]}`;
+    return [
+      `the old one, for ${subject}`,
+      object('policy.networking.k8s.io/v1alpha1 AdminNetworkPolicy', spec),
+      count,
+    ] as const;
+  }),
   ['both', egress('{}', '1-25-2', '1-26-0'), 0],
   ['both, in two policies', `${egress('{}', '1-25-2')}---\n${egress('{}', '1-26-0')}`, 0],
   ['the old one, for other pods', egress('{matchLabels: {app: cart}}', '1-25-2'), 0],
