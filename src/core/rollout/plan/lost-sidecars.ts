@@ -4,25 +4,36 @@ import { listNames } from '../../std/list-names.ts';
 import { revisionKey } from '../../workload/index.ts';
 import { type Fleet, unlabelledAction } from '../fleet/index.ts';
 import { type Inventory, workloadKey } from '../inventory/index.ts';
+import { isWatchedKind } from '../reach/index.ts';
 import type { Resolver } from '../spec/index.ts';
+import { shadowedBy } from './obstacles.ts';
 
 interface Rules extends Pick<Resolver, 'resolve'> {
   readonly fleet: Fleet;
 }
 
 export function lostSidecars(
-  { workloads }: Inventory,
+  { workloads, namespaces }: Inventory,
   { from, to }: Readonly<Record<'from' | 'to', Rules>>,
 ): readonly Problem[] {
   const [wasLabelled, isLabelled] = [labelTest(from), labelTest(to)];
-  const losing = workloads
-    .filter(
-      ({ outsideMesh, revision, injected, templateProxy }) =>
-        !outsideMesh && (revision ?? injected ?? templateProxy) === undefined,
-    )
-    .filter(({ namespace }) => wasLabelled(namespace) && !isLabelled(namespace));
+  const injecting = new Set(shadowedBy(namespaces).map(({ namespace }) => namespace));
+  const left = workloads.filter(
+    ({ namespace, outsideMesh, injected, templateProxy }) =>
+      !outsideMesh && (injected ?? templateProxy) === undefined && wasLabelled(namespace) && !isLabelled(namespace),
+  );
+  const unlabelled = left.filter(({ revision }) => revision === undefined);
+  // Without a template, the label is that of a running pod, and Krispr may have set it.
+  const unknown = left.filter(
+    ({ namespace, kind, revision }) =>
+      revision !== undefined && kind !== 'Gateway' && !isWatchedKind(kind, to.fleet.kinds) && !injecting.has(namespace),
+  );
+  return [...problemsOf(unlabelled, ''), ...problemsOf(unknown, ', unless their operator labels them')];
+}
+
+function problemsOf(losing: Inventory['workloads'], condition: string): readonly Problem[] {
   if (losing.length === 0) return [];
-  const message = `Krispr no longer labels the new pods of ${listNames(losing.map(workloadKey))}, so they start without a sidecar`;
+  const message = `Krispr no longer labels the new pods of ${listNames(losing.map(workloadKey))}, so they start without a sidecar${condition}`;
   const hint = `keep a revision and admission.unlabelled for their namespaces, or first deploy them with the label ${revisionKey}`;
   return [{ code: 'sidecar-lost', severity: 'warning', message, hint }];
 }

@@ -186,6 +186,7 @@ for (const [what, fleet, own, isLost] of [
   ['an excluded namespace', `${optedIn}exclude: [shop]\n`, {}, true],
   ['no change', optedIn, {}, false],
   ["the workload's own label", 'salt: ""\n', { revision: '1-24-5' }, false],
+  ['a label in the pods of an operator', 'salt: ""\n', { kind: 'Cluster', revision: '1-24-5' }, true],
   ["the namespace's label", 'salt: ""\n', { injected: '1-24-5' }, false],
 ] as const)
   test(`plan: with ${what}, pods that Krispr has labelled ${isLost ? 'lose' : 'keep'} their sidecar`, () => {
