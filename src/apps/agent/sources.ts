@@ -91,7 +91,11 @@ interface Application extends Pick<Sources, 'probes' | 'scrapeTargets'> {
   readonly exit: Pick<DrainSettings, 'appPorts' | 'appFiles' | 'seesProcesses'>;
 }
 
-function readApplication(settings: ProxySettings, { statusPort }: ProxyConfig, host: Host): Reading<Application> {
+function readApplication(
+  settings: ProxySettings,
+  { statusPort, adminPort }: ProxyConfig,
+  host: Host,
+): Reading<Application> {
   const ports = parsePodPorts(settings.podPorts);
   const { probes, problems: ofProbes } = parseAppProbes(settings.appProbers);
   const { targets, problems: ofTargets } = parseScrapeTargets(settings.prometheusAnnotations, statusPort);
@@ -99,7 +103,7 @@ function readApplication(settings: ProxySettings, { statusPort }: ProxyConfig, h
   return {
     value: {
       exit: {
-        appPorts: ports.kind === 'invalid' ? [] : ports.tcp,
+        appPorts: ports.kind === 'invalid' ? [] : ports.tcp.filter((port) => port !== statusPort && port !== adminPort),
         appFiles: settings.appRunning.split(':').filter(Boolean),
         seesProcesses: host.processes.areShared(),
       },

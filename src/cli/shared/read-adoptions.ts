@@ -32,27 +32,21 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
 
 /** The facts before any dry run. */
 export function adoptionFacts(
-  {
-    configurations,
-    namespaces,
-    workloads,
-    rules,
-    operatorPods = [],
-  }: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods'>,
+  objects: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods'>,
   isPolicyBound: boolean,
 ): AdoptionFacts {
+  const { configurations, namespaces, workloads, rules, operatorPods = [] } = objects;
+  const meshed = workloads.filter(({ isOutside }) => isOutside !== true);
   return {
     injectors: injectorsOf(configurations),
     hasKrispr: isPolicyBound || krisprsOf(configurations).length > 0,
     rules,
     namespaces,
-    templates: workloads
-      .filter(
-        ({ isOutside, isIndirect, revision }) => isOutside !== true && (isIndirect !== true || revision !== undefined),
-      )
+    templates: meshed
+      .filter(({ isIndirect, revision }) => isIndirect !== true || revision !== undefined)
       .map(templateOf),
     operatorPods,
-    indirectTemplates: workloads.filter((each) => each.isOutside !== true && each.isIndirect === true).map(templateOf),
+    indirectTemplates: meshed.filter(({ isIndirect }) => isIndirect === true).map(templateOf),
     ambientTemplates: workloads.map(templateOf).filter(({ labels }) => labels[dataplaneModeKey] === 'ambient'),
     dryRuns: new Map(),
   };

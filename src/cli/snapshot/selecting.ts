@@ -41,7 +41,8 @@ export async function readLostFinder(
 
 function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {
   const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
-  return ({ namespace, labels, injected, running, runningLabel }, installed) => {
+  return (workload, installed) => {
+    const { namespace, labels } = workload;
     const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] => {
       if (from === to) return [];
       const before = from === undefined ? labels : { ...labels, [revisionKey]: from };
@@ -50,11 +51,7 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
         .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(to) !== undefined)
         .map(({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`);
     };
-    const others = running.filter((revision) => revision !== injected);
-    const proxies = [injected ?? [], others].flat();
-    const known = [...new Set([labels[revisionKey] ?? injected ?? [], runningLabel ?? [], others].flat())];
-    // A workload without a label and without pods may have had any revision.
-    const oldLabels = known.length === 0 ? [undefined] : known;
+    const { proxies, oldLabels } = presentOf(workload);
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
       const names = [
@@ -65,6 +62,13 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
     });
     return entries.length === 0 ? undefined : Object.fromEntries(entries);
   };
+}
+
+/** The revisions of its proxies, and the labels of its pods. A workload without a label and without pods may have had any. */
+function presentOf({ labels, injected, running, runningLabel }: Pods) {
+  const others = running.filter((revision) => revision !== injected);
+  const known = [...new Set([labels[revisionKey] ?? injected ?? [], runningLabel ?? [], others].flat())];
+  return { proxies: [injected ?? [], others].flat(), oldLabels: known.length === 0 ? [undefined] : known };
 }
 
 const mostNames = { ofNamespace: 10, all: 30 };

@@ -404,12 +404,12 @@ for (const [what, text, count] of [
       ['namespaces: {matchLabels: {kubernetes.io/metadata.name: cart}}', 0],
       ['pods: {namespaceSelector: {}, podSelector: {matchLabels: {app: cart}}}', 0],
     ] as const
-  ).map(([subject, count]) => {
+  ).map(([subject, expected]) => {
     const spec = `{subject: {${subject}}, egress: [{action: Allow, to: [{pods: {podSelector: ${istiod('1-25-2')}}}]}]}`;
     return [
       `the old one, for ${subject}`,
       object('policy.networking.k8s.io/v1alpha1 AdminNetworkPolicy', spec),
-      count,
+      expected,
     ] as const;
   }),
   ['both', egress('{}', '1-25-2', '1-26-0'), 0],

@@ -347,9 +347,13 @@ test('plan: objects that a Gateway loses are reported also in an excluded namesp
 
 test('plan: objects that lose pods are reported also if the label of the namespace decides about the proxy', () => {
   const lostWith = { '1-26-0': ['pay/NetworkPolicy/allow'] };
-  const workloads = [{ namespace: 'pay', kind: 'Deployment', name: 'web', pods: 1, outsideMesh: false, lostWith }];
+  const some = [{ namespace: 'pay', kind: 'Deployment', name: 'web', pods: 1, outsideMesh: false, lostWith }];
   const namespaces = [{ name: 'pay', labels: new Map([['istio.io/rev', '1-25-2']]) }];
-  const { problems } = plan({ to: side('production: {1-26-0: 100}'), inventory: { namespaces, workloads }, nowMs: 0 });
+  const { problems } = plan({
+    to: side('production: {1-26-0: 100}'),
+    inventory: { namespaces, workloads: some },
+    nowMs: 0,
+  });
   assert.ok(problems.some(({ code }) => code === 'selector-loses-pods'));
 });
 

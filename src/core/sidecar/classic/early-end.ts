@@ -18,6 +18,7 @@ import {
   drainTimesOf,
   graceSeconds,
   hasUncountedSleep,
+  parsePodPorts,
   preStopSeconds,
 } from '../proxy/index.ts';
 
@@ -83,8 +84,8 @@ function staysToTheEnd({ spec, proxy }: ClassicPod): boolean {
 /** The agent recognises the end of an application by its ports. Fairway's agent also uses its processes. */
 function isVisible({ spec, proxy, apps }: ClassicPod): boolean {
   if (spec['shareProcessNamespace'] === true && hasFairwayAgent(textAt(proxy, 'image') ?? '')) return true;
-  const ports = apps.flatMap((app) => objectsAt(app, 'ports'));
-  return ports.some((port) => (textAt(port, 'protocol') ?? 'TCP') === 'TCP');
+  const ports = parsePodPorts(JSON.stringify(apps.flatMap((app) => objectsAt(app, 'ports'))));
+  return ports.kind === 'invalid' || ports.tcp.length > 0;
 }
 
 function drainOf(pod: ClassicPod) {

@@ -2,9 +2,9 @@
 
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
 import { classicProxyRisks } from '../classic/index.ts';
+import { reservedPorts } from '../proxy/index.ts';
 import { sharedUserWarnings } from './application-user.ts';
 import { containersOf, proxyName } from './container.ts';
-import { reservedPorts } from './prometheus.ts';
 
 export function podWarnings(pod: JsonObject): readonly string[] {
   return [

@@ -3,6 +3,7 @@
 
 import { parseGoBool } from '../../std/go-bool.ts';
 import { type JsonObject, marshalJson, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import { reservedPorts } from '../proxy/index.ts';
 import { addEnv, findProxy } from './container.ts';
 import { InjectError } from './error.ts';
 import { limitCopy, maxVariableBytes } from './size.ts';
@@ -18,19 +19,6 @@ interface Target {
   readonly port: string;
   readonly path: string;
 }
-
-/** The ports of the proxy, with their use. */
-export const reservedPorts: Readonly<Record<string, string>> = {
-  '15000': 'Envoy admin',
-  '15001': 'outbound traffic capture',
-  '15004': 'pilot debug',
-  '15006': 'inbound traffic capture',
-  '15008': 'HBONE tunnel',
-  '15020': 'pilot-agent status / merged Prometheus',
-  '15021': 'Envoy health',
-  '15053': 'DNS proxy',
-  '15090': 'Envoy Prometheus (already merged)',
-};
 
 const agentPath = '/stats/prometheus';
 const copy = { of: 'the targets for Prometheus', into: 'ISTIO_PROMETHEUS_ANNOTATIONS', maxBytes: maxVariableBytes };

@@ -5,6 +5,7 @@ import { parsePodPorts } from './pod-ports.ts';
 const rows: readonly (readonly [text: string, tcp: readonly number[] | RegExp])[] = [
   ['', []],
   ['[]', []],
+  ['[{"containerPort":8080},{"containerPort":15020},{"containerPort":15021}]', [8080]],
   [
     '[{"name":"web","containerPort":8080,"protocol":"TCP"},{"containerPort":53,"protocol":"UDP"},{"containerPort":81}]',
     [81, 8080],

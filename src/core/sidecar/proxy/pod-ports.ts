@@ -7,7 +7,23 @@ type PodPorts =
 
 export const podPortsVariable = 'ISTIO_META_POD_PORTS';
 
-/** Sorted and without duplicates. A port without a protocol is a TCP port, as in Kubernetes; empty text means no ports. */
+/** The ports of the proxy, with their use. */
+export const reservedPorts: Readonly<Record<string, string>> = {
+  '15000': 'Envoy admin',
+  '15001': 'outbound traffic capture',
+  '15004': 'pilot debug',
+  '15006': 'inbound traffic capture',
+  '15008': 'HBONE tunnel',
+  '15020': 'pilot-agent status / merged Prometheus',
+  '15021': 'Envoy health',
+  '15053': 'DNS proxy',
+  '15090': 'Envoy Prometheus (already merged)',
+};
+
+/**
+ * Without `reservedPorts`, which pods declare for monitors. Sorted and without duplicates.
+ * A port without a protocol is a TCP port, as in Kubernetes; empty text means no ports.
+ */
 export function parsePodPorts(text: string): PodPorts {
   if (text.trim() === '') return { kind: 'ports', tcp: [] };
   const list = parseJson(text);
@@ -17,7 +33,7 @@ export function parsePodPorts(text: string): PodPorts {
     const { containerPort: port, protocol = 'TCP' } = asObject(entry);
     if (typeof port !== 'number' || !Number.isInteger(port) || port < 1 || port > 65_535)
       return { kind: 'invalid', problem: `${podPortsVariable} has an entry without a port: ${JSON.stringify(entry)}` };
-    if (protocol === 'TCP') tcp.add(port);
+    if (protocol === 'TCP' && !(port in reservedPorts)) tcp.add(port);
   }
   return { kind: 'ports', tcp: [...tcp].sort((a, b) => a - b) };
 }

@@ -2,14 +2,12 @@
 // annotations. Source: Istio's pilot/cmd/pilot-agent/status/server.go.
 import type { Problem } from '../../std/errors.ts';
 import { asList, asObject, type JsonObject, parseObject, textAt } from '../../std/json.ts';
+import { reservedPorts } from './pod-ports.ts';
 
 export interface ScrapeTarget {
   readonly port: number;
   readonly path: string;
 }
-
-/** Ports of Envoy, the agent and its DNS server. They are not scraped, because the answer would contain itself. */
-const reservedPorts: ReadonlySet<number> = new Set([15_000, 15_001, 15_006, 15_008, 15_020, 15_021, 15_053, 15_090]);
 
 /** The targets in their order; empty if scraping is disabled. */
 export function parseScrapeTargets(
@@ -31,8 +29,9 @@ export function parseScrapeTargets(
   return { targets, problems };
 }
 
+/** The ports of the proxy are not scraped, because the answer would contain itself. */
 function isScrapable(port: number, statusPort: number): boolean {
-  return Number.isInteger(port) && port > 0 && port < 65_536 && port !== statusPort && !reservedPorts.has(port);
+  return Number.isInteger(port) && port > 0 && port < 65_536 && port !== statusPort && !(port in reservedPorts);
 }
 
 function readTarget(target: JsonObject): ScrapeTarget {
