@@ -44,6 +44,10 @@ const templates: readonly string[] = [
   '{{ define "p" }}{{ .hub }}{{ end }}{{ template "p" .fixed }}{{ .name }}{{ (index .notes "size") | default .name }}',
   '{{ $all := . }}{{ $all.name }}{{ (.).name }}{{ .notes.size }}{{ index .notes .name }}',
   '{{ $map := .notes }}{{ index $map "size" }}{{ len .notes }}{{ .notes | toJson }}',
+  '{{ $m := dict }}{{ $_ := set $m .name 1 }}{{ keys $m }}',
+  '{{ $m := dict "a" 1 "b" 2 }}{{ len $m }}{{ $_ := unset $m .name }}{{ keys $m }}',
+  '{{ $m := dict }}{{ $alias := $m }}{{ $_ := merge $alias .notes }}{{ toJson $m }}',
+  '{{ define "p" }}{{ $_ := mergeOverwrite .m .notes }}{{ end }}{{ $m := dict }}{{ template "p" (dict "m" $m "notes" .notes) }}{{ $m }}',
   '{{ if .fixed.on }}{{ else }}{{ fail "off" }}{{ end }}{{ .name }}',
 ];
 

@@ -1,9 +1,10 @@
 // Finds the statements of a template that read only steady parts of its data: parts that are usually the same in the
 // next execution, such as Helm values. Their output can be reused (reuse.ts). When in doubt a statement is not steady.
 import type { Command, Operand, Pipe, Statement } from './ast.ts';
+import { changingFunctions } from './sprig/collections.ts';
 import type { Value } from './value.ts';
 
-/** Which parts of a template's data are steady. All functions of the template must be pure. */
+/** Which parts of a template's data are steady. Functions must not read anything but their arguments. */
 export interface SteadyData {
   /** The name of the steady part that contains a path, such as `Values` for `.Values.global.hub`; else undefined. */
   readonly partOf: (path: readonly string[]) => string | undefined;
@@ -23,14 +24,26 @@ export type SteadyReads = readonly string[] | undefined;
 
 /** What each statement at the top level of a template reads. */
 export function steadyReads(trees: Trees, name: string, data: SteadyData): readonly SteadyReads[] {
+  const statements = trees.get(name) ?? [];
+  // A map of a reused statement would carry the values of one execution into the next.
+  if (changesMaps([...trees.values()])) return statements.map(() => undefined);
   const changing = new Set<string>();
-  return (trees.get(name) ?? []).map((statement) => {
+  return statements.map((statement) => {
     const parts = new Set<string>();
     const reader: Reader = { trees, data, changing, parts, templates: [name] };
     if (readStatement(reader, statement, { dot: true, dollar: true })) return [...parts];
     for (const variable of variablesSetBy(statement)) changing.add(variable);
     return undefined;
   });
+}
+
+/** Whether a part of a syntax tree calls a function that changes its argument. */
+function changesMaps(node: unknown): boolean {
+  if (typeof node !== 'object' || node === null) return false;
+  const operand = node as Operand;
+  return operand.kind === 'function'
+    ? Object.hasOwn(changingFunctions, operand.name)
+    : Object.values(node).some(changesMaps);
 }
 
 function variablesSetBy(node: Statement): readonly string[] {

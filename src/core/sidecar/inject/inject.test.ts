@@ -680,6 +680,20 @@ test('a custom template is merged after the proxy’s, and can change the istio-
   assert.deepEqual(names(istio.containers), ['app', 'istio-proxy']);
 });
 
+test('a second injection keeps changes to a container of the application that a template has extended', () => {
+  const extending = parseInjector({
+    config: `${defaultConfigText()}\n  grpc: |\n    spec:\n      containers:\n      - {name: app, env: [{name: BOOTSTRAP, value: b}]}\n`,
+    values: JSON.stringify(config.values),
+    mesh: '',
+  });
+  const again = (pod: JsonObject): JsonObject => run(pod, { config: extending }).pod;
+  const first = again(podOf({ annotations: { 'inject.istio.io/templates': 'sidecar,grpc' } }));
+  assert.deepEqual(again(first), first);
+  const containers = specOf(first).containers.map((each) => ({ ...each, image: 'registry.example/app:2' }));
+  const second = again({ ...first, spec: { ...(first['spec'] as JsonObject), containers } });
+  assert.deepEqual(specOf(second).containers, containers);
+});
+
 test('the given pod is not changed', () => {
   const pod = podOf({ proxy: { env: [{ name: 'MINE', value: '1' }] } });
   const before = structuredClone(pod);

@@ -35,7 +35,7 @@ import { chosenTemplates, isNative, render } from './render.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
 import { checkSize } from './size.ts';
-import { undoInjection } from './undo-injection.ts';
+import { keepSavedApplications, undoInjection } from './undo-injection.ts';
 
 /**
  * Returns the injected pod. The request's pod is not changed, but the result shares parts with it.
@@ -56,6 +56,7 @@ export function inject(request: InjectRequest): Injected {
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
   const warnings = [...dnsWarning(original), ...finish(context, { pod, original, template })];
   normalizeProxy(pod);
+  if (original !== before) keepSavedApplications(before, pod);
   return { before, pod, warnings };
 }
 

@@ -3,8 +3,17 @@
 
 import { clone, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
 import { injectionStatusKey, overridesKey, probersVariable } from '../../workload/index.ts';
-import { type ContainerList, containersOf, findProxy, proxyName, setContainers } from './container.ts';
-import { annotationsOf, previousStatus, savedOverrides } from './previous-injection.ts';
+import {
+  type ContainerList,
+  containersOf,
+  coreDumpName,
+  findProxy,
+  initName,
+  proxyName,
+  setContainers,
+  validationName,
+} from './container.ts';
+import { annotationsOf, type Overrides, previousStatus, savedOverrides } from './previous-injection.ts';
 import { restoreProbes } from './probes.ts';
 import { restorePrometheus } from './prometheus.ts';
 import { normalize } from './schema/normalize.ts';
@@ -20,7 +29,9 @@ export function undoInjection(pod: JsonObject, statusPort: number): JsonObject {
   const result = clone(pod);
   const annotations = annotationsOf(result);
   restorePrometheus(annotations, variableOf(proxy, 'ISTIO_PROMETHEUS_ANNOTATIONS'), statusPort);
-  const injected = new Set([...status.containers, ...status.initContainers, proxyName]);
+  const saved = savedOverrides(pod);
+  const applications = new Set([...saved.containers, ...saved.initContainers].filter(isApplication).map(nameOf));
+  const injected = new Set([...status.containers, ...status.initContainers, proxyName]).difference(applications);
   for (const list of lists)
     setContainers(
       result,
@@ -29,11 +40,30 @@ export function undoInjection(pod: JsonObject, statusPort: number): JsonObject {
     );
   const table = parseObject(variableOf(proxy, probersVariable)) ?? {};
   for (const list of lists) for (const container of containersOf(result, list)) restoreProbes(container, table);
-  restoreOverrides(pod, result);
+  restoreOverrides(saved, result);
   dropVolumes(result, new Set(status.volumes));
   delete annotations[injectionStatusKey];
   delete annotations[overridesKey];
   return normalize(wholePod(), result, '');
+}
+
+/** The application's containers now have the template's additions. Saving them again would make a second injection differ from the first. */
+export function keepSavedApplications(before: JsonObject, pod: JsonObject): void {
+  const [old, now] = [before, pod].map((each) => Object.values(savedOverrides(each)).flat());
+  const isSame = old?.map(nameOf).join() === now?.map(nameOf).join();
+  if (isSame && old?.some(isApplication) === true)
+    annotationsOf(pod)[overridesKey] = annotationsOf(before)[overridesKey] ?? '';
+}
+
+/**
+ * Whether a saved container is one of the application, which a template such as `grpc-agent` has only extended. It stays as it is, because
+ * its owner may have changed it since then.
+ */
+function isApplication(saved: JsonObject): boolean {
+  const image = textAt(saved, 'image') ?? '';
+  return (
+    image !== '' && image !== 'auto' && ![proxyName, initName, validationName, coreDumpName].includes(nameOf(saved))
+  );
 }
 
 function variableOf(container: JsonObject, name: string): string {
@@ -42,10 +72,10 @@ function variableOf(container: JsonObject, name: string): string {
 }
 
 /** Restores the user's own containers. The proxy goes to `containers`, even if it was injected as a native sidecar. */
-function restoreOverrides(pod: JsonObject, result: JsonObject): void {
-  const saved = savedOverrides(pod);
+function restoreOverrides(saved: Overrides, result: JsonObject): void {
   for (const list of lists) {
-    const byTarget = Map.groupBy(saved[list], (each) => (nameOf(each) === proxyName ? 'containers' : list));
+    const restored = saved[list].filter((each) => !isApplication(each));
+    const byTarget = Map.groupBy(restored, (each) => (nameOf(each) === proxyName ? 'containers' : list));
     for (const [target, containers] of byTarget) {
       const own = new Map(containers.map((each) => [nameOf(each), each]));
       const others = containersOf(result, target).filter((each) => !own.has(nameOf(each)));

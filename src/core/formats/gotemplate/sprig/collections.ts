@@ -4,7 +4,18 @@ import { failCall } from '../error.ts';
 import { entryOf, type GoFunction, type GoMap, isMap, kindOf, newMap, typeName, type Value } from '../value.ts';
 import { copy, count, define, isEmpty, mutable, text, texts } from './convert.ts';
 
+/** These change their first argument. */
+export const changingFunctions: Readonly<Record<string, GoFunction>> = {
+  set: define(['map', 'string', 'any'], setKey),
+  unset: define(['map', 'string'], unsetKey),
+  merge: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, false)),
+  mustMerge: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, false)),
+  mergeOverwrite: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, true)),
+  mustMergeOverwrite: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, true)),
+};
+
 export const collectionFunctions: Readonly<Record<string, GoFunction>> = {
+  ...changingFunctions,
   list: define(['...any'], (...values: Value[]) => values),
   tuple: define(['...any'], (...values: Value[]) => values),
   dict: define(['...any'], (...values: Value[]) => dict(values)),
@@ -12,18 +23,12 @@ export const collectionFunctions: Readonly<Record<string, GoFunction>> = {
     ['map', 'string'],
     (map: GoMap, key: string) => entryOf(map, key) ?? (Object.hasOwn(map, key) ? null : ''),
   ),
-  set: define(['map', 'string', 'any'], setKey),
-  unset: define(['map', 'string'], unsetKey),
   hasKey: define(['map', 'string'], (map: GoMap, key: string) => Object.hasOwn(map, key)),
   pluck: define(['string', '...map'], pluck),
   keys: define(['...map'], (...maps: GoMap[]) => maps.flatMap(sortedKeys)),
   values: define(['map'], (map: GoMap) => sortedKeys(map).map((key) => map[key])),
   pick: define(['map', '...string'], pick),
   omit: define(['map', '...string'], omit),
-  merge: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, false)),
-  mustMerge: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, false)),
-  mergeOverwrite: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, true)),
-  mustMergeOverwrite: define(['map', '...map'], (...maps: GoMap[]) => mergeAll(maps, true)),
   deepCopy: define(['any'], copy),
   mustDeepCopy: define(['any'], copy),
   dig: define(['...any'], (...values: Value[]) => dig(values)),
