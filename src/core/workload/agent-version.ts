@@ -35,6 +35,11 @@ export function supports(proxy: JsonObject, setting: AgentSetting, compat: 'fair
   return minor >= firstMinor[setting];
 }
 
+/** Whether the istiod of this version sends hooks through the agent. */
+export function forwardsHooks(version: string): boolean {
+  return minorOf(version) >= firstMinor.lifecycleHook;
+}
+
 /** The variable with the probes and hooks that the agent forwards, by their paths. */
 export const probersVariable = 'ISTIO_KUBE_APP_PROBERS';
 

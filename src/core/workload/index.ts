@@ -74,7 +74,7 @@ export {
 } from './native-sidecars.ts';
 export { sidecarKindDependence } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
-export { overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
+export { breaksPinnedAgent, brokenAgentText, overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';
 export {

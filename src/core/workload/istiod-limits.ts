@@ -1,8 +1,9 @@
 // Network policies that allow egress only to the istiod of some revisions. A proxy of another revision never gets ready.
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from '../std/json.ts';
+import { type JsonObject, objectAt, objectsAt, textAt } from '../std/json.ts';
+import { calicoSelector } from './calico-selector.ts';
 import { controlPlaneNamespace, defaultRevision, namespaceNameKey, revisionKey } from './labels.ts';
 import { isGlobalPolicy, selectorsIn } from './pod-selectors.ts';
-import { keysOf, type PodSelector, type Selector } from './selector.ts';
+import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 /** Each limit as a selector of the policy's pods with the allowed revisions. Cilium's policies can have a list of specs. */
 export function istiodLimits(policy: JsonObject): readonly PodSelector[] {
@@ -16,44 +17,60 @@ export function istiodLimitText(pods: string): Readonly<Record<'code' | 'message
   return {
     code: 'selector-loses-pods',
     message: `it allows egress only to the istiod of other revisions, so it blocks the way to istiod for ${pods}`,
-    hint: 'allow egress to all pods with `app: istiod`, and apply that first',
+    hint: 'in this rule, select istiod only by `app: istiod`, and apply that first',
   };
 }
 
 function limitOf(policy: JsonObject, path: readonly string[]): readonly PodSelector[] {
-  const { egress: _rules, ingress: _others, ...subject } = objectAt(policy, 'spec');
-  const selectorsOf = (spec: JsonObject) => selectorsIn({ apiVersion: policy['apiVersion'] ?? '', spec });
-  const lists = objectsAt(objectAt(policy, 'spec'), 'egress')
-    .filter((rule) => (textAt(rule, 'action') ?? 'Allow') === 'Allow')
-    .flatMap((rule) => [
-      ...Iterator.from(selectorsOf(rule)).filter(selectsIstiod).map(revisionsOf),
-      ...byService(rule),
-    ]);
-  if (lists.length === 0 || lists.some(({ length }) => length === 0)) return [];
+  const spec = objectAt(policy, 'spec');
+  const selectorsOf = (part: JsonObject) => selectorsIn({ apiVersion: policy['apiVersion'] ?? '', spec: part });
+  const rules = objectsAt(spec, 'egress').filter((rule) => (textAt(rule, 'action') ?? 'Allow') === 'Allow');
+  const lists = rules.flatMap((rule) => [
+    ...Iterator.from(selectorsOf(rule)).filter(selectsIstiod).map(revisionsOf),
+    ...byService(rule),
+  ]);
+  if (lists.length === 0 || lists.some(({ length }) => length === 0) || rules.some(allowsControlPlanes)) return [];
   // A policy without a selector applies to all pods.
+  const subject = Object.fromEntries(Object.entries(spec).filter(([key]) => !/^(?:in|e)gress/.test(key)));
   const [own = {}] = Array.from(selectorsOf(subject), ({ selector }) => selector);
   const allowed = { key: revisionKey, operator: 'In', values: lists.flat() };
   const selector = { ...own, matchExpressions: [...(own.matchExpressions ?? []), allowed] };
-  return [{ path: [...path, 'egress'], selector, ...scopeOf(policy), limitsIstiod: true }];
+  const crossesNamespaces = isGlobalPolicy(policy);
+  const namespaces = crossesNamespaces ? namespacesOf(spec) : ['.'];
+  return [{ path: [...path, 'egress'], selector, crossesNamespaces, namespaces, limitsIstiod: true }];
 }
 
-/** An AdminNetworkPolicy has a `subject`. Other labels of its namespaces than their name are assumed to match. */
-function scopeOf(policy: JsonObject): Pick<PodSelector, 'crossesNamespaces' | 'namespaces'> {
-  if (!isGlobalPolicy(policy)) return { crossesNamespaces: false, namespaces: ['.'] };
-  const subject = objectAt(objectAt(policy, 'spec'), 'subject');
-  const selector = asObject(subject['namespaces'] ?? objectAt(subject, 'pods')['namespaceSelector']);
-  const name = textAt(objectAt(selector, 'matchLabels'), namespaceNameKey);
-  return { crossesNamespaces: true, namespaces: name === undefined ? undefined : [name] };
+/** Whether a rule of a NetworkPolicy allows all pods of the control plane's namespace, on the port of istiod. */
+function allowsControlPlanes(rule: JsonObject): boolean {
+  const ports = objectsAt(rule, 'ports');
+  const isWhole = ({ namespaceSelector, podSelector }: JsonObject): boolean =>
+    keysOf(workloadSelector(podSelector)).length === 0 &&
+    namedValues(workloadSelector(namespaceSelector), namespaceNameKey).includes(controlPlaneNamespace);
+  return (ports.length === 0 || ports.some(({ port }) => port === xdsPort)) && objectsAt(rule, 'to').some(isWhole);
 }
 
-/** Calico and Cilium can name a Service. That of a revision is called `istiod-REVISION`. */
+const xdsPort = 15_012;
+
+/** Those that a global policy names. Other labels of namespaces are not known here, so they are assumed to match. */
+function namespacesOf(spec: JsonObject): readonly string[] | undefined {
+  const subject = objectAt(spec, 'subject');
+  const ofCalico = textAt(spec, 'namespaceSelector');
+  const selector =
+    ofCalico === undefined
+      ? workloadSelector(subject['namespaces'] ?? objectAt(subject, 'pods')['namespaceSelector'])
+      : calicoSelector(ofCalico);
+  const names = [namespaceNameKey, 'projectcalico.org/name'].flatMap((key) => namedValues(selector, key));
+  return names.length === 0 ? undefined : names;
+}
+
+/** Calico and Cilium can name a Service. That of a revision is called `istiod-REVISION`; Istio's charts create two others. */
 function byService(rule: JsonObject): readonly (readonly string[])[] {
   const names = [
     textAt(objectAt(objectAt(rule, 'destination'), 'services'), 'name'),
     ...objectsAt(rule, 'toServices').map((each) => textAt(objectAt(each, 'k8sService'), 'serviceName')),
   ];
   return names.flatMap((name) => {
-    const found = /^istiod(?:-(.+))?$/.exec(name ?? '');
+    const found = /^istiod(?:-(?!remote|revision-tag-)(.+))?$/.exec(name ?? '');
     return found === null ? [] : [[found[1] ?? defaultRevision]];
   });
 }

@@ -12,12 +12,20 @@ const mostContainers = 100;
 
 /** Reads only names, because whole containers are most of a manifest. */
 export function ownProxyPath(at: Reader): readonly string[] | undefined {
+  return findContainerPath(at, (name) => name === proxyName);
+}
+
+/** The path of the first container, or else init container, that passes the test. */
+export function findContainerPath(
+  at: Reader,
+  test: (name: unknown, path: readonly string[]) => boolean,
+): readonly string[] | undefined {
   for (const list of lists)
     for (let index = 0; index < mostContainers; index++) {
       const path = ['spec', list, String(index)];
       const name = at([...path, 'name']);
-      if (name === proxyName) return path;
       if (name === undefined) break;
+      if (test(name, path)) return path;
     }
   return undefined;
 }

@@ -1,8 +1,10 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
+import { parseGoBool } from '../std/go-bool.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
-import { injectionStatusKey } from './labels.ts';
-import { ownProxyPath, type Reader } from './own-proxy.ts';
+import { forwardsHooks, supports } from './agent-version.ts';
+import { injectionStatusKey, labelText } from './labels.ts';
+import { findContainerPath, ownProxyPath, type Reader } from './own-proxy.ts';
 
 /** The annotation in which an injector saves the pod's own containers. */
 export const overridesKey = 'proxy.istio.io/overrides';
@@ -14,6 +16,30 @@ export function pinnedImage(at: Reader): string | undefined {
   const own = isInjected ? savedImage(annotation(overridesKey)) : containerImage(at);
   return [own, annotation('sidecar.istio.io/proxyImage')].find(isImage);
 }
+
+/**
+ * Whether the pod's pinned agent stops working when its istiod changes between these versions. Since 1.25, istiod sends HTTP and TCP hooks
+ * through the agent, and an older agent then exits. An unknown old version counts as old.
+ */
+export function breaksPinnedAgent(
+  at: Reader,
+  { from, to }: Readonly<Record<'from' | 'to', string | undefined>>,
+): boolean {
+  const image = pinnedImage(at);
+  if (image === undefined || supports({ image }, 'lifecycleHook', 'istio')) return false;
+  if ((from !== undefined && forwardsHooks(from)) || (to !== undefined && !forwardsHooks(to))) return false;
+  const rewrites = at(['metadata', 'annotations', 'sidecar.istio.io/rewriteAppHTTPProbers']);
+  if (parseGoBool(labelText(rewrites)) === false) return false;
+  const hasHook = (name: unknown, path: readonly string[]): boolean =>
+    name !== 'istio-proxy' && forwardedHooks.some((hook) => at([...path, 'lifecycle', ...hook]) !== undefined);
+  return findContainerPath(at, hasHook) !== undefined;
+}
+
+const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 'tcpSocket'].map((kind) => [hook, kind]));
+
+/** The words for `breaksPinnedAgent`. */
+export const brokenAgentText =
+  'the agent in its pinned proxy image does not start if istiod 1.25 or newer rewrites its HTTP or TCP hook';
 
 export function pinnedImageOf(pod: object): string | undefined {
   return pinnedImage((path) => valueAt(pod as JsonValue, path));

@@ -11,6 +11,7 @@
 //   an owner or a Service selects by the label        keep, with a warning, although a rule below would change it
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
+//   its pinned proxy would not start                  keep, with a warning
 //   remutateAfter is 0                                set
 //   the last deploy is unknown                        keep, with a warning
 //   the last deploy was more than remutateAfter ago   set
@@ -18,6 +19,7 @@
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned, Assignment } from '../../rollout/spec/index.ts';
+import { brokenAgentText } from '../../workload/index.ts';
 import { ageMs, lastDeploy } from './deploy-age.ts';
 import { type SelectedPod, type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
@@ -39,6 +41,8 @@ export interface Rules {
 export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
+  /** Whether its pinned proxy image works with its label, but not with this revision. */
+  readonly breaksWith?: (revision: string) => boolean;
 }
 
 export type Verdict =
@@ -61,6 +65,7 @@ export type LeaveReason =
   | 'tag'
   | 'selector'
   | 'owner-unknown'
+  | 'pinned-image'
   | 'young';
 export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age';
 
@@ -114,6 +119,7 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
       because: 'unserved',
       note: `no injector serves revision ${label}: using ${revision}`,
     });
+  if (pod.breaksWith?.(revision) === true) return leave('pinned-image', `label not changed: ${brokenAgentText}`);
   const limitMs = rules.remutateAfterMs(bucket, label);
   if (limitMs === 0) return setLabel(pod, context, revision, { because: 'forced' });
   const deploy = lastDeploy(pod.owners(), nowMs);

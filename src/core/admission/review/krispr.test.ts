@@ -187,3 +187,18 @@ test('the shutdown guard does not remove the annotation nativeSidecar from a pod
   const last = patch.filter((each) => each.op === 'add').findLast(({ path }) => path === '/metadata/annotations');
   assert.deepEqual(Object.keys(last?.value ?? {}), [kindKey, 'fairway.dev/shutdown-guard']);
 });
+
+const httpHook = { preStop: { httpGet: { port: 8080 } } };
+for (const [label, image, lifecycle, expected] of [
+  ['1-24-5', 'proxyv2:1.24.5-distroless', httpHook, 'leave pinned-image'],
+  ['1-24-5', 'proxyv2:1.24.5', { postStart: { tcpSocket: { port: 8080 } } }, 'leave pinned-image'],
+  ['1-24-5', 'proxyv2:1.24.5', { preStop: { sleep: { seconds: 5 } } }, 'label forced'],
+  ['1-24-5', 'proxyv2:1.25.2', httpHook, 'label forced'],
+  ['1-25-2', 'proxyv2:1.24.5', httpHook, 'label forced'],
+] as const)
+  test(`a pod of ${label} with the image ${image} and ${JSON.stringify(lifecycle)}: ${expected}`, () => {
+    const metadata = { labels: { 'istio.io/rev': label }, annotations: { 'sidecar.istio.io/proxyImage': image } };
+    const object = { metadata, spec: { containers: [{ name: 'app', lifecycle }] } };
+    const rules = { ...context.rules, assignmentOf: () => assigned('shop', '1-26-0'), remutateAfterMs: () => 0 };
+    assert.equal(summary(reviewKrispr(review({ object }), { ...context, rules }, 0)), `decided ${expected}`);
+  });

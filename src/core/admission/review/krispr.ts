@@ -11,7 +11,7 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import { revisionKey, textMap } from '../../workload/index.ts';
+import { breaksPinnedAgent, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide, type Rules, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
@@ -78,7 +78,14 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const isOutside = outsideMesh(subject, context.namespaceLabels) !== undefined;
   const { rules, served, holds, selectors } = context;
   const verdict = decide(
-    { namespace, label: label === '' ? undefined : label, labels, isOutside, owners },
+    {
+      namespace,
+      label: label === '' ? undefined : label,
+      labels,
+      isOutside,
+      owners,
+      breaksWith: breakTest(subject, label, rules),
+    },
     { rules, served, holds, selectors, nowMs },
   );
   const revision = verdict.kind === 'label' ? verdict.revision : undefined;
@@ -95,6 +102,11 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     answer,
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
+}
+
+function breakTest(pod: Subject, label: string | undefined, { versionOf = versionOfRevision }: ReviewContext['rules']) {
+  return (revision: string): boolean =>
+    breaksPinnedAgent((path) => pod.at('template', path), { from: versionOf(label ?? ''), to: versionOf(revision) });
 }
 
 const unchanged = { patch: [], remarks: [] };

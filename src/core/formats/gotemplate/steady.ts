@@ -24,14 +24,14 @@ export type SteadyReads = readonly string[] | undefined;
 
 /** What each statement at the top level of a template reads. */
 export function steadyReads(trees: Trees, name: string, data: SteadyData): readonly SteadyReads[] {
-  const statements = trees.get(name) ?? [];
-  // A map of a reused statement would carry the values of one execution into the next.
-  if (changesMaps([...trees.values()])) return statements.map(() => undefined);
+  const hasChanges = changesMaps([...trees.values()]);
   const changing = new Set<string>();
-  return statements.map((statement) => {
+  return (trees.get(name) ?? []).map((statement) => {
+    // A reused variable would carry a changed map from one execution into the next.
+    const mayChange = hasChanges && statement.kind === 'action' && statement.pipe.declares.length > 0;
     const parts = new Set<string>();
     const reader: Reader = { trees, data, changing, parts, templates: [name] };
-    if (readStatement(reader, statement, { dot: true, dollar: true })) return [...parts];
+    if (!mayChange && readStatement(reader, statement, { dot: true, dollar: true })) return [...parts];
     for (const variable of variablesSetBy(statement)) changing.add(variable);
     return undefined;
   });

@@ -412,6 +412,32 @@ for (const [what, text, count] of [
       expected,
     ] as const;
   }),
+  [
+    'the old one, and all of istio-system',
+    egress('{}', '1-25-2').replace(
+      '[{to: [',
+      '[{to: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: istio-system}}}, ',
+    ),
+    0,
+  ],
+  [
+    'the old one, beside a denial of Cilium',
+    object(
+      'cilium.io/v2 CiliumNetworkPolicy',
+      `{egress: [{toEndpoints: [${istiod('1-25-2')}]}], egressDeny: [{toEndpoints: [{matchLabels: {app: vault}}]}], endpointSelector: {}}`,
+    ),
+    1,
+  ],
+  ...(
+    [
+      ['namespaceSelector: projectcalico.org/name == "legacy", ', 'istiod-1-25-2'],
+      ['', 'istiod-remote'],
+      ['', 'istiod-revision-tag-prod'],
+    ] as const
+  ).map(([scope, name]) => {
+    const spec = `{${scope}egress: [{destination: {services: {name: ${name}}}}]}`;
+    return [`${scope}the Service ${name}`, object('projectcalico.org/v3 GlobalNetworkPolicy', spec), 0] as const;
+  }),
   ['both', egress('{}', '1-25-2', '1-26-0'), 0],
   ['both, in two policies', `${egress('{}', '1-25-2')}---\n${egress('{}', '1-26-0')}`, 0],
   ['the old one, for other pods', egress('{matchLabels: {app: cart}}', '1-25-2'), 0],

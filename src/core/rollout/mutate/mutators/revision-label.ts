@@ -1,6 +1,8 @@
 // Sets the label `istio.io/rev` on the pod templates of workloads that are in the mesh.
 import { isNamespaceName } from '../../../std/object-name.ts';
 import {
+  breaksPinnedAgent,
+  brokenAgentText,
   controlPlaneNamespace,
   injectionKey,
   injectKey,
@@ -194,7 +196,6 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
     const message = `Job template is immutable: the Job must be replaced to become ${revision}`;
     remarks.push(warning('job-immutable', message));
   }
-  const image = pinnedImage((at) => subject.at('template', at));
   const traces = tracesOf(subject);
   if (traces.length > 0) remarks.push(warning('exported-object', `exported object: ${traces.join('/')} present`));
   if (!selectsItsPods(subject, selector)) {
@@ -203,12 +204,21 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
   return [
     ...remarks,
     ...placeholder(subject, revision),
-    ...pinnedProblems(image, revision, settings.versionOf),
+    ...pinnedRemarks(subject, settings),
     ...(isNativeByDefault(settings.versionOf(revision)) ? classicProxy(subject, revision) : []),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),
   ];
+}
+
+function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
+  const at = (to: readonly string[]) => subject.at('template', to);
+  return pinnedProblems(pinnedImage(at), revision, versionOf).map((problem) =>
+    breaksPinnedAgent(at, { from: undefined, to: versionOf(revision) })
+      ? { ...problem, message: `${problem.message}, and ${brokenAgentText}` }
+      : problem,
+  );
 }
 
 /** The program that would have replaced it no longer decides about the revision. */
