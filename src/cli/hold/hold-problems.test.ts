@@ -47,3 +47,19 @@ test('a hold names the workloads whose new pods get another revision without a l
     ['hold-ignored'],
   );
 });
+
+test('a hold names the command for a Gateway, whose pods do not follow it', async () => {
+  const labels = { 'gateway.istio.io/managed': 'istio', 'gateway.networking.k8s.io/gateway-name': 'edge' };
+  const pod = { ...injectedPod('b-2'), metadata: { name: 'edge-0', labels, annotations: { 'istio.io/rev': 'b-2' } } };
+  const send: Cluster['send'] = ({ method, path }) =>
+    Promise.resolve({ status: 200, body: method === 'POST' ? pod : { items: path.includes('/pods') ? [pod] : [] } });
+  const hintsOf = async (revision: string) =>
+    (await readHoldProblems({ send } as Cluster, { namespace: 'shop', revision, untilMs: 1, because: '' })).map(
+      ({ hint }) => hint,
+    );
+  assert.match(
+    (await hintsOf('a-1')).join(),
+    /^run: kubectl label -n shop gateways\S+ edge istio.io\/rev=a-1 --overwrite$/,
+  );
+  assert.deepEqual(await hintsOf('b-2'), []);
+});

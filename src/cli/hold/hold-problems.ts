@@ -4,7 +4,15 @@ import type { Hold } from '../../core/rollout/hold/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import { controllerKey, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
+import {
+  controllerKey,
+  gatewayNameKey,
+  labelGatewaysArguments,
+  managedGatewayKey,
+  proxyRevision,
+  revisionKey,
+  revisionName,
+} from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
 import { dryRunPod } from '../shared/dry-run-pod.ts';
@@ -18,7 +26,20 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
-  return [...new Map(lost.map((each) => [each.path, each])).values(), ...(await readUnlabelled(cluster, all, hold))];
+  const ignoring = [...gatewayProblems(pods, hold), ...(await readUnlabelled(cluster, all, hold))];
+  return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
+}
+
+/** istiod creates the pods of a Gateway, so only the Gateway's own label changes their revision. */
+function gatewayProblems(pods: readonly Pod[], { namespace, revision }: Hold): readonly Problem[] {
+  const names = pods.flatMap(
+    ({ metadata: { labels = {} } }) => (managedGatewayKey in labels && labels[gatewayNameKey]) || [],
+  );
+  const gateways = [...new Set(names)].map((name) => `${namespace}/Gateway/${name}`);
+  if (gateways.length === 0) return [];
+  const message = `the pods of ${listNames(gateways)} do not follow the hold, because istiod creates them`;
+  const hint = `run: kubectl ${labelGatewaysArguments(namespace, gateways, `${revisionKey}=${revision}`)} --overwrite`;
+  return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
 }
 
 /** Krispr leaves a pod without the label alone, unless its namespace has opted in. The default revision can still inject it. */

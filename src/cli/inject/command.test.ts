@@ -375,6 +375,7 @@ for (const [flag, what, content] of [
   ['--mesh-config', "the injector's ConfigMap", { ...meshMap, data: { config: 'policy: enabled' } }],
   ['--mesh-config', 'an IstioOperator', { apiVersion: 'install.istio.io/v1alpha1', kind: 'IstioOperator' }],
   ['--mesh-config', 'Helm values', { meshConfig: { trustDomain: 'corp.example' } }],
+  ['--mesh-config', "the injector's values", { global: { hub: 'registry.example' } }],
   ['--mesh-config', 'two meshes', listOf(meshMap, meshMap)],
 ] as const)
   test(`${flag} with ${what} is an error`, async () => {

@@ -25,9 +25,9 @@ export function readInjectorFiles(flags: InjectFlags, io: Io): Partial<InjectorT
   return withoutUndefined({
     config: template && (inConfigMap(template, 'config') ?? configOf(template)),
     values: values
-      ? (inConfigMap(values, 'values') ?? plain(values, 'values'))
+      ? (inConfigMap(values, 'values') ?? requireBare(values, 'values'))
       : template && inConfigMap(template, 'values'),
-    mesh: mesh && (inConfigMap(mesh, 'mesh') ?? plain(mesh, 'mesh')),
+    mesh: mesh && (inConfigMap(mesh, 'mesh') ?? requireBare(mesh, 'mesh')),
   });
 }
 
@@ -55,20 +55,21 @@ function configOf(file: File): string {
   const { text, map } = file;
   if (map?.['templates'] !== undefined) return text;
   const hasFields = map === undefined || 'spec' in map || 'metadata' in map || text.includes('{{');
-  if (!hasFields || (map?.['kind'] ?? 'Pod') !== 'Pod') throw otherFile(file, 'config');
+  if (!hasFields || (map?.['kind'] ?? 'Pod') !== 'Pod') throw wrongFileError(file, 'config');
   return JSON.stringify({ policy: 'enabled', defaultTemplates: ['sidecar'], templates: { sidecar: text } });
 }
 
-/** Helm's values have the mesh configuration in `meshConfig`. */
-function plain(file: File, key: 'values' | 'mesh'): string {
+/** Rejects objects of Kubernetes, also in several documents, and Helm values in place of a mesh configuration. */
+function requireBare(file: File, key: 'values' | 'mesh'): string {
   const { text, map = {} } = file;
-  if (('apiVersion' in map && 'kind' in map) || (key === 'mesh' && 'meshConfig' in map)) throw otherFile(file, key);
+  const isManifest = ('apiVersion' in map && 'kind' in map) || /^apiVersion:/m.test(text);
+  if (isManifest || (key === 'mesh' && ('meshConfig' in map || 'global' in map))) throw wrongFileError(file, key);
   return text;
 }
 
 const contents = { config: 'a template', values: 'the values of an injector', mesh: 'a mesh configuration' };
 
-function otherFile({ name }: File, key: keyof InjectorTexts): UsageError {
+function wrongFileError({ name }: File, key: keyof InjectorTexts): UsageError {
   return new UsageError(`${name} is neither ${contents[key]} nor a ConfigMap with the key "${key}"`, {
     hint: exportHint(key),
   });

@@ -306,13 +306,13 @@ test('plan: for a shallow clone, the hint is to fetch its history', async () => 
 
 test('plan: the pods in the output of kubectl count, because Krispr labels their successors', async () => {
   const cwd = mkdtempSync(join(top, 'running-'));
-  const labels = { app: 'web', 'istio.io/rev': '1-24-5' };
   const ownerReferences = [{ apiVersion: 'db.example/v1', kind: 'Cluster', name: 'web', controller: true }];
   const metadata = { name: 'web', namespace: 'shop' };
   const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata };
   writeFileSync(join(cwd, 'old.yml'), 'production: {1-24-5: 100}\n');
   writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-25-2: 100}\n');
-  const warns = async (phase: string): Promise<boolean> => {
+  const warns = async (phase: string, label = '1-24-5'): Promise<boolean> => {
+    const labels = { app: 'web', 'istio.io/rev': label };
     const pod = {
       apiVersion: 'v1',
       kind: 'Pod',
@@ -327,7 +327,10 @@ test('plan: the pods in the output of kubectl count, because Krispr labels their
     const { stderr } = await capture(['plan', '--from', 'old.yml', '--manifests', '-'], { cwd, stdin });
     return stderr.includes('[selector-loses-pods]');
   };
-  assert.deepEqual([await warns('Running'), await warns('Succeeded')], [true, false]);
+  assert.deepEqual(
+    [await warns('Running'), await warns('Succeeded'), await warns('Running', 'stable')],
+    [true, false, false],
+  );
 });
 
 test('plan: warns of objects in the manifests that select pods by their old revision', async () => {

@@ -10,7 +10,7 @@ import {
   renderedNamespaces,
   revisionLabel,
 } from '../../core/rollout/mutate/index.ts';
-import type { Side } from '../../core/rollout/plan/index.ts';
+import { type Side, tagTest } from '../../core/rollout/plan/index.ts';
 import { createResolver } from '../../core/rollout/spec/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { Source } from '../mutate/sources.ts';
@@ -34,7 +34,12 @@ export function lostPodProblems(sources: readonly Source[], { to, inventory, nam
   const options = { mutators: [label], kinds, ...(namespace === undefined ? {} : { namespace }) };
   const streams = sources.map((source) => ({ source, result: mutateStream(source, options) }));
   const versions = proxyVersions(to.fleet);
-  const lost = lostPods(streams, { kinds, namespace, versions, revisionOf });
+  const lost = lostPods(streams, {
+    kinds,
+    namespace,
+    versions,
+    krispr: { revisionOf, isTag: tagTest([to], inventory) },
+  });
   const rendered = renderedNamespaces(streams, { kinds, namespace, revisionOf });
   return sources.flatMap((source, i) =>
     [...(lost[i] ?? []), ...(rendered[i] ?? [])].map((remark) => ({

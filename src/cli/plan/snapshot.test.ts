@@ -203,7 +203,14 @@ const onlyOldIstiod = inShop('networking.k8s.io/v1', 'NetworkPolicy', {
   },
 });
 for (const [what, objects, lost] of [
-  ['a workload without label and pods', [deployment('shop/web', { app: 'web' }), service], 'shop/Service/web'],
+  [
+    'a workload without label and pods',
+    [
+      inShop('apps/v1', 'Deployment', { spec: { replicas: 0, template: { metadata: { labels: { app: 'web' } } } } }),
+      service,
+    ],
+    'shop/Service/web',
+  ],
   [
     'a ReplicaSet whose owner is not listed',
     [
@@ -225,3 +232,40 @@ for (const [what, objects, lost] of [
     };
     assert.deepEqual(workloads[0]?.lostWith?.['1-26-0'], [lost]);
   });
+
+const meshOf = (revision: string, mesh: string): object => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { namespace: 'istio-system', name: `istio-${revision}`, labels: { 'istio.io/rev': revision } },
+  data: { mesh },
+});
+const limit = 'discoverySelectors: [{matchLabels: {discover: "yes"}}]';
+for (const [what, old, next, labels, isLost] of [
+  ['only the new revision ignores', '{}', limit, {}, true],
+  ['the new revision discovers', '{}', limit, { discover: 'yes' }, false],
+  ['both revisions ignore', limit, limit, {}, false],
+  ['only the old revision ignores', limit, '{}', {}, false],
+] as const)
+  test(`plan ${isLost ? 'warns' : 'does not warn'} of a namespace that ${what}`, async () => {
+    const meshes = [meshOf('1-25-2', old), meshOf('1-26-0', next), newInjector];
+    const web = deployment('shop/web', { 'istio.io/rev': '1-25-2' });
+    const { stderr } = await run(`${plan} --snapshot -`, await snapshotOf(namespace('shop', labels), web, ...meshes));
+    assert.equal(
+      /discoverySelectors\/istio-1-26-0: they do not select shop, .*-loses-pods/.test(stderr),
+      isLost,
+      stderr,
+    );
+    assert.equal(stderr.includes('-pods]'), isLost);
+  });
+
+test("an owner's Deployment with the label of a Gateway is one workload", async () => {
+  const labels = { 'istio.io/rev': '1-25-2', 'gateway.networking.k8s.io/gateway-name': 'public' };
+  const objects = [deployment('shop/web', labels), withLabels(pod('shop/web-1', 'Deployment/web', '1-25-2'), labels)];
+  const { workloads } = JSON.parse(await snapshotOf(namespace('shop'), ...objects)) as {
+    workloads: { kind: string }[];
+  };
+  assert.deepEqual(
+    workloads.map(({ kind }) => kind),
+    ['Deployment'],
+  );
+});

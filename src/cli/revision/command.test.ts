@@ -298,7 +298,7 @@ test('revision check: without the right to read holds, nothing is proved', async
     fleet,
   }));
   await assert.rejects(
-    reportUses('1-25-2', { ...states, clusters }, { output: 'table' }, io),
+    reportUses('1-25-2', { ...states, clusters }, { output: 'table', config: '.' }, io),
     /whether a hold names 1-25-2/,
   );
 });
@@ -408,4 +408,14 @@ test('a template with a classic proxy uses its revision, and mutate warns of it,
     });
     assert.equal(stderr.includes('[sidecar-kind]'), code === 1);
   }
+});
+
+test('revision check reads the shared rollouts.yml, also if the cluster has its own', async () => {
+  const cwd = mkdtempSync(join(folder, 'shared-'));
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {rollouts: eu.yml}}\n');
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-24-0: 100}\n');
+  writeFileSync(join(cwd, 'eu.yml'), 'production: {1-25-2: 100}\n');
+  const stdin = listText(...injectors, namespace('shop'), pod('shop/a', 'Job/a', '1-25-2'));
+  const { stdout } = await capture('revision check 1-24-0 --cluster eu --manifests -'.split(' '), { cwd, stdin });
+  assert.match(stdout, /^rollouts\.yml: production +gives it 100 %/m);
 });

@@ -10,6 +10,7 @@ import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-
 import type { Io } from '../shared/io.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
+import { findRolloutFiles, type RolloutFiles, readerOf } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
 import {
   type ClusterStates,
@@ -45,12 +46,12 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
 export async function reportUses(
   revision: string,
   { clusters, unreachable }: { readonly clusters: readonly ClusterState[]; readonly unreachable: readonly string[] },
-  { output, kubeconfig }: Pick<CheckFlags, 'output' | 'kubeconfig'>,
+  { output, kubeconfig, config }: Pick<CheckFlags, 'output' | 'kubeconfig' | 'config'>,
   io: Io,
 ): Promise<boolean> {
   rejectTag(revision, clusters);
   const isKnown = clusters.some((cluster) => hasRevision(cluster, revision));
-  const uses = usesOf(revision, clusters).map((use) => useWithAccess(use, kubeconfig));
+  const uses = usesOf(revision, clusters, await readShared(config, io)).map((use) => useWithAccess(use, kubeconfig));
   if (!isKnown && uses.length === 0 && unreachable.length === 0)
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
   if (output !== 'table') await printData(io, output, { revision, uses, unreachable });
@@ -84,6 +85,12 @@ function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision
   if (inventory.revisions.has(revision) || fleet.revisions?.has(revision) === true) return true;
   // istioctl switches the injector of the revision `default` off when it moves the tag `default`.
   return webhooks.some(({ service }) => service === (revision === 'default' ? 'istiod' : `istiod-${revision}`));
+}
+
+/** Commands without `--cluster` follow rollouts.yml, also if each cluster has a file of its own. The ConfigMap of such a cluster lacks it. */
+async function readShared(config: CheckFlags['config'], io: Io): Promise<readonly RolloutFiles[]> {
+  const found = await findRolloutFiles({ config }, readerOf({ config }, io));
+  return found.kind === 'found' ? [found.value] : [];
 }
 
 /** The clusters, with everything that can use a revision. */

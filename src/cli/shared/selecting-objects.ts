@@ -1,22 +1,20 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
-import { isIstioWebhook, leanSelectingOf } from '../../core/admission/injectors/index.ts';
+import { leanSelectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
-import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
+import { asObject, objectAt } from '../../core/std/json.ts';
 import {
   configuringTypes,
-  controlPlaneNamespace,
   listPath,
   type ObjectType,
   revisionKey,
-  rootNamespaceOf,
   type Selecting,
   selectingTypes,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { boundKinds } from './bound-kinds.ts';
-import { configurationsOf } from './cluster-objects.ts';
+import { readControlPlanes } from './control-planes.ts';
 import { leanMetadata } from './lean-metadata.ts';
-import { isForbidden, listIfServed, noneIfForbidden } from './list-objects.ts';
+import { isForbidden, listIfServed } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
 const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
@@ -43,12 +41,12 @@ type OnForbidden = (type: ObjectType) => void;
 
 /** In all namespaces. */
 export async function readSelecting(cluster: ApiServer, onForbidden?: OnForbidden): Promise<readonly Selecting[]> {
-  const [roots, ...lists] = await Promise.all([
-    readRoots(cluster),
+  const [{ roots, discovery }, ...lists] = await Promise.all([
+    readControlPlanes(cluster),
     readTypes(cluster, selectingTypes, { onForbidden }),
     readConfiguration(cluster, { onForbidden }),
   ]);
-  return withRoots(unique(lists.flat()), roots);
+  return withRoots(unique([...lists.flat(), ...discovery]), roots);
 }
 
 /**
@@ -92,7 +90,7 @@ export async function readConfigurationFor(
 
 /** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
 export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecting[]> {
-  const roots = await readRoots(cluster);
+  const { roots, discovery } = await readControlPlanes(cluster);
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = (): void => {};
   const lists = [
@@ -100,25 +98,7 @@ export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecti
     readTypes(cluster, typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), { onForbidden }),
     ...roots.map((namespace) => readConfiguration(cluster, { namespace, onForbidden })),
   ];
-  return withRoots((await Promise.all(lists)).flat(), roots);
-}
-
-/** Istio's root namespace is by default that of the control plane. Its webhooks show that namespace, and tenants cannot create webhooks. */
-async function readRoots(cluster: ApiServer): Promise<readonly string[]> {
-  const namespaces = (await configurationsOf(cluster).catch(noneIfForbidden))
-    .flatMap(({ webhooks = [] }) => webhooks)
-    .filter(({ name }) => isIstioWebhook(name))
-    .flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []);
-  const controlPlanes = [...new Set([controlPlaneNamespace, ...namespaces])];
-  const configured = await Promise.all(controlPlanes.map((namespace) => readConfiguredRoots(cluster, namespace)));
-  return [...new Set([...controlPlanes, ...configured.flat()])];
-}
-
-/** `rootNamespace` of each revision whose control plane is in the namespace. */
-async function readConfiguredRoots(cluster: ApiServer, namespace: string): Promise<readonly string[]> {
-  const path = `/api/v1/namespaces/${namespace}/configmaps${labelled}`;
-  const configMaps = await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden);
-  return (configMaps ?? []).flatMap((each) => rootNamespaceOf(each) ?? []);
+  return withRoots([...(await Promise.all(lists)).flat(), ...discovery], roots);
 }
 
 function withRoots(objects: readonly Selecting[], roots: readonly string[]): readonly Selecting[] {

@@ -106,7 +106,8 @@ function summariesOf(
     const isGateway = summary.kind === 'Gateway';
     if (summary.outsideMesh && !isGateway) return summary;
     const proxy = { injected: isGateway ? of.templateProxy : injected, ...revisionsOfPods(running.get(of.key)) };
-    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, ...proxy }, revisions);
+    const isIdle = summary.pods === 0 || summary.kind === 'CronJob';
+    const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, isIdle, ...proxy }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };
   });
 }

@@ -60,7 +60,8 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
   const recorded = proxyRevision(metadata);
   if (recorded === undefined) return undefined;
   const { namespace = '', labels = {} } = metadata;
-  const gateway = labels[gatewayNameKey] || undefined;
+  // An injected pod with this label belongs to a Deployment that its owner has written.
+  const gateway = injectedRevision(metadata) === undefined ? labels[gatewayNameKey] || undefined : undefined;
   const controller = gateway === undefined ? directController({ metadata }) : { kind: 'Gateway', name: gateway };
   return {
     namespace,

@@ -20,6 +20,8 @@ interface Pods {
   readonly running: readonly string[];
   /** The revision label of a running pod. It can be a tag. */
   readonly runningLabel: string | undefined;
+  /** It is scaled to 0, or a CronJob. */
+  readonly isIdle?: boolean;
 }
 
 export type FindLost = (pods: Pods, installed: ClusterInventory['revisions']) => InventoryWorkload['lostWith'];
@@ -51,7 +53,7 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
         .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(to) !== undefined)
         .map(({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`);
     };
-    const { proxies, oldLabels } = presentOf(workload);
+    const { proxies, oldLabels } = presentRevisions(workload);
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
       const names = [
@@ -65,10 +67,10 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
 }
 
 /** The revisions of its proxies, and the labels of its pods. A workload without a label and without pods may have had any. */
-function presentOf({ labels, injected, running, runningLabel }: Pods) {
+function presentRevisions({ labels, injected, running, runningLabel, isIdle = false }: Pods) {
   const others = running.filter((revision) => revision !== injected);
   const known = [...new Set([labels[revisionKey] ?? injected ?? [], runningLabel ?? [], others].flat())];
-  return { proxies: [injected ?? [], others].flat(), oldLabels: known.length === 0 ? [undefined] : known };
+  return { proxies: [injected ?? [], others].flat(), oldLabels: known.length === 0 && isIdle ? [undefined] : known };
 }
 
 const mostNames = { ofNamespace: 10, all: 30 };

@@ -1,6 +1,7 @@
 // The next step for a namespace whose label keeps its pods on another revision: the command that changes the label, or what must
 // happen before it. Users pipe these commands into a shell, so an unsafe one is never returned.
-import { type InventoryWorkload, lostObjectKeys } from '../rollout/inventory/index.ts';
+import { lostObjectKeys } from '../rollout/inventory/index.ts';
+import { isLowerVersion } from '../rollout/plan/index.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import {
@@ -15,18 +16,17 @@ import {
   withoutOverriding,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { type Counted, isBack, isBehind } from './workloads.ts';
+import type { Counted } from './workloads.ts';
 
-export function labelRemedyFinder(cluster: ClusterState): (workload: Counted) => string {
+/** `labelled` is the revision that the label names now. */
+export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
   const losing = cluster.inventory.workloads.filter(({ lostWith }) => lostWith !== undefined);
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
-  return (workload) => {
+  return (workload, labelled) => {
     const { namespace, to } = workload.remaining;
-    return (
-      revisionStep(to, cluster) ??
-      lostPodsStep(workload, byNamespace.get(namespace) ?? []) ??
-      labelStep(workload, cluster)
-    );
+    const all = (byNamespace.get(namespace) ?? []).flatMap((each) => lostObjectKeys(each, to));
+    const lost = isLowerVersion(to, labelled, cluster.fleet) ? all.filter((key) => stopsRollback(key, namespace)) : all;
+    return revisionStep(to, cluster) ?? lostPodsStep(lost, to) ?? labelStep(workload, cluster);
   };
 }
 
@@ -37,14 +37,17 @@ function revisionStep(to: string, { inventory, silent = [] }: ClusterState): str
   return `first start the control plane of ${to}, or its injector: \`fairway doctor\` shows which one is down`;
 }
 
-/** The label changes the new pods of all workloads in the namespace. Objects of other teams do not stop a rollback. */
-function lostPodsStep(workload: Counted, ofNamespace: readonly InventoryWorkload[]): string | undefined {
-  const { namespace, to } = workload.remaining;
-  const isRollback = isBehind(workload) && isBack(workload);
-  const counts = (key: string): boolean =>
-    !isRollback || [namespace, controlPlaneNamespace].some((each) => key.startsWith(`${each}/`));
-  const objects = [...new Set(ofNamespace.flatMap((each) => lostObjectKeys(each, to)))].filter(counts).sort();
-  return objects.length === 0 ? undefined : `first make ${listNames(objects)} apply to pods of ${to} too`;
+/** Objects of other teams do not, and neither do EnvoyFilters, which are often workarounds for the new version. `key` is namespace/Kind/name. */
+function stopsRollback(key: string, namespace: string): boolean {
+  const [own, kind] = key.split('/');
+  return (own === namespace || own === controlPlaneNamespace) && kind !== 'EnvoyFilter';
+}
+
+/** `lost` are the objects that lose pods of any workload of the namespace. */
+function lostPodsStep(lost: readonly string[], to: string): string | undefined {
+  return lost.length === 0
+    ? undefined
+    : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;
 }
 
 function labelStep({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {

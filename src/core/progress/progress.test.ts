@@ -207,18 +207,19 @@ test('the label of a namespace does not change to a revision whose control plane
   assert.match(remedyWith([to]), /^first start the control plane of 1-26-0/);
 });
 
-for (const [object, running, hasCommand] of [
+for (const [object, label, hasCommand] of [
   ['shop/AuthorizationPolicy/deny', '1-25-2', false],
   ['cart/VirtualService/route', '1-25-2', false],
   ['shop/AuthorizationPolicy/deny', '1-27-0', false],
-  ['istio-system/EnvoyFilter/auth', '1-27-0', false],
+  ['istio-system/PeerAuthentication/strict', '1-27-0', false],
+  ['istio-system/EnvoyFilter/workaround', '1-27-0', true],
   ['cart/VirtualService/route', '1-27-0', true],
 ] as const)
-  test(`the label of a namespace on ${running} ${hasCommand ? 'changes although' : 'stays if'} ${object} loses pods`, () => {
+  test(`the label of a namespace on ${label} ${hasCommand ? 'changes although' : 'stays if'} ${object} loses pods`, () => {
     const workloads = [
-      { ...db, pods: 1, outsideMesh: false, running: { [running]: 1 } },
+      { ...db, pods: 1, outsideMesh: false, running: { [to]: 1 } },
       { ...db, name: 'idle', pods: 0, outsideMesh: false, lostWith: { [to]: [object] } },
     ];
-    const { stragglers } = progress({ inventory: { ...shopWith('istio.io/rev', running), workloads } });
+    const { stragglers } = progress({ inventory: { ...shopWith('istio.io/rev', label), workloads } });
     assert.match(stragglers[0]?.remedy ?? '', hasCommand ? /^kubectl label/ : new RegExp(`^first make ${object} `));
   });

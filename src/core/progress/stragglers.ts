@@ -113,7 +113,7 @@ function labelReasonFinder(cluster: ClusterState): (workload: Counted) => Reason
       : labelled !== remaining.to && stuck !== 'own-proxy' && stuck !== 'gateway';
     if (!isKept) return undefined;
     const message = remaining.from.length === 0 ? { message: `new pods get ${labelled}` } : {};
-    return { because: 'namespace-label', ...message, remedy: remedyOf(workload) };
+    return { because: 'namespace-label', ...message, remedy: remedyOf(workload, labelled) };
   };
 }
 

@@ -24,9 +24,16 @@ export interface Use {
   readonly remedy: string;
 }
 
-/** Everything in these clusters and their rules that needs the revision. None: it can be removed there. */
-export function usesOf(revision: string, clusters: readonly ClusterState[]): readonly Use[] {
-  const shares = clusters.flatMap(({ rollouts }) => sharesOf(revision, rollouts));
+/**
+ * Everything in these clusters and their rules that needs the revision. None: it can be removed there.
+ * @param shared the rules of commands that name no cluster
+ */
+export function usesOf(
+  revision: string,
+  clusters: readonly ClusterState[],
+  shared: readonly Pick<ClusterState, 'rollouts'>[] = [],
+): readonly Use[] {
+  const shares = [...shared, ...clusters].flatMap(({ rollouts }) => sharesOf(revision, rollouts));
   const unique = new Map(shares.map((use) => [use.by, use]));
   return [...unique.values(), ...clusters.flatMap((cluster) => usesIn(revision, cluster))];
 }

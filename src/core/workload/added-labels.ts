@@ -14,10 +14,13 @@ export const injectedKeys: readonly string[] = [
 const ofCluster =
   /^(?:(?:statefulset|apps|batch|topology)\.kubernetes\.io\/|(?:rollouts-)?pod-template-hash$|controller-revision-hash$|job-name$)/;
 
+export function isAddedLabel(key: string): boolean {
+  return injectedKeys.includes(key) || ofCluster.test(key);
+}
+
 /** The selector without conditions for such labels, unless the template has them. Their values are unknown, so they are assumed to match. */
 export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selector, template: Labels): Selector {
-  const isKnown = (key: string): boolean =>
-    Object.hasOwn(template, key) || !(injectedKeys.includes(key) || ofCluster.test(key));
+  const isKnown = (key: string): boolean => Object.hasOwn(template, key) || !isAddedLabel(key);
   return {
     matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
     matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),

@@ -11,12 +11,13 @@ export {
 } from './agent-version.ts';
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { selectorsByRevision } from './by-revision.ts';
+export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { hasNoShell, holdHook, longestSleepSeconds } from './hold-hook.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
-export { istiodLimitText } from './istiod-limits.ts';
+export { isNetworkPolicy, istiodLimitText } from './istiod-limits.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
 export {
   controlPlaneNamespace,
@@ -35,6 +36,7 @@ export {
 } from './labels.ts';
 export {
   type ChangedPods,
+  discoveryKind,
   isConfiguration,
   type LostSelection,
   lostSelections,

@@ -7,16 +7,21 @@ import { keysOf, type PodSelector, type Selector, workloadSelector } from './sel
 
 /** Each limit as a selector of the policy's pods with the allowed revisions. Cilium's policies can have a list of specs. */
 export function istiodLimits(policy: JsonObject): readonly PodSelector[] {
-  if (textAt(policy, 'kind')?.endsWith('NetworkPolicy') !== true) return [];
+  if (!isNetworkPolicy(textAt(policy, 'kind'))) return [];
   const listed = objectsAt(policy, 'specs').map((spec, i) => limitOf({ ...policy, spec }, ['specs', String(i)]));
   return [limitOf(policy, ['spec']), ...listed].flat();
+}
+
+/** Also those of Cilium and Calico, and AdminNetworkPolicies. */
+export function isNetworkPolicy(kind = ''): boolean {
+  return kind.endsWith('NetworkPolicy');
 }
 
 /** The warning for a selector with `limitsIstiod`. `pods` names the pods that it loses. */
 export function istiodLimitText(pods: string): Readonly<Record<'code' | 'message' | 'hint', string>> {
   return {
     code: 'selector-loses-pods',
-    message: `it allows egress only to the istiod of other revisions, so it blocks the way to istiod for ${pods}`,
+    message: `it allows egress only to the istiod of other revisions, so istiod is unreachable for ${pods}`,
     hint: 'in this rule, select istiod only by `app: istiod`, and apply that first',
   };
 }

@@ -1,5 +1,5 @@
 // Which objects lose pods that get another revision: a Service its endpoints, Istio's configuration its proxies.
-import { forTemplate } from './added-labels.ts';
+import { forTemplate, isAddedLabel } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { controlPlaneNamespace, type Labels, revisionKey } from './labels.ts';
 import { type PodSelector, type Selector, selects } from './selector.ts';
@@ -14,6 +14,9 @@ export interface Selecting extends PodSelector {
   /** It stands for selectors that are too large to keep, and is assumed to lose all pods that they could select. */
   readonly isTooLarge?: true;
 }
+
+/** The kind of a `Selecting` from discovery.ts. Its name is that of the ConfigMaps. */
+export const discoveryKind = 'discoverySelectors';
 
 /** Pods whose revision label changes. */
 export interface ChangedPods {
@@ -54,13 +57,13 @@ export function lostSelections<S extends Selecting, P extends ChangedPods>(
     const pods = changed.find((each) => losesPods(selecting, each, others));
     if (pods === undefined) return [];
     if (selecting.versions !== undefined) filters.add(filter);
-    return [{ selecting, pods, isGained: gains(selecting.selector, pods) }];
+    return [{ selecting, pods, isGained: gains(selecting, pods) }];
   });
 }
 
 /** Whether the object depends on the revision of the proxy. Other selectors compare the label, which can be a revision tag. */
-export function isConfiguration({ path, versions, limitsIstiod }: Selecting): boolean {
-  return path === boundPath || versions !== undefined || limitsIstiod === true;
+export function isConfiguration({ kind, path, versions, limitsIstiod }: Selecting): boolean {
+  return path === boundPath || versions !== undefined || limitsIstiod === true || kind === discoveryKind;
 }
 
 /**
@@ -102,8 +105,16 @@ function stemFinder(all: readonly Selecting[], versions: ProxyVersions): Others[
 
 function losesPods(selecting: Selecting, pods: ChangedPods, others: Others): boolean {
   if (!isNear(selecting, pods.namespace)) return false;
-  if (selecting.isTooLarge === true || gains(selecting.selector, pods)) return true;
+  if (hasOtherValue(selecting.selector, pods.before)) return false;
+  if (selecting.isTooLarge === true || gains(selecting, pods)) return true;
   return loses(withRevisions(selecting, pods, others.versions), pods) && !isReplaced(selecting, pods, others);
+}
+
+/** A quick test that decides most pairs of a selector and pods. */
+function hasOtherValue({ matchLabels = {} }: Selector, labels: Labels): boolean {
+  for (const key in matchLabels)
+    if (key !== revisionKey && labels[key] !== matchLabels[key] && !isAddedLabel(key)) return true;
+  return false;
 }
 
 /**
@@ -168,7 +179,8 @@ function loses(written: Selector, pods: ChangedPods): boolean {
 }
 
 /** A selector that names the new revision is meant for these pods, so only negated conditions count. */
-function gains(selector: Selector, pods: ChangedPods): boolean {
+function gains({ kind, selector }: Selecting, pods: ChangedPods): boolean {
+  if (kind === discoveryKind) return false;
   const excludesOld = selector.matchExpressions?.some(
     (each) =>
       each.key === revisionKey && /^not/i.test(each.operator) && !selects({ matchExpressions: [each] }, pods.before),

@@ -1,8 +1,8 @@
 // Objects that select namespaces by their labels. Traffic can fail if they lose a namespace because its label changes.
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
 import { listNames } from '../std/list-names.ts';
+import { discoverySelectorsOf } from './discovery.ts';
 import type { Labels } from './labels.ts';
-import { meshConfigOf } from './mesh-config.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
 
 export interface NamespaceSelection {
@@ -12,7 +12,11 @@ export interface NamespaceSelection {
   readonly selectors: readonly Selector[];
 }
 
-const readers = { ConfigMap: discoverySelectors, NetworkPolicy: peerSelectors, Gateway: routeSelectors };
+const readers = {
+  ConfigMap: (configMap: JsonObject) => [discoverySelectorsOf(configMap)],
+  NetworkPolicy: peerSelectors,
+  Gateway: routeSelectors,
+};
 
 export function namespaceSelections(
   kind: keyof typeof readers,
@@ -39,11 +43,6 @@ export function losingNamespace(
 
 export function reselectHint(objects: readonly string[]): string {
   return `first select the namespace by another label in ${listNames(objects)}`;
-}
-
-function discoverySelectors(configMap: JsonObject): JsonObject[][] {
-  const mesh = meshConfigOf(configMap);
-  return mesh === undefined ? [] : [objectsAt(mesh, 'discoverySelectors')];
 }
 
 /** Peers of one rule can replace each other if they select the same pods. */

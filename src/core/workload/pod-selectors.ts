@@ -93,12 +93,5 @@ function isSelector(path: readonly string[]): boolean {
 
 /** Istio's `workloadSelector` has its labels one level deeper. */
 function selectorOf(value: JsonObject): Selector {
-  const selector = withoutNulls(isObject(value['labels']) ? value['labels'] : value);
-  const { matchLabels } = selector;
-  return workloadSelector(isObject(matchLabels) ? { ...selector, matchLabels: withoutNulls(matchLabels) } : selector);
-}
-
-/** Helm renders an unset value as null, and `kubectl apply` drops its key. */
-function withoutNulls(map: JsonObject): JsonObject {
-  return Object.fromEntries(Object.entries(map).filter(([, value]) => value !== null));
+  return workloadSelector(isObject(value['labels']) ? value['labels'] : value);
 }

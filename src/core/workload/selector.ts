@@ -1,5 +1,5 @@
 // Label selectors as API servers evaluate them (apimachinery, LabelSelectorAsSelector).
-import { asList, asObject, isObject, textAt } from '../std/json.ts';
+import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { type Labels, labelText, textMap } from './labels.ts';
 
 export interface Selector {
@@ -51,13 +51,19 @@ export function keysOf(selector: Selector | undefined): readonly string[] {
 export function workloadSelector(value: unknown): Selector {
   const selector = asObject(value);
   const isStructured = isObject(selector['matchLabels']) || Array.isArray(selector['matchExpressions']);
-  if (!isStructured) return { matchLabels: textMap(selector) };
+  if (!isStructured) return { matchLabels: withoutNulls(selector) };
   const matchExpressions = asList(selector['matchExpressions']).map((each) => {
     const expression = asObject(each);
     const values = asList(expression['values']).map(labelText);
     return { key: textAt(expression, 'key') ?? '', operator: textAt(expression, 'operator') ?? '', values };
   });
-  return { matchLabels: textMap(selector['matchLabels']), matchExpressions };
+  return { matchLabels: withoutNulls(asObject(selector['matchLabels'])), matchExpressions };
+}
+
+/** Helm renders an unset value as null, and `kubectl apply` drops its key. */
+function withoutNulls(labels: JsonObject): Labels {
+  if (!Object.values(labels).includes(null)) return textMap(labels);
+  return textMap(Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== null)));
 }
 
 function holds({ key, operator, values = [] }: Expression, labels: Labels): boolean {

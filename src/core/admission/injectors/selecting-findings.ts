@@ -5,6 +5,8 @@ import { keptBytes } from '../../std/kept-bytes.ts';
 import {
   boundPath,
   type ChangedPods,
+  discoveryKind,
+  discoveryText,
   isConfiguration,
   istiodLimitText,
   type Labels,
@@ -73,13 +75,14 @@ export function leanSelectingOf(object: SelectingObject): readonly Selecting[] {
 
 /** `pods` says which pods it loses. */
 export function lostProblem(
-  { selecting, pods: { after }, isGained }: LostSelection<Selecting, ChangedPods>,
+  { selecting, pods: { after, namespace: ofPods = '' }, isGained }: LostSelection<Selecting, ChangedPods>,
   versions: ProxyVersions,
   pods: string,
 ): Problem {
   const { path, kind, name, namespace, versions: wanted } = selecting;
   const place = { severity: 'warning', path: `${namespace}/${kind}/${name}` } as const;
   if (selecting.isTooLarge === true) return { ...place, ...tooLarge(selecting, pods) };
+  if (kind === discoveryKind) return { ...place, ...discoveryText(ofPods, pods) };
   if (wanted !== undefined) {
     const version = versions.versionOf(after[revisionKey] ?? '');
     const isKnown = version !== undefined && versions.matches(wanted.pattern, version, namespace) !== undefined;

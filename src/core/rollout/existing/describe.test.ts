@@ -28,7 +28,7 @@ function cluster(rows: Readonly<Record<string, Row>>): ClusterInventory {
             kind,
             name: 'web',
             pods: 2,
-            outsideMesh: false,
+            outsideMesh: kind === 'Gateway',
             ...(running === undefined ? {} : { running }),
             ...(injected === undefined ? {} : { injected }),
           },

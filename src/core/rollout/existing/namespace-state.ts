@@ -35,7 +35,8 @@ function stateOf(
   cluster: ClusterInventory,
 ): NamespaceState {
   const overriding = overridingLabel(Object.fromEntries(namespace.labels));
-  const meshed = workloads.filter((each) => !each.outsideMesh && !isAmbientGateway(each, namespace));
+  // The pods of a Gateway switch injection off, because istiod has written their proxy.
+  const meshed = workloads.filter((each) => (each.kind === 'Gateway' ? !isAmbient(namespace) : !each.outsideMesh));
   const running = count(meshed.flatMap(({ running: proxies = {} }) => Object.entries(proxies)));
   const injected = count(meshed.flatMap((each) => each.injected ?? each.templateProxy ?? []).map((name) => [name, 1]));
   const machines = (cluster.machines ?? []).filter((each) => each.namespace === namespace.name);
@@ -55,8 +56,8 @@ function stateOf(
 }
 
 /** A waypoint must not give its namespace a revision, because `mutate` would add sidecars if it has no labels of namespaces. */
-function isAmbientGateway({ kind }: InventoryWorkload, { labels }: Namespace): boolean {
-  return kind === 'Gateway' && labels.get(dataplaneModeKey) === 'ambient';
+function isAmbient({ labels }: Namespace): boolean {
+  return labels.get(dataplaneModeKey) === 'ambient';
 }
 
 type Counts = readonly (readonly [revision: string, amount: number])[];

@@ -460,7 +460,7 @@ for (const [what, text, count] of [
 ] as const)
   test(`a policy that allows egress to the istiod of some revisions: ${what}`, () => {
     assert.deepEqual(
-      warnings(text).map(({ message }) => message.includes('blocks the way to istiod')),
+      warnings(text).map(({ message }) => message.includes('istiod is unreachable')),
       Array(count).fill(true),
     );
   });

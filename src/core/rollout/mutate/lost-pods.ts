@@ -6,13 +6,14 @@ import {
   type ChangedPods,
   istiodLimitText,
   type KindRule,
+  keysOf,
   type LostSelection,
   lostSelections,
   membershipOf,
   type ProxyVersions,
   revisionKey,
 } from '../../workload/index.ts';
-import { readWorkloads, type Workload } from '../../workload/manifests/index.ts';
+import { readWorkloads, type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
 import { nameOf } from './named.ts';
 import type { PlacedRemark } from './object-remark.ts';
@@ -31,7 +32,7 @@ interface Setting {
   readonly namespace?: string | undefined;
   readonly versions: ProxyVersions;
   /** With it, the objects that controllers have created count too, because Krispr labels their next pods. */
-  readonly revisionOf?: RevisionOf;
+  readonly krispr?: { readonly revisionOf: RevisionOf; readonly isTag: (label: string) => boolean };
 }
 
 /** A workload whose pods get another revision label. */
@@ -67,16 +68,24 @@ function movedOf({ source, result }: MutatedStream, { kinds, namespace }: Settin
   });
 }
 
-function controlledOf({ source }: MutatedStream, { kinds, revisionOf }: Setting): readonly Moved[] {
-  if (revisionOf === undefined) return [];
-  return readWorkloads(source, kinds).workloads.flatMap((workload) => {
+/** One object of each controller and label. Krispr keeps a tag, and a label by which the owner selects. */
+function controlledOf({ source }: MutatedStream, { kinds, krispr }: Setting): readonly Moved[] {
+  if (krispr === undefined) return [];
+  const all = readWorkloads(source, kinds).workloads;
+  const selecting = new Set(all.filter(({ selector = {} }) => keysOf(selector).includes(revisionKey)).map(workloadKey));
+  const moved = all.flatMap((workload) => {
     const { controller, isFinished, replicas, namespace, pod } = workload;
     if (controller === undefined || isFinished || replicas === 0 || pod === undefined) return [];
-    const [assignment, label] = [revisionOf(namespace), pod.labels[revisionKey]];
-    if (assignment.kind !== 'assigned' || label === undefined || label === assignment.revision) return [];
+    const [owner, label] = [workloadKey({ namespace, ...controller }), pod.labels[revisionKey]];
+    if (label === undefined || krispr.isTag(label) || selecting.has(owner) || selecting.has(workloadKey(workload)))
+      return [];
+    const assignment = krispr.revisionOf(namespace);
+    if (assignment.kind !== 'assigned' || label === assignment.revision) return [];
     if (membershipOf({ pod, namespace: { name: namespace } }).kind === 'out') return [];
-    return [{ workload, namespace, before: pod.labels, after: { ...pod.labels, [revisionKey]: assignment.revision } }];
+    const after = { ...pod.labels, [revisionKey]: assignment.revision };
+    return [[`${owner} ${label}`, { workload, namespace, before: pod.labels, after }] as const];
   });
+  return [...new Map(moved).values()];
 }
 
 type Text = Pick<PlacedRemark, 'code' | 'message' | 'hint'>;

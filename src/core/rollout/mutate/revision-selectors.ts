@@ -13,7 +13,14 @@ import {
   startOf,
 } from '../../formats/manifest/index.ts';
 import { asObject } from '../../std/json.ts';
-import { isEnvoyFilter, mayBeBound, type PodSelector, revisionKey, selectorsByRevision } from '../../workload/index.ts';
+import {
+  isEnvoyFilter,
+  isNetworkPolicy,
+  mayBeBound,
+  type PodSelector,
+  revisionKey,
+  selectorsByRevision,
+} from '../../workload/index.ts';
 import { readIdentity } from '../../workload/manifests/index.ts';
 import type { Named } from './named.ts';
 
@@ -44,11 +51,11 @@ export function revisionSelectors(
   const { tape, number } = document;
   const found = find(startOf(tape, object.root), endOf(tape, object.root));
   // These can depend on the revision without its label: by the version of the proxy, or by another label of istiod.
-  const needsNoLabel = isEnvoyFilter(object.apiVersion, object.kind) || object.kind?.endsWith('NetworkPolicy') === true;
+  const needsNoLabel = isEnvoyFilter(object.apiVersion, object.kind) || isNetworkPolicy(object.kind);
   if (found.length === 0 && !needsNoLabel) return none;
   // With an alias, labels can also be a selector.
-  const isConfig = needsNoLabel || mayBeBound(object.apiVersion, object.kind);
-  const isSimple = !isConfig && !tape.hasProperties && found.length <= maxPaths;
+  const mayDepend = needsNoLabel || mayBeBound(object.apiVersion, object.kind);
+  const isSimple = !mayDepend && !tape.hasProperties && found.length <= maxPaths;
   if (isSimple && found.every((offset) => isMetadata(pathAt(tape, object.root, offset)))) return none;
   const { namespace, apiVersion, kind, name } = readIdentity(document, object);
   const value = asObject(readValue(tape, object.root));

@@ -46,7 +46,7 @@ export function unlistedTemplate(
   { mutators, namespace, find, listed }: Setting,
 ): Unlisted | undefined {
   const { apiVersion, kind } = object;
-  // Kubernetes' own kinds with a template are listed. Most other objects are of this version, and so was OpenShift's Template.
+  // Kubernetes' own kinds with a template are listed. Most other objects are of this version. Among them, only OpenShift's Template contains workloads.
   if (apiVersion === undefined || kind === undefined || (apiVersion === 'v1' && kind !== 'Template')) return undefined;
   // Kyverno's policies contain patterns for pods. A label there would be required of every pod.
   if (apiVersion.startsWith('kyverno.io/')) return undefined;

@@ -4,7 +4,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
-import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
+import { discoveryKind, discoveryText, overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, lostObjectKeys, workloadKey } from '../inventory/index.ts';
 import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
@@ -145,6 +145,11 @@ export function lostPodWarnings(
     Map.groupBy(lost, ({ object }) => object),
     ([object, some]) => {
       const names = listNames(some.map(({ workload }) => workloadKey(workload)));
+      if (object.includes(`/${discoveryKind}/`)) {
+        const namespaces = listNames([...new Set(some.map(({ workload }) => workload.namespace))]);
+        const text = discoveryText(namespaces, `the pods of ${names} when they move`);
+        return { ...text, severity: 'warning', path: object };
+      }
       const message = `${object} depends on the revision, and will not apply as before to the pods of ${names} when they move`;
       const hint = `first remove ${revisionKey} from its selector and its labels, or add a patch for the new version to an EnvoyFilter`;
       return { code: 'selector-loses-pods', severity: 'warning', message, hint };

@@ -1,0 +1,45 @@
+// Reads what the mesh configurations of a cluster say about its namespaces. What the account may not read is left out.
+import { isIstioWebhook } from '../../core/admission/injectors/index.ts';
+import type { JsonObject } from '../../core/std/json.ts';
+import {
+  controlPlaneNamespace,
+  discoverySelectorsOf,
+  revisionKey,
+  rootNamespaceOf,
+  type Selecting,
+  undiscovered,
+} from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { configurationsOf, namespacesOf } from './cluster-objects.ts';
+import { listIfServed, noneIfForbidden } from './list-objects.ts';
+
+interface ControlPlanes {
+  /** Istio's root namespace is by default that of the control plane. */
+  readonly roots: readonly string[];
+  /** What pods lose with a revision that does not discover their namespace. */
+  readonly discovery: readonly Selecting[];
+}
+
+export async function readControlPlanes(cluster: ApiServer): Promise<ControlPlanes> {
+  const own = await readNamespaces(cluster);
+  const configMaps = (await Promise.all(own.map((namespace) => readConfigMaps(cluster, namespace)))).flat();
+  const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
+  return {
+    roots: [...new Set([...own, ...configMaps.flatMap((each) => rootNamespaceOf(each) ?? [])])],
+    discovery: isLimited ? undiscovered(configMaps, await namespacesOf(cluster).catch(noneIfForbidden)) : [],
+  };
+}
+
+/** Webhooks show the namespaces of control planes, and tenants cannot create webhooks. */
+async function readNamespaces(cluster: ApiServer): Promise<readonly string[]> {
+  const namespaces = (await configurationsOf(cluster).catch(noneIfForbidden))
+    .flatMap(({ webhooks = [] }) => webhooks)
+    .filter(({ name }) => isIstioWebhook(name))
+    .flatMap(({ clientConfig }) => clientConfig?.service?.namespace ?? []);
+  return [...new Set([controlPlaneNamespace, ...namespaces])];
+}
+
+async function readConfigMaps(cluster: ApiServer, namespace: string): Promise<readonly JsonObject[]> {
+  const path = `/api/v1/namespaces/${namespace}/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`;
+  return (await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden)) ?? [];
+}

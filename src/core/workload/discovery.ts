@@ -1,0 +1,54 @@
+// `discoverySelectors` of a revision. Its istiod ignores the Services and the configuration of other namespaces, but still injects their pods.
+import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
+import { type Labels, revisionKey } from './labels.ts';
+import { discoveryKind, type Selecting } from './lost-selection.ts';
+import { meshConfigOf } from './mesh-config.ts';
+import { selectableLabels } from './namespace-label.ts';
+import { type Selector, selects, workloadSelector } from './selector.ts';
+
+/** Empty: all namespaces. */
+export function discoverySelectorsOf(configMap: JsonObject): readonly Selector[] {
+  return objectsAt(meshConfigOf(configMap) ?? {}, discoveryKind).map(workloadSelector);
+}
+
+/** The warning for namespaces that a revision does not discover. `pods` names the pods with that revision. */
+export function discoveryText(namespaces: string, pods: string): Readonly<Record<'code' | 'message' | 'hint', string>> {
+  return {
+    code: 'config-loses-pods',
+    message: `they do not select ${namespaces}, so the Services and policies there do not apply to ${pods}`,
+    hint: `label the namespace so that the ${discoveryKind} select it, or change them`,
+  };
+}
+
+/**
+ * For each set of revisions that ignore the same namespaces: the configuration that pods lose when they get one of these revisions.
+ * @param configMaps those of the control planes
+ */
+export function undiscovered(
+  configMaps: readonly JsonObject[],
+  namespaces: readonly { readonly name: string; readonly labels: Labels }[],
+): readonly Selecting[] {
+  const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
+  const ignored = namespaces.flatMap((each) => {
+    const labels = selectableLabels(each);
+    const by = limited.filter(
+      ({ namespace, selectors }) => namespace !== each.name && !selectors.some((one) => selects(one, labels)),
+    );
+    return by.length === 0 ? [] : [{ namespace: each.name, by }];
+  });
+  const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));
+  return Array.from(groups, ([name, some]) => {
+    const by = some[0]?.by ?? [];
+    const others = { key: revisionKey, operator: 'NotIn', values: by.map(({ revision }) => revision) };
+    const scope = { crossesNamespaces: true, namespaces: some.map(({ namespace }) => namespace) };
+    const place = { kind: discoveryKind, namespace: by[0]?.namespace, name, path: [] };
+    return { ...place, selector: { matchExpressions: [others] }, ...scope };
+  });
+}
+
+function meshOf(configMap: JsonObject) {
+  const metadata = objectAt(configMap, 'metadata');
+  const revision = textAt(objectAt(metadata, 'labels'), revisionKey) ?? '';
+  const [name, namespace] = [nameOf(metadata), textAt(metadata, 'namespace')];
+  return { name, namespace, revision, selectors: discoverySelectorsOf(configMap) };
+}
