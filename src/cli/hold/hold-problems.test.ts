@@ -51,10 +51,10 @@ test('a hold names the workloads whose new pods get another revision without a l
 test('a hold names the command for a Gateway, whose pods do not follow it', async () => {
   const labels = { 'gateway.istio.io/managed': 'istio', 'gateway.networking.k8s.io/gateway-name': 'edge' };
   const pod = { ...injectedPod('b-2'), metadata: { name: 'edge-0', labels, annotations: { 'istio.io/rev': 'b-2' } } };
-  const send: Cluster['send'] = ({ method, path }) =>
+  const answer: Cluster['send'] = ({ method, path }) =>
     Promise.resolve({ status: 200, body: method === 'POST' ? pod : { items: path.includes('/pods') ? [pod] : [] } });
   const hintsOf = async (revision: string) =>
-    (await readHoldProblems({ send } as Cluster, { namespace: 'shop', revision, untilMs: 1, because: '' })).map(
+    (await readHoldProblems({ send: answer } as Cluster, { namespace: 'shop', revision, untilMs: 1, because: '' })).map(
       ({ hint }) => hint,
     );
   assert.match(
@@ -62,4 +62,20 @@ test('a hold names the command for a Gateway, whose pods do not follow it', asyn
     /^run: kubectl label -n shop gateways\S+ edge istio.io\/rev=a-1 --overwrite$/,
   );
   assert.deepEqual(await hintsOf('b-2'), []);
+});
+
+test("a hold warns of an operator's pods, and its dry runs request a sidecar", async () => {
+  const ownerReferences = [{ kind: 'StrimziPodSet', name: 'kafka', controller: true }];
+  const { metadata, ...rest } = injectedPod('b-2');
+  const labelled = { ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } };
+  const items = [labelled, { ...rest, metadata: { ...metadata, labels: {} } }];
+  const requests: string[] = [];
+  const answer: Cluster['send'] = ({ method, path, body }) => {
+    if (method === 'POST') requests.push(JSON.stringify(body));
+    return Promise.resolve({ status: 200, body: { items: path.includes('/pods') ? items : [] } });
+  };
+  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+  const [problem] = await readHoldProblems({ send: answer } as Cluster, held);
+  assert.match(problem?.message ?? '', /^new pods of StrimziPodSet\/kafka follow the hold only if/);
+  assert.match(requests.join(), /"annotations":\{"sidecar.istio.io\/inject":"true"/);
 });

@@ -1,6 +1,7 @@
 // What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
+import { isWatchedKind } from '../../core/rollout/reach/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
@@ -26,7 +27,11 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
-  const ignoring = [...gatewayProblems(pods, hold), ...(await readUnlabelled(cluster, all, hold))];
+  const ignoring = [
+    ...gatewayProblems(pods, hold),
+    ...operatorProblems(pods, hold),
+    ...(await readUnlabelled(cluster, all, hold)),
+  ];
   return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
 }
 
@@ -40,6 +45,18 @@ function gatewayProblems(pods: readonly Pod[], { namespace, revision }: Hold): r
   const message = `the pods of ${listNames(gateways)} do not follow the hold, because istiod creates them`;
   const hint = `run: kubectl ${labelGatewaysArguments(namespace, gateways, `${revisionKey}=${revision}`)} --overwrite`;
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
+}
+
+/** Krispr does not know the selector of an unwatched kind, so it keeps the label. An owner cannot read which kinds fairway.yml adds. */
+function operatorProblems(pods: readonly Pod[], { namespace, revision }: Hold): readonly Problem[] {
+  const owners = pods.flatMap(({ metadata }) => {
+    const owner = metadata.labels?.[revisionKey] === undefined ? undefined : controllerKey(metadata);
+    return owner === undefined || isWatchedKind(owner.split('/')[0] ?? '', []) ? [] : owner;
+  });
+  if (owners.length === 0) return [];
+  const message = `new pods of ${listNames([...new Set(owners)])} follow the hold only if fairway.yml lists that kind in \`kinds\``;
+  const hint = `otherwise set the label ${revisionKey}=${revision} for the pods in that object, or run \`fairway move\` and do not restart them`;
+  return [{ code: 'hold-ignored', severity: 'warning', path: namespace, message, hint }];
 }
 
 /** Krispr leaves a pod without the label alone, unless its namespace has opted in. The default revision can still inject it. */

@@ -37,7 +37,10 @@ async function place(scene: Scene): Promise<string> {
   const send = async ({ method, path, body }: ClusterRequest): Promise<ClusterResponse> => {
     if (path.includes('/pods')) {
       const { labels, annotations } = (body as Named).metadata;
-      const set = annotations === undefined ? scene.krispr?.[Math.sign(writes.length)] : undefined;
+      const set =
+        annotations?.['config.kubernetes.io/local-config'] === undefined
+          ? scene.krispr?.[Math.sign(writes.length)]
+          : undefined;
       return created(set ?? labels?.['istio.io/rev'] ?? '', scene);
     }
     if (method !== 'GET') writes.push(method);

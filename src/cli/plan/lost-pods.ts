@@ -26,10 +26,7 @@ export function lostPodProblems(sources: readonly Source[], { to, inventory, nam
   const { resolve } = createResolver(to);
   const labels = new Map(inventory.namespaces.map((each) => [each.name, Object.fromEntries(each.labels)]));
   const revisionOf: RevisionOf = (name) => (name === undefined ? { kind: 'no-namespace' } : resolve(name));
-  const label = revisionLabel({
-    revisionOf,
-    labelsOf: (name) => labels.get(name),
-  });
+  const label = revisionLabel({ revisionOf, labelsOf: (name) => labels.get(name) });
   const { kinds } = to.fleet;
   const options = { mutators: [label], kinds, ...(namespace === undefined ? {} : { namespace }) };
   const streams = sources.map((source) => ({ source, result: mutateStream(source, options) }));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { capture } from '../testing/capture.ts';
-import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { deployment, injectorOf, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'fairway-snapshot-'));
 after(() => rmSync(cwd, { recursive: true }));
@@ -195,7 +195,7 @@ const withLabels = (object: object, labels: object): object => ({
   ...object,
   metadata: { ...(object as { metadata: object }).metadata, labels },
 });
-const newInjector = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', '1-26-0')) as object;
+const newInjector = injectorOf('1-26-0');
 const onlyOldIstiod = inShop('networking.k8s.io/v1', 'NetworkPolicy', {
   spec: {
     podSelector: {},
@@ -268,4 +268,38 @@ test("an owner's Deployment with the label of a Gateway is one workload", async 
     workloads.map(({ kind }) => kind),
     ['Deployment'],
   );
+});
+
+for (const [of, image, isLost] of [
+  ['istio-system', 'pilot:1.26.0', true],
+  ['istio-system', 'pilot:1.25.3', false],
+  ['mallory', 'pilot:1.25.3', true],
+] as const)
+  test(`a patch for 1.25 ${isLost ? 'loses' : 'keeps'} the pods of canary, with ${image} in ${of}`, async () => {
+    const canary = injectorOf('canary');
+    const template = { spec: { containers: [{ name: 'discovery', image }] } };
+    const labels = { app: 'istiod', 'istio.io/rev': 'canary' };
+    const istiod = inShop('apps/v1', 'Deployment', { spec: { template } }, { namespace: of, name: 'istiod', labels });
+    const spec = { configPatches: [{ match: { proxy: { proxyVersion: '^1\\.25.*' } } }] };
+    const filter = inShop('networking.istio.io/v1alpha3', 'EnvoyFilter', { spec });
+    const web = deployment('shop/web', { 'istio.io/rev': '1-25-2' });
+    assert.equal(
+      (await snapshotOf(namespace('shop'), canary, istiod, filter, web)).includes('shop/EnvoyFilter/web'),
+      isLost,
+    );
+  });
+
+test('plan warns of a gateway of istioctl in istio-system, but not of ztunnel', async () => {
+  const stderrWith = async (kind: string) => {
+    const workloads = [{ namespace: 'istio-system', kind, name: 'x', outsideMesh: true, templateProxy: '1-25-2' }];
+    return (await run(`${plan} --snapshot -`, JSON.stringify({ version: 1, workloads }))).stderr;
+  };
+  assert.match(await stderrWith('Deployment'), /gateway-unassigned/);
+  assert.doesNotMatch(await stderrWith('DaemonSet'), /gateway-unassigned/);
+});
+
+test('plan requests no other label of a namespace whose tag is that of rollouts.yml', async () => {
+  writeFileSync(join(cwd, 'tag.yml'), 'production: {default: 100}\n');
+  const snapshot = await snapshotOf(namespace('shop', { 'istio-injection': 'enabled' }), deployment('shop/web'));
+  assert.match((await run('plan --from tag.yml --to tag.yml --snapshot -', snapshot)).stdout, /^Nothing moves/);
 });

@@ -419,3 +419,25 @@ test('revision check reads the shared rollouts.yml, also if the cluster has its 
   const { stdout } = await capture('revision check 1-24-0 --cluster eu --manifests -'.split(' '), { cwd, stdin });
   assert.match(stdout, /^rollouts\.yml: production +gives it 100 %/m);
 });
+
+test('revision check names the Service of a gateway that istioctl would delete', async () => {
+  const labels = { 'istio.io/rev': '1-25-2', 'operator.istio.io/component': 'IngressGateways' };
+  const service = { apiVersion: 'v1', kind: 'Service', metadata: { namespace: 'istio-system', name: 'edge', labels } };
+  const { stdout, code } = await check('1-25-2', ...unused, service);
+  assert.equal(code, 1);
+  assert.match(stdout, /^istio-system\/Service\/edge +`istioctl uninstall` deletes it/m);
+});
+
+test('--cluster must not name another cluster than the context', async () => {
+  const cwd = mkdtempSync(join(folder, 'contexts-'));
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {prod: {}, test: {}}\n');
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
+  const args = 'revision check 1-25-2 --cluster prod --context test --kubeconfig config'.split(' ');
+  const cluster = { server: 'https://127.0.0.1:1' };
+  const contexts = [{ name: 'test', context: { cluster: 'c', user: 'u' } }];
+  const config = { clusters: [{ name: 'c', cluster }], users: [{ name: 'u', user: {} }], contexts };
+  writeFileSync(join(cwd, 'config'), JSON.stringify({ apiVersion: 'v1', kind: 'Config', ...config }));
+  const { code, stderr } = await capture(args, { cwd });
+  assert.equal(code, 2);
+  assert.match(stderr, /--cluster is prod, but the context is test/);
+});

@@ -20,6 +20,7 @@ import {
   unreadHint,
 } from '../status/read-clusters.ts';
 import { readDeployedRevisions } from './deployed-revisions.ts';
+import { readGatewayObjects } from './gateway-objects.ts';
 import { readReleaseTags } from './release-tags.ts';
 
 export interface CheckFlags extends StatesFlags {
@@ -97,7 +98,8 @@ async function readShared(config: CheckFlags['config'], io: Io): Promise<readonl
 export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStates> {
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
-    return { ...(await readWebhooks(cluster)), releaseTags: await readReleaseTags(cluster) };
+    const [releaseTags, gatewayObjects] = await Promise.all([readReleaseTags(cluster), readGatewayObjects(cluster)]);
+    return { ...(await readWebhooks(cluster)), releaseTags, gatewayObjects };
   };
   return await readClusterStates(flags, io, { readMore });
 }

@@ -2,7 +2,8 @@
 import { resolve } from 'node:path';
 import { currentContext } from '../../adapters/kube/kubeconfig.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
+import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { withoutUndefined } from '../../core/std/json.ts';
 import type { Io } from './io.ts';
 
 export interface ClusterChoice {
@@ -19,13 +20,21 @@ interface ChosenCluster {
   readonly problems: readonly Problem[];
 }
 
-/** The cluster of `--cluster`, or else the one with the name of the context. */
+/** The cluster of `--cluster`, or else the one with the name of the context. @throws UsageError if they are two different ones */
 export async function chooseCluster(flags: ClusterChoice, { clusters }: Fleet, io: Io): Promise<ChosenCluster> {
-  if (flags.cluster !== undefined) return { cluster: flags.cluster, problems: [] };
-  if (clusters === undefined) return { problems: [] };
-  const { context = '' } = flags;
+  const { context = '', cluster: named } = flags;
+  if (clusters === undefined) return { ...withoutUndefined({ cluster: named }), problems: [] };
   const cluster = context === '' ? await currentName(flags, io) : context;
-  if (cluster !== undefined && clusters.has(cluster)) return { cluster, problems: [] };
+  if (cluster !== undefined && clusters.has(cluster)) {
+    if (named === undefined || named === cluster) return { cluster, problems: [] };
+    throw new UsageError(
+      `--cluster is ${named}, but the context is ${cluster}, which is another cluster of fairway.yml`,
+      {
+        hint: `--cluster only chooses the rules: to read that cluster, use --context ${named}`,
+      },
+    );
+  }
+  if (named !== undefined) return { cluster: named, problems: [] };
   const place = cluster === undefined ? 'the name of this cluster is not known' : `fairway.yml has no ${cluster}`;
   const message = `${place}, so the rules are those that the clusters share`;
   const hint = 'name the cluster with --cluster, or give the context its name: `kubectl config rename-context`';

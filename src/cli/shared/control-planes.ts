@@ -1,5 +1,5 @@
-// Reads what the mesh configurations of a cluster say about its namespaces. What the account may not read is left out.
-import { isIstioWebhook } from '../../core/admission/injectors/index.ts';
+// Finds the namespaces of a cluster's control planes, and reads their mesh configurations.
+import { type Configuration, isIstioWebhook } from '../../core/admission/injectors/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import {
   controlPlaneNamespace,
@@ -11,7 +11,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, namespacesOf } from './cluster-objects.ts';
-import { listIfServed, noneIfForbidden } from './list-objects.ts';
+import { listIfServed, type Named, noneIfForbidden } from './list-objects.ts';
 
 interface ControlPlanes {
   /** Istio's root namespace is by default that of the control plane. */
@@ -20,6 +20,7 @@ interface ControlPlanes {
   readonly discovery: readonly Selecting[];
 }
 
+/** What the account may not read is left out. */
 export async function readControlPlanes(cluster: ApiServer): Promise<ControlPlanes> {
   const own = await readNamespaces(cluster);
   const configMaps = (await Promise.all(own.map((namespace) => readConfigMaps(cluster, namespace)))).flat();
@@ -42,4 +43,23 @@ async function readNamespaces(cluster: ApiServer): Promise<readonly string[]> {
 async function readConfigMaps(cluster: ApiServer, namespace: string): Promise<readonly JsonObject[]> {
   const path = `/api/v1/namespaces/${namespace}/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`;
   return (await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden)) ?? [];
+}
+
+/** The objects in the namespaces of control planes. A tenant can give its own objects the same labels. */
+export async function ofControlPlanes<T extends Named>(
+  cluster: ApiServer,
+  objects: readonly T[],
+): Promise<readonly T[]> {
+  const isUsual = ({ metadata }: Named): boolean => metadata.namespace === controlPlaneNamespace;
+  if (objects.every(isUsual)) return objects;
+  const configurations = await configurationsOf(cluster);
+  return objects.filter(
+    (each) => isUsual(each) || configurations.some((one) => belongsTo(one, each.metadata.namespace ?? '')),
+  );
+}
+
+/** A webhook with a URL has no Service, but Istio's chart ends the name of its configuration with the namespace. */
+function belongsTo({ metadata: { name }, webhooks = [] }: Configuration, namespace: string): boolean {
+  if (name.startsWith('istio-sidecar-injector-') && name.endsWith(`-${namespace}`)) return true;
+  return webhooks.some(({ clientConfig }) => clientConfig?.service?.namespace === namespace);
 }

@@ -1,7 +1,7 @@
 // Creates a pod by server-side dry run, and returns the revision label and the proxy that it got.
 import { TransientError } from '../../core/std/errors.ts';
 import { asObject, isObject, textAt, textsAt } from '../../core/std/json.ts';
-import { type Labels, proxyRevision, revisionKey } from '../../core/workload/index.ts';
+import { injectKey, type Labels, proxyRevision, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { notAnApiServer } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
@@ -23,7 +23,8 @@ const container = {
 };
 
 export async function dryRunPod(cluster: ApiServer, namespace: string, labels: Labels, annotations?: Labels) {
-  const metadata = { generateName: 'fairway-doctor-', labels, annotations };
+  // An injector with the policy `disabled` needs this annotation. Unlike the label, it does not decide which injector is called.
+  const metadata = { generateName: 'fairway-doctor-', labels, annotations: { [injectKey]: 'true', ...annotations } };
   const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [container] } };
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   const answer = await sendRequest(cluster, { method: 'POST', path, body });

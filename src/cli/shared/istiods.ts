@@ -8,6 +8,7 @@ import {
 } from '../../core/admission/injectors/index.ts';
 import { revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { ofControlPlanes } from './control-planes.ts';
 import { list, type Named } from './list-objects.ts';
 
 interface Node extends Named {
@@ -42,7 +43,10 @@ interface Variable {
 }
 
 export async function readIstiods(cluster: ApiServer): Promise<readonly Istiod[]> {
-  return await list<Istiod>(cluster, '/apis/apps/v1/deployments?labelSelector=app%3Distiod');
+  return await ofControlPlanes(
+    cluster,
+    await list<Istiod>(cluster, '/apis/apps/v1/deployments?labelSelector=app%3Distiod'),
+  );
 }
 
 /** The revisions of those that are not scaled to zero. */

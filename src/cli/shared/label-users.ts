@@ -1,9 +1,7 @@
 // Reads the objects that depend on the labels of namespaces, other than injectors.
 import type { AdoptionFacts } from '../../core/admission/adoption/index.ts';
-import type { Configuration } from '../../core/admission/injectors/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import {
-  controlPlaneNamespace,
   gatewayNameKey,
   isIstioGateway,
   managedGatewayKey,
@@ -12,7 +10,7 @@ import {
   revisionKey,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { configurationsOf } from './cluster-objects.ts';
+import { ofControlPlanes } from './control-planes.ts';
 import { listIfServed, type Named } from './list-objects.ts';
 
 /** Reads nothing if none of the namespaces has a label that could change. */
@@ -50,20 +48,4 @@ function unlabelledAmong(gateways: readonly (JsonObject & Named)[], deployments:
     const key = `${each.metadata.namespace}/Gateway/${each.metadata.name}`;
     return (isIstioGateway(each) || managed.has(key)) && each.metadata.labels?.[revisionKey] === undefined ? key : [];
   });
-}
-
-/** istiod reads only ConfigMaps of its own namespace. Webhooks show that namespace, and tenants cannot create webhooks. */
-async function ofControlPlanes<T extends Named>(cluster: ApiServer, configMaps: readonly T[]): Promise<readonly T[]> {
-  const isUsual = ({ metadata }: Named): boolean => metadata.namespace === controlPlaneNamespace;
-  if (configMaps.every(isUsual)) return configMaps;
-  const configurations = await configurationsOf(cluster);
-  return configMaps.filter(
-    (each) => isUsual(each) || configurations.some((one) => belongsTo(one, each.metadata.namespace ?? '')),
-  );
-}
-
-/** A webhook with a URL has no Service, but Istio's chart ends the name of its configuration with the namespace. */
-function belongsTo({ metadata: { name }, webhooks = [] }: Configuration, namespace: string): boolean {
-  if (name.startsWith('istio-sidecar-injector-') && name.endsWith(`-${namespace}`)) return true;
-  return webhooks.some(({ clientConfig }) => clientConfig?.service?.namespace === namespace);
 }

@@ -24,7 +24,7 @@ import {
   managedGatewayKey,
   overridingKeys,
   ownerOf,
-  revisionKey,
+  prunedWith,
   selectableLabels,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -150,21 +150,12 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       revision: revision || undefined,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,
-      installedWith: installedWith(metadata.labels),
+      installedWith: prunedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       pinnedImage: workload.pinnedImage,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };
-}
-
-/** What `istioctl uninstall --revision` deletes besides istiod (istio/istio operator/pkg/uninstall/prune.go). */
-const prunedComponents: readonly string[] = ['IngressGateways', 'EgressGateways', 'Cni', 'Ztunnel'];
-
-function installedWith(labels: Labels = {}): string | undefined {
-  return prunedComponents.includes(labels['operator.istio.io/component'] ?? '')
-    ? labels[revisionKey] || undefined
-    : undefined;
 }
 
 /** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. Its owner reference is not that of a controller. */

@@ -1,5 +1,4 @@
 // Reads the chosen clusters and writes their snapshot to stdout.
-import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { type ClusterInventory, countMachines, formatSnapshot } from '../../core/rollout/inventory/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
@@ -17,7 +16,7 @@ export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
   const fleet = await loadLocalFleet(flags.fleet, io);
   const clusters = await readClusters(flags, io, async (cluster, name) => {
     const warn = (message: string): void => writeLine(io.stderr, `warning: ${message}`);
-    const findLost = await readLostFinder(cluster, proxyVersions(fleet), warn);
+    const findLost = await readLostFinder(cluster, fleet, warn);
     const inventory = await readInventory(cluster, { ...fleet, findLost });
     writeLine(io.stderr, sizeOf(inventory, name));
     return inventory;

@@ -1,4 +1,5 @@
 // Finds the objects that lose the pods of a workload with another revision. A snapshot has only the result, without labels of pods.
+import { type Fleet, proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { type ClusterInventory, type InventoryWorkload, resolveTag } from '../../core/rollout/inventory/index.ts';
 import {
   isConfiguration,
@@ -9,6 +10,7 @@ import {
   type Selecting,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { istiodImages, readIstiods } from '../shared/istiods.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
 
 /** The pods of a workload. `injected` is the revision whose proxy they get now. */
@@ -29,7 +31,7 @@ export type FindLost = (pods: Pods, installed: ClusterInventory['revisions']) =>
 /** An account that may not list these objects gets a warning. The revisions in `planned` are checked even if they are not installed. */
 export async function readLostFinder(
   cluster: ApiServer,
-  versions: ProxyVersions,
+  fleet: Fleet | undefined,
   warn: (message: string) => void,
   planned: readonly string[] = [],
 ): Promise<FindLost> {
@@ -38,7 +40,9 @@ export async function readLostFinder(
   const kinds = [...skipped].sort().join(', ');
   if (kinds !== '')
     warn(`the account may not list these kinds, so they are not checked for selectors by revision: ${kinds}`);
-  return lostFinder(selecting, versions, planned);
+  // A revision such as `canary` shows its version only in the image of its istiod.
+  const istiods = selecting.some(({ versions }) => versions !== undefined) ? await readIstiods(cluster) : [];
+  return lostFinder(selecting, proxyVersions(fleet, istiodImages(istiods)), planned);
 }
 
 function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {
@@ -49,9 +53,9 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
       if (from === to) return [];
       const before = from === undefined ? labels : { ...labels, [revisionKey]: from };
       const pods = { namespace, before, after: { ...labels, [revisionKey]: to } };
-      return lostSelections(some, [pods], versions)
-        .filter(({ selecting }) => selecting.versions === undefined || versions.versionOf(to) !== undefined)
-        .map(({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`);
+      return lostSelections(some, [pods], versions).map(
+        ({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`,
+      );
     };
     const { proxies, oldLabels } = presentRevisions(workload);
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);

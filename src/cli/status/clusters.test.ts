@@ -11,7 +11,8 @@ import { capture } from '../testing/capture.ts';
 import { deployment, injectors, namespace, pod } from '../testing/mesh-objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-clusters-'));
-const lists: Readonly<Record<string, readonly object[]>> = {
+const krispr = { metadata: { name: 'fairway-1-krispr' }, webhooks: [{ name: 'krispr.fairway.dev' }] };
+const lists: Record<string, readonly object[]> = {
   mutatingwebhookconfigurations: injectors,
   namespaces: [namespace('shop')],
   deployments: [deployment('shop/web', { 'istio.io/rev': '1-25-2' })],
@@ -175,7 +176,9 @@ test('init and snapshot write nothing if a cluster does not answer', async () =>
   }
 });
 
-test('status says if a configured mover is paused, missing or unreadable', async () => {
+test('status says if a configured mover is paused, missing or unreadable', async (t) => {
+  lists['mutatingwebhookconfigurations'] = [...injectors, krispr];
+  t.after(() => void (lists['mutatingwebhookconfigurations'] = injectors));
   mkdirSync(join(folder, 'paced'));
   writeFileSync(join(folder, 'paced/rollouts.yml'), 'production: {1-26-0: 100}\n');
   writeFileSync(join(folder, 'paced/fairway.yml'), 'mover: {pace: 7d}\n');
@@ -191,4 +194,10 @@ test('status says if a configured mover is paused, missing or unreadable', async
     const { stdout, stderr } = await run('status --config paced', { nowMs: Date.parse(seenAt) });
     assert.match(stderr + stdout, expected);
   }
+});
+
+test('status says why it expects no date in a cluster without Krispr', async () => {
+  const { stdout, stderr } = await run('status --config fleet --context other --edited 2026-03-01T00:00:00Z');
+  assert.match(stdout, /no date expected/);
+  assert.match(stderr, /^note: other: Krispr is not installed/m);
 });

@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { dayMs } from '../../core/std/duration.ts';
 import { capture } from '../testing/capture.ts';
-import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { deployment, injectorOf, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-status-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -233,11 +233,36 @@ test('--label-commands prints each command once, and no text that a tenant has w
   assert.deepEqual([code, stdout], [0, 'kubectl label namespace cart istio.io/rev=1-25-2 --overwrite\n']);
 });
 
-test('--label-commands quotes names, which no API server has validated in a file', async () => {
+test('--label-commands leaves out the command for a Gateway, because it replaces pods', async () => {
   const gateway = gatewayOfCart('a;id');
   const objects = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/a', 'Job/a', '1-24-5'), gateway];
-  const { stdout } = await status(objects, 1, '--label-commands');
-  assert.equal(stdout, "kubectl label -n cart gateways.gateway.networking.k8s.io 'a;id' istio.io/rev=1-24-5\n");
+  const { stdout, stderr } = await status(objects, 1, '--label-commands');
+  assert.equal(stdout, '');
+  assert.match(stderr, /replaces its pods: kubectl label -n cart gateways\S+ 'a;id' istio.io\/rev=1-24-5\n/);
+});
+
+test('a namespace whose workloads have no pods needs its label too', async () => {
+  const objects = [
+    ...pods('1-26-0'),
+    injectorOf('1-26-0'),
+    namespace('batch', { 'istio.io/rev': '1-25-2' }),
+    deployment('batch/idle'),
+  ];
+  assert.match(
+    (await status(objects, 1, '--label-commands')).stdout,
+    /^kubectl label namespace batch istio.io\/rev=1-26-0/,
+  );
+  assert.doesNotMatch((await status(objects, 1)).stdout, /^Finished/);
+});
+
+test("another team's policy does not stop the command of a rollback, but gets a warning", async () => {
+  const from = [{ namespaceSelector: { matchLabels: { 'istio.io/rev': '1-26-0' } } }];
+  const metadata = { namespace: 'shop', name: 'x' };
+  const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec: { ingress: [{ from }] } };
+  const objects = [namespace('cart', { 'istio.io/rev': '1-26-0' }), pod('cart/a', 'Job/a', '1-26-0'), policy];
+  const { stdout, stderr } = await status(objects, 1, '--label-commands');
+  assert.match(stdout, /^kubectl label namespace cart istio.io\/rev=1-25-2/);
+  assert.match(stderr, /shop\/NetworkPolicy\/x will not select cart/);
 });
 
 test('--label-commands says why a namespace has no command', async () => {

@@ -1,7 +1,6 @@
 // Reads clusters, each with its own rules, for `fairway status` and `fairway revision`.
 
 import type { ClusterState } from '../../core/progress/index.ts';
-import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -69,7 +68,7 @@ export const unreadHint =
 
 function readFinder(cluster: ApiServer, { rollouts, fleet }: RolloutFiles, name: string, io: Io): Promise<FindLost> {
   const planned = [...rollouts.buckets, rollouts.defaultBucket].flatMap(({ shares }) => [...shares.keys()]);
-  return readLostFinder(cluster, proxyVersions(fleet), (message) => warn(name, message, io), planned);
+  return readLostFinder(cluster, fleet, (message) => warn(name, message, io), planned);
 }
 
 function warn(context: string, message: string, io: Io): void {

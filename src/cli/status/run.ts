@@ -1,8 +1,11 @@
 // Reads clusters and rollouts.yml, and prints how far the upgrade is.
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { krisprsOf } from '../../core/admission/injectors/index.ts';
 import {
+  type ClusterState,
   labelCommands,
+  lostNamespaceWarnings,
   type Progress,
   planWarnings,
   progressOf,
@@ -13,10 +16,11 @@ import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { shellFlag } from '../../core/std/shell-flag.ts';
 import { selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { namespacesOf } from '../shared/cluster-objects.ts';
+import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
+import { isForbidden } from '../shared/list-objects.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
@@ -87,12 +91,28 @@ async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const edits = new Map([...files].map((file) => [file, editedMs ?? lastEditMs(resolve(io.cwd, flags.config, file))]));
   const dated = clusters.map((each) => ({ ...each, editedMs: edits.get(each.paths.rollouts) }));
   const progress = progressOf({ clusters: dated, unreachable, editedMs, nowMs: io.nowMs() });
+  writeCaveats(progress, clusters, io);
   if (progress.doneBy === undefined && progress.remaining.length > 0)
     writeLine(
       io.stderr,
       `note: Git does not know when ${[...files].join(' or ')} was edited, so there is no promised date: ${editedHint}`,
     );
   return progress;
+}
+
+function writeCaveats({ stragglers, remaining }: Progress, clusters: readonly ClusterState[], io: Io): void {
+  writeProblems(
+    clusters.flatMap((each) => lostNamespaceWarnings(stragglers, each)),
+    io,
+  );
+  const undated = new Set(
+    remaining.flatMap(({ cluster = '', expectedBy }) => (expectedBy === undefined ? cluster : [])),
+  );
+  for (const { name } of clusters.filter((each) => each.lacksKrispr === true && undated.has(each.name)))
+    writeLine(
+      io.stderr,
+      `note: ${name === '' ? '' : `${name}: `}Krispr is not installed, so new pods keep the label of their template`,
+    );
 }
 
 function lastEditMs(path: string): number | undefined {
@@ -118,5 +138,17 @@ async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
   const users = await readLabelUsers(cluster, namespaces);
   // Files have no endpoints.
   const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
-  return { ...users, silent, namespaceLabels: new Map(namespaces.map((each) => [each.name, selectableLabels(each)])) };
+  const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
+  return { ...users, silent, namespaceLabels, lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)) };
+}
+
+/** False if the account may not see the policy. */
+async function lacksKrispr(cluster: ApiServer): Promise<boolean> {
+  if (krisprsOf(await configurationsOf(cluster)).length > 0) return false;
+  try {
+    return !(await isPolicyBound(cluster));
+  } catch (error) {
+    if (isForbidden(error)) return false;
+    throw error;
+  }
 }

@@ -18,6 +18,11 @@ export const injectors: readonly object[] = [
   webhooks('istio-revision-tag-default', { 'istio.io/tag': 'default' }, [{ namespaceSelector: enabled }]),
 ];
 
+/** The first of `injectors`, for another revision. */
+export function injectorOf(revision: string): object {
+  return JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', revision)) as object;
+}
+
 function webhooks(name: string, labels: object, selectors: readonly object[]): object {
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',

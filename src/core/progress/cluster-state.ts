@@ -32,11 +32,15 @@ export interface ClusterState {
   readonly deployedRevisions?: readonly string[];
   /** The value `revisionTags` of each Helm release of istiod that records its values. */
   readonly releaseTags?: readonly Readonly<Record<'namespace' | 'name' | 'tag', string>>[];
+  /** Services and other objects of gateways (namespace/Kind/name), and the revision with which `istioctl uninstall` deletes them. */
+  readonly gatewayObjects?: readonly Readonly<Record<'key' | 'revision', string>>[];
   readonly selections?: readonly NamespaceSelection[];
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
+  /** Neither the webhook nor the policy of Krispr is installed. */
+  readonly lacksKrispr?: boolean;
   /** Installed revisions whose control plane is down. */
   readonly silent?: readonly string[];
   /** The active holds, by namespace. Absent: unknown. */

@@ -104,7 +104,9 @@ function nextDeployMs({ activity, injected, remaining }: Counted, { sinceMs, now
 }
 
 /** When the last node is gone on which a pod may have started with the old revision. */
-function nodesReplacedMs(workload: Counted, { fleet, inventory }: ClusterState, { sinceMs, nowMs }: Times): number {
+function nodesReplacedMs(workload: Counted, cluster: ClusterState, { sinceMs, nowMs }: Times): number {
+  const { fleet, inventory, lacksKrispr = false } = cluster;
+  if (lacksKrispr && workload.injected !== workload.remaining.to) return never;
   const { ageMs, nodeLifetimeMs } = completionBound(fleet, leavingOf(workload), 0);
   const { nodesCreatedMs: nodes = [] } = inventory;
   const agedMs = Math.max(sinceMs, Math.min(workload.activity.deployedMs ?? sinceMs, nowMs) + ageMs);

@@ -2,6 +2,7 @@
 // happen before it. Users pipe these commands into a shell, so an unsafe one is never returned.
 import { lostObjectKeys } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
+import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import {
@@ -16,18 +17,56 @@ import {
   withoutOverriding,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
+import type { Remaining, Straggler } from './schema.ts';
 import type { Counted } from './workloads.ts';
 
 /** `labelled` is the revision that the label names now. */
 export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
   const losing = cluster.inventory.workloads.filter(({ lostWith }) => lostWith !== undefined);
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
-  return (workload, labelled) => {
-    const { namespace, to } = workload.remaining;
-    const all = (byNamespace.get(namespace) ?? []).flatMap((each) => lostObjectKeys(each, to));
-    const lost = isLowerVersion(to, labelled, cluster.fleet) ? all.filter((key) => stopsRollback(key, namespace)) : all;
-    return revisionStep(to, cluster) ?? lostPodsStep(lost, to) ?? labelStep(workload, cluster);
+  return ({ remaining: { namespace, to } }, labelled) => {
+    const isBack = isLowerVersion(to, labelled, cluster.fleet);
+    const counts = (key: string): boolean => !isBack || stopsRollback(key, namespace);
+    const lost = (byNamespace.get(namespace) ?? []).flatMap((each) => lostObjectKeys(each, to)).filter(counts);
+    const selecting = losingAfterChange({ namespace, to }, cluster).filter(counts);
+    return (
+      revisionStep(to, cluster) ??
+      lostPodsStep(lost, to) ??
+      (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
+    );
   };
+}
+
+type Change = Pick<Remaining, 'namespace' | 'to'>;
+
+/** Warns of the objects that do not stop the command of a rollback, but lose the namespace by it. */
+export function lostNamespaceWarnings(stragglers: readonly Straggler[], cluster: ClusterState): readonly Problem[] {
+  const changes = stragglers.filter((each) => isLabelCommand(each) && (each.cluster ?? '') === cluster.name);
+  const lost = [...new Map(changes.map((each) => [each.namespace, each])).values()].flatMap((change) =>
+    losingAfterChange(change, cluster).map((object) => ({ object, namespace: change.namespace })),
+  );
+  return Array.from(
+    Map.groupBy(lost, ({ object }) => object),
+    ([object, some]) => ({
+      code: 'selector-loses-pods',
+      severity: 'warning',
+      message: `${object} will not select ${listNames(some.map(({ namespace }) => namespace))} after the label has changed`,
+      hint: reselectHint([object]),
+    }),
+  );
+}
+
+/** A shell may run such a remedy, because it is built from quoted names. All other texts of a straggler can contain what a tenant has written. */
+export function isLabelCommand({ because, remedy }: Straggler): boolean {
+  return because === 'namespace-label' && remedy.startsWith('kubectl label ');
+}
+
+function losingAfterChange(
+  { namespace, to }: Change,
+  { selections = [], namespaceLabels }: ClusterState,
+): readonly string[] {
+  const before = namespaceLabels?.get(namespace) ?? {};
+  return losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
 }
 
 /** Without an injector, new pods have no sidecar. */
@@ -50,17 +89,18 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
     : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;
 }
 
-function labelStep({ remaining: { namespace, to } }: Counted, cluster: ClusterState): string {
-  const { name, selections = [], namespaceLabels, unlabelledGateways = [] } = cluster;
-  const before = namespaceLabels?.get(namespace) ?? {};
-  const selecting = losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
-  if (selecting.length > 0) return reselectHint(selecting);
+function labelStep(
+  { namespace, to }: Change,
+  { name, namespaceLabels, unlabelledGateways = [] }: ClusterState,
+): string {
+  const [labels, context] = [namespaceLabels?.get(namespace), shellFlag('context', name)];
   // Such a Gateway would change its istiod at once, together with the namespace.
   const gateways = unlabelledGateways.filter((key) => key.startsWith(`${namespace}/`));
-  const current = `${revisionKey}=${before[revisionKey] ?? defaultRevision}`;
-  const command =
-    gateways.length > 0
-      ? `kubectl ${labelGatewaysArguments(namespace, gateways, current)}`
-      : relabelCommand(namespace, to, namespaceLabels?.get(namespace));
-  return command + shellFlag('context', name);
+  if (gateways.length === 0) return relabelCommand(namespace, to, labels) + context;
+  const command = labelGatewaysArguments(
+    namespace,
+    gateways,
+    `${revisionKey}=${labels?.[revisionKey] ?? defaultRevision}`,
+  );
+  return `first give the Gateway its own label, which replaces its pods: kubectl ${command}${context}`;
 }

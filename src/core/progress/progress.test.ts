@@ -223,3 +223,10 @@ for (const [object, label, hasCommand] of [
     const { stragglers } = progress({ inventory: { ...shopWith('istio.io/rev', label), workloads } });
     assert.match(stragglers[0]?.remedy ?? '', hasCommand ? /^kubectl label/ : new RegExp(`^first make ${object} `));
   });
+
+test('without Krispr, new nodes move only the workloads whose new pods get the revision', () => {
+  const hasDate = (injected: string, lacksKrispr: boolean) =>
+    progress({ workload: { injected, revision: injected }, cluster: { lacksKrispr } }).remaining[0]?.movesWith ===
+    'nodes';
+  assert.deepEqual([hasDate('1-25-2', false), hasDate('1-25-2', true), hasDate(to, true)], [true, false, true]);
+});

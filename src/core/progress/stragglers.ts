@@ -18,7 +18,7 @@ import { unfinishedCallHint } from '../sidecar/handover/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import { type ClusterState, effectiveHolds, moverCondition } from './cluster-state.ts';
-import { labelRemedyFinder } from './label-remedy.ts';
+import { isLabelCommand, labelRemedyFinder } from './label-remedy.ts';
 import { failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
@@ -43,13 +43,9 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
   };
 }
 
-/**
- * The commands among the remedies of `namespace-label`, each once and sorted. A shell may run them, because `labelRemedyFinder` builds
- * them from quoted names. All other texts of a straggler can contain what a tenant has written.
- */
+/** The commands that change labels of namespaces, each once and sorted. */
 export function labelCommands(stragglers: readonly Straggler[]): readonly string[] {
-  const remedies = stragglers.flatMap(({ because, remedy }) => (because === 'namespace-label' ? remedy : []));
-  return [...new Set(remedies)].filter((remedy) => remedy.startsWith('kubectl label ')).sort();
+  return [...new Set(stragglers.filter(isLabelCommand).map(({ remedy }) => remedy))].sort();
 }
 
 /** For pods that are behind. A stopped revision stops neither holds nor rollbacks. */

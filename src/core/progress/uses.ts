@@ -14,6 +14,7 @@ import { adoptHint, defaultRevision, overridingLabel, revisionKey } from '../wor
 import { admissionUses } from './admission-uses.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
+import { prunedUses } from './pruned-uses.ts';
 import { replaceHint } from './replace-hint.ts';
 
 export interface Use {
@@ -63,6 +64,7 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     ...webhookUses(revision, cluster),
     ...labelsOf(revision, inventory),
     ...workloads,
+    ...prunedUses(revision, cluster),
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
 }
@@ -137,7 +139,7 @@ function runningUse(
 ): Pick<Use, 'how' | 'remedy'> | undefined {
   const { running = {}, renewing = {} } = workload;
   const pods = running[revision] ?? 0;
-  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, isHeld) };
+  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, revision, isHeld) };
   const moved = renewing[revision] ?? 0;
   if (moved > 0)
     return {
@@ -155,7 +157,7 @@ function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, '
   if (workload.templateProxy === revision)
     return {
       how: 'its template contains the proxy',
-      remedy: outsideMesh ? remedyFor(workload) : 'inject it again with another revision, and deploy it',
+      remedy: outsideMesh ? remedyFor(workload, revision) : 'inject it again with another revision, and deploy it',
     };
   if (workload.hasAmbientProxy === true && workload.revision === revision)
     return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
@@ -181,9 +183,11 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): P
 }
 
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
-function remedyFor({ namespace, kind, outsideMesh }: InventoryWorkload, isHeld = false): string {
+function remedyFor(workload: InventoryWorkload, revision: string, isHeld = false): string {
+  const { namespace, kind, outsideMesh, injected } = workload;
   if (kind === 'Gateway') return unreachedHint('gateway');
   if (outsideMesh) return unreachedHint('own-proxy');
   if (isHeld) return `wait for the end of the hold, or ask its owner to run: ${releaseCommand(namespace)}`;
-  return `fairway move -n ${namespace}, or replace the pods`;
+  // New pods may get the same revision again.
+  return `fairway move -n ${namespace}, or ${injected === revision ? 'deploy it with `fairway mutate`' : 'replace the pods'}`;
 }

@@ -3,6 +3,7 @@ import {
   type Activity,
   type ClusterInventory,
   type InventoryWorkload,
+  labelledRevision,
   machineGroups,
   resolveTag,
   withOwners,
@@ -39,15 +40,16 @@ export interface Counted {
 export function countWorkloads({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Counted[] {
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
   const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }], inventory));
+  const isCounted = countTest(inventory);
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
-      const { namespace, kind, running, injected, hasUnfinishedCall, isBridged } = workload;
+      const { namespace, kind, running = {}, injected, hasUnfinishedCall, isBridged } = workload;
       const assignment = resolve(namespace);
-      if (assignment.kind !== 'assigned' || running === undefined) return [];
-      const { bucket, revision } = assignment;
+      if (assignment.kind !== 'assigned') return [];
+      const [bucket, to] = [assignment.bucket, resolveTag(assignment.revision, inventory.revisions)];
+      if (!isCounted(workload, to)) return [];
       const stuck = isMachines ? undefined : stuckAmong([workload], movement)[0]?.because;
       const activity = inventory.activity?.get(workloadKey(workload)) ?? {};
-      const to = resolveTag(revision, inventory.revisions);
       const remaining = remainingOf({ ...workload, ...(stuck && { stuck }) }, to, name);
       const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
       const size = sum(Object.entries(running));
@@ -55,6 +57,15 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       return { kind, bucket, isMachines, ...moves, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
+}
+
+/** A workload without running proxies counts only if the label of its namespace gives its next pods another revision. */
+function countTest({ namespaces, revisions }: ClusterInventory): (workload: InventoryWorkload, to: string) => boolean {
+  const labelled = new Set(
+    namespaces.filter((each) => labelledRevision(each, revisions) !== undefined).map(({ name }) => name),
+  );
+  return ({ namespace, running, injected }, to) =>
+    running !== undefined || (labelled.has(namespace) && (injected ?? to) !== to);
 }
 
 export function isBehind({ remaining }: Counted): boolean {

@@ -88,6 +88,7 @@ export {
   revisionName,
   validRevisionName,
 } from './proxy-revision.ts';
+export { componentKey, prunedWith } from './pruned.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { leastDrain, longestHookSeconds, shortDrain } from './short-drain.ts';

@@ -2,7 +2,7 @@
 // (`src/core/rollout/reach`), those whose restarts keep them young, and those without a revision label.
 
 import { isStampAhead } from '../../rollout/mutate/index.ts';
-import { type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
+import { hasEnvoy, type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { isImageOf, type Labels, membershipOf, overridingLabel, revisionKey } from '../../workload/index.ts';
@@ -92,7 +92,9 @@ function pinnedAmong({ workloads, rules }: AgingFacts) {
 /** Gateways in the control plane's namespace that nothing moves. */
 function unassignedFindings({ workloads, rules }: AgingFacts): readonly Problem[] {
   const found = workloads.filter(
-    ({ namespace, isOutside }) => isOutside !== true && rules?.isUnassigned(namespace) === true,
+    ({ key, namespace, isOutside = false, templateProxy }) =>
+      hasEnvoy({ kind: key.split('/')[1] ?? '', outsideMesh: isOutside, templateProxy }) &&
+      rules?.isUnassigned(namespace) === true,
   );
   return unassignedProblems(found.map(({ key }) => key));
 }

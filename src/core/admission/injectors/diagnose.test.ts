@@ -512,3 +512,9 @@ test('a dry-run pod that a webhook has made invalid is an error', () => {
     [['order-broken', 'error']],
   );
 });
+
+test('Krispr does not correct a tag that stands for a retired revision', () => {
+  const configurations = [krispr, ...injectors, serving('prod', { 'istio.io/rev': 'old', 'istio.io/tag': 'prod' })];
+  const found = diagnose({ ...healthy, configurations, workloads: workload('prod') });
+  assert.match(found[0]?.hint ?? '', /^Krispr keeps a tag/);
+});

@@ -1,5 +1,6 @@
 // Findings about the pod templates of workloads: those whose next pods get no proxy, those with a retired revision, and selectors that keep a
 // workload on its revision.
+import { unreachedHint } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import {
   forTemplate,
@@ -69,6 +70,8 @@ function unusable(label: string, workload: WorkloadFacts, injection: Injection):
   const name = revision === label ? `revision ${label || '""'}` : `revision tag ${label}, which stands for ${revision}`;
   const state = `its template has ${name}, ${isRetired ? 'which is retired' : 'which no injector serves'}`;
   const problem = { code: 'revision-in-use', severity: 'warning', message: state } as const;
+  if (revision !== label)
+    return [{ ...problem, hint: `Krispr keeps a tag, so a restart does not help: ${unreachedHint('tag')}` }];
   if (isCorrected(workload, injection))
     return [
       { ...problem, hint: 'Krispr corrects the label of new pods; the next deploy from CI corrects the template' },

@@ -2,6 +2,7 @@
 import { pluralize } from '../../std/pluralize.ts';
 import { controlPlaneNamespace, dataplaneModeKey, overridingLabel, systemNamespaces } from '../../workload/index.ts';
 import { type ClusterInventory, type InventoryWorkload, labelledRevision, type Namespace } from '../inventory/index.ts';
+import { hasEnvoy } from '../reach/index.ts';
 import { compareRevisions } from '../spec/index.ts';
 
 export interface NamespaceState {
@@ -35,8 +36,7 @@ function stateOf(
   cluster: ClusterInventory,
 ): NamespaceState {
   const overriding = overridingLabel(Object.fromEntries(namespace.labels));
-  // The pods of a Gateway switch injection off, because istiod has written their proxy.
-  const meshed = workloads.filter((each) => (each.kind === 'Gateway' ? !isAmbient(namespace) : !each.outsideMesh));
+  const meshed = workloads.filter((each) => hasEnvoy(each) && !isAmbientGateway(each, namespace));
   const running = count(meshed.flatMap(({ running: proxies = {} }) => Object.entries(proxies)));
   const injected = count(meshed.flatMap((each) => each.injected ?? each.templateProxy ?? []).map((name) => [name, 1]));
   const machines = (cluster.machines ?? []).filter((each) => each.namespace === namespace.name);
@@ -56,8 +56,8 @@ function stateOf(
 }
 
 /** A waypoint must not give its namespace a revision, because `mutate` would add sidecars if it has no labels of namespaces. */
-function isAmbient({ labels }: Namespace): boolean {
-  return labels.get(dataplaneModeKey) === 'ambient';
+function isAmbientGateway({ outsideMesh }: InventoryWorkload, { labels }: Namespace): boolean {
+  return outsideMesh && labels.get(dataplaneModeKey) === 'ambient';
 }
 
 type Counts = readonly (readonly [revision: string, amount: number])[];

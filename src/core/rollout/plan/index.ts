@@ -3,6 +3,7 @@
 export { latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
 export type { LatePair } from './late.ts';
+export { lostPodWarnings } from './lost-pods.ts';
 export { isLowerVersion, isNewer } from './lower-version.ts';
 export type { Move } from './moves.ts';
 export { type NextLock, nextLock } from './next-lock.ts';
@@ -11,4 +12,4 @@ export { type Plan, type PlanInput, plan } from './plan.ts';
 export { longestDrainMs } from './scale.ts';
 export type { ShareRow } from './shares.ts';
 export type { Side } from './side.ts';
-export { lostPodWarnings, shadowedProblems, unservedWarnings } from './warnings.ts';
+export { shadowedProblems, unservedWarnings } from './warnings.ts';

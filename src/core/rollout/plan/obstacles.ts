@@ -177,7 +177,7 @@ export interface Relabel {
 export function relabelsAmong(
   shadowed: readonly Shadowed[],
   resolved: ReadonlyMap<string, Assignment>,
-  { workloads }: Inventory,
+  { workloads, revisions = new Map() }: Inventory,
   isTag: Movement['isTag'],
 ): readonly Relabel[] {
   const injected = Map.groupBy(
@@ -190,6 +190,6 @@ export function relabelsAmong(
     const { revision } = assignment;
     const named = label === revisionKey && !isTag(value) ? [value] : [];
     const current = injected.get(namespace)?.map((each) => each.injected) ?? named;
-    return current.some((each) => each !== revision) ? [{ namespace, revision }] : [];
+    return current.some((each) => each !== resolveTag(revision, revisions)) ? [{ namespace, revision }] : [];
   });
 }

@@ -5,7 +5,7 @@ import type { Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import type { PromisedBound } from '../fleet/index.ts';
 import type { Inventory } from '../inventory/index.ts';
-import { isUnassigned } from '../reach/index.ts';
+import { hasEnvoy, isUnassigned } from '../reach/index.ts';
 import { type Assignment, createResolver, type Resolver, slots } from '../spec/index.ts';
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
@@ -162,7 +162,7 @@ function followersOf(inventory: Inventory, { resolve }: Resolver) {
 
 function unassignedIn({ workloads }: Inventory, { resolve }: Resolver): readonly string[] {
   return workloads
-    .filter(({ namespace, outsideMesh }) => !outsideMesh && isUnassigned(resolve(namespace)))
+    .filter((workload) => hasEnvoy(workload) && isUnassigned(resolve(workload.namespace)))
     .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
 }
 

@@ -4,11 +4,12 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
-import { discoveryKind, discoveryText, overridingLabelHint, revisionKey } from '../../workload/index.ts';
+import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, lostObjectKeys, workloadKey } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, workloadKey } from '../inventory/index.ts';
 import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
+import { lostPodWarnings } from './lost-pods.ts';
 import type { Move } from './moves.ts';
 import type { Relabel, Shadowed, StuckWorkload } from './obstacles.ts';
 import type { ShareRow } from './shares.ts';
@@ -127,34 +128,6 @@ function revisionsOf({
 }: InventoryWorkload): readonly string[] {
   const ofTemplate = templateProxy ?? (outsideMesh ? undefined : revision);
   return [...new Set([ofTemplate ?? [], Object.keys({ ...running, ...renewing })].flat())];
-}
-
-/** One warning per object, also for workloads that an earlier edit moves. */
-export function lostPodWarnings(
-  workloads: readonly InventoryWorkload[],
-  resolve: (namespace: string) => Assignment | undefined,
-): readonly Problem[] {
-  const lost = workloads.flatMap((workload) => {
-    const assignment = workload.lostWith && resolve(workload.namespace);
-    // A Gateway also has to move if its namespace is excluded, as ambient ones are. Its next revision is unknown then.
-    const ofGateway = workload.kind === 'Gateway' ? Object.values(workload.lostWith ?? {}).flat() : [];
-    const objects = assignment?.kind === 'assigned' ? lostObjectKeys(workload, assignment.revision) : ofGateway;
-    return Array.from(new Set(objects), (object) => ({ object, workload }));
-  });
-  return Array.from(
-    Map.groupBy(lost, ({ object }) => object),
-    ([object, some]) => {
-      const names = listNames(some.map(({ workload }) => workloadKey(workload)));
-      if (object.includes(`/${discoveryKind}/`)) {
-        const namespaces = listNames([...new Set(some.map(({ workload }) => workload.namespace))]);
-        const text = discoveryText(namespaces, `the pods of ${names} when they move`);
-        return { ...text, severity: 'warning', path: object };
-      }
-      const message = `${object} depends on the revision, and will not apply as before to the pods of ${names} when they move`;
-      const hint = `first remove ${revisionKey} from its selector and its labels, or add a patch for the new version to an EnvoyFilter`;
-      return { code: 'selector-loses-pods', severity: 'warning', message, hint };
-    },
-  );
 }
 
 /** One warning per label and value, because often all namespaces have it. */

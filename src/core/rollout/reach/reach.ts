@@ -157,7 +157,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   ],
   'on-delete': [
     'the update strategy is OnDelete, so a pod moves only when it is deleted or its node is replaced',
-    'delete the pods one by one',
+    'run `fairway move`, or deploy it with `fairway mutate` and then delete the pods one by one',
   ],
   partition: [
     'the update strategy has a partition, so pods with a lower number keep their old template, also when they are recreated',
@@ -176,7 +176,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'add the kind to fairway.yml',
   ],
   undisrupted: [
-    'annotations or a PodDisruptionBudget protect the pods from every disruption, so their nodes are kept and only a roll-out moves them',
-    'restart the workload, or remove the annotation (karpenter.sh/do-not-disrupt, safe-to-evict), or let the budget allow a disruption',
+    'annotations or a PodDisruptionBudget protect the pods from every disruption, so their nodes are kept and only a deploy moves them',
+    'run `fairway move`, deploy it with `fairway mutate`, or remove the protection: the annotation (karpenter.sh/do-not-disrupt, safe-to-evict) or the budget',
   ],
 };

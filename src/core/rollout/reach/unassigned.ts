@@ -26,3 +26,13 @@ export function unassignedProblems(workloads: readonly string[]): readonly Probl
   const message = `rollouts.yml gives the namespace ${controlPlaneNamespace} no revision, so nothing moves these workloads with a proxy: ${listNames(workloads)}`;
   return [{ ...unassigned, message }];
 }
+
+/** Whether its pods have a proxy that should follow rollouts.yml. The gateways of istioctl and of the Gateway API switch injection off, as ztunnel does. */
+export function hasEnvoy(workload: {
+  readonly kind: string;
+  readonly outsideMesh: boolean;
+  readonly templateProxy?: string | undefined;
+}): boolean {
+  const { kind, outsideMesh, templateProxy } = workload;
+  return !outsideMesh || kind === 'Gateway' || (templateProxy !== undefined && kind !== 'DaemonSet');
+}

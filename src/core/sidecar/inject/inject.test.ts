@@ -686,11 +686,11 @@ test('a second injection keeps changes to a container of the application that a 
     values: JSON.stringify(config.values),
     mesh: '',
   });
-  const again = (pod: JsonObject): JsonObject => run(pod, { config: extending }).pod;
-  const first = again(podOf({ annotations: { 'inject.istio.io/templates': 'sidecar,grpc' } }));
-  assert.deepEqual(again(first), first);
+  const injected = (pod: JsonObject): JsonObject => run(pod, { config: extending }).pod;
+  const first = injected(podOf({ annotations: { 'inject.istio.io/templates': 'sidecar,grpc' } }));
+  assert.deepEqual(injected(first), first);
   const containers = specOf(first).containers.map((each) => ({ ...each, image: 'registry.example/app:2' }));
-  const second = again({ ...first, spec: { ...(first['spec'] as JsonObject), containers } });
+  const second = injected({ ...first, spec: { ...(first['spec'] as JsonObject), containers } });
   assert.deepEqual(specOf(second).containers, containers);
 });
 
