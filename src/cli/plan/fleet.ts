@@ -85,16 +85,23 @@ export async function planClusters(
     targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing });
   }
   const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
-  const plans = new Map<string, Plan>();
+  const isAssumed =
+    flags.snapshot !== undefined && read.clusters.size === 0 && names.filter((name) => name !== unnamed).length > 1;
+  const [plans, assumed] = [new Map<string, Plan>(), isAssumed ? [unnamedSnapshot] : []];
   for (const [name, { sides, inventory, isMissing }] of locked) {
     const result = await compare({ ...read, ...sides, inventory }, flags, io);
-    plans.set(
-      name,
-      isMissing && name !== unnamed ? { ...result, problems: [missingCluster, ...result.problems] } : result,
-    );
+    const own = name === unnamed ? [] : isMissing ? [missingCluster] : assumed;
+    plans.set(name, { ...result, problems: [...own, ...result.problems] });
   }
   return plans;
 }
+
+const unnamedSnapshot: Problem = {
+  code: 'cluster-missing',
+  severity: 'warning',
+  message: 'the snapshot is of one cluster without a name, so the plan assumes that every cluster has its workloads',
+  hint: 'take it with `fairway snapshot --all-contexts`, or name its cluster with --cluster',
+};
 
 const missingCluster: Problem = {
   code: 'cluster-missing',

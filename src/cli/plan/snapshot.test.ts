@@ -70,6 +70,11 @@ test('plan covers a cluster of fairway.yml that the snapshot lacks', async () =>
   assert.match(stdout, /^Shares move in 1 of 3 clusters\..*\nasia .* 1-25-2 → 1-26-0\n/s);
   assert.match(stderr, /asia: the snapshot lacks this cluster/);
   assert.equal(code, 1);
+  const unnamed = await run(
+    'plan --from before/rollouts.yml --to after/rollouts.yml --snapshot -',
+    await snapshotOf(namespace('shop')),
+  );
+  assert.match(unnamed.stderr, /one cluster without a name.*\[cluster-missing\]/);
 });
 
 for (const [labels, scale, date] of [

@@ -7,6 +7,7 @@ import { after, test } from 'node:test';
 import { readClusterStates } from '../status/read-clusters.ts';
 import { capture } from '../testing/capture.ts';
 import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { markRetired } from './mark-retired.ts';
 import { reportUses } from './run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-revision-'));
@@ -440,4 +441,8 @@ test('--cluster must not name another cluster than the context', async () => {
   const { code, stderr } = await capture(args, { cwd });
   assert.equal(code, 2);
   assert.match(stderr, /--cluster is prod, but the context is test/);
+});
+
+test('retire does not extend an alias', () => {
+  assert.throws(() => markRetired('revisions:\n  a: &a {remutateAfter: 0}\n  b: *a\n', 'b', []), /is an alias/);
 });

@@ -10,10 +10,11 @@ export function markRetired(text: string, revision: string, added: readonly stri
   const source = byteText(Buffer.from(text).toString('latin1'));
   const { edits, problems, documents } = transformStream(source, () => [{ root: 0, change }]);
   const error = problems.find(({ severity }) => severity === 'error');
-  if (error !== undefined)
-    throw new UsageError(`cannot edit fairway.yml: ${error.message}`, {
-      hint: `set revisions.${revision}.retired to true by hand, and run the command again`,
-    });
+  const hint = `set revisions.${revision}.retired to true by hand, and run the command again`;
+  if (error !== undefined) throw new UsageError(`cannot edit fairway.yml: ${error.message}`, { hint });
   if (documents === 0) return markRetired(`${text.replace(/[^\n]$/, '$&\n')}revisions:\n`, revision, added);
-  return Buffer.from(editedText(source, edits), 'latin1').toString();
+  const edited = Buffer.from(editedText(source, edits), 'latin1').toString();
+  // An alias is extended with a merge key, which fairway.yml does not allow.
+  if (edited.split('<<').length === text.split('<<').length) return edited;
+  throw new UsageError(`cannot edit fairway.yml: the entry of ${revision} is an alias`, { hint });
 }
