@@ -201,3 +201,14 @@ test('status says why it expects no date in a cluster without Krispr', async () 
   assert.match(stdout, /no date expected/);
   assert.match(stderr, /^note: other: Krispr is not installed/m);
 });
+
+test('a cluster without Istio is not finished, and proves no revision unused', async (t) => {
+  const all = { ...lists };
+  t.after(() => void Object.assign(lists, all));
+  Object.assign(lists, { mutatingwebhookconfigurations: [], deployments: [], pods: [] });
+  for (const line of ['status', 'revision check 1-24-0']) {
+    const { code, stderr } = await run(line);
+    assert.equal(code, 2);
+    assert.match(stderr, /has no injector.*\n.*--context/);
+  }
+});

@@ -55,7 +55,19 @@ export async function readClusterStates(flags: StatesFlags, io: Io, extras: Extr
     warn(name, message, io);
   });
   writeProblems(shared.warnings, io);
-  return { shared, clusters: [...states.values()], unreachable, unasked: [...unasked] };
+  const clusters = [...states.values()];
+  if (unreachable.length === 0) requireMesh(clusters);
+  return { shared, clusters, unreachable, unasked: [...unasked] };
+}
+
+/** In the wrong cluster, every upgrade would be finished and every revision unused. */
+function requireMesh(clusters: readonly ClusterState[]): void {
+  const hasMesh = ({ inventory: { revisions, workloads } }: ClusterState): boolean =>
+    revisions.size > 0 || workloads.some(({ running, revision }) => (running ?? revision) !== undefined);
+  if (!clusters.some(hasMesh))
+    throw new UsageError('the cluster has no injector, and no workload with a proxy', {
+      hint: 'choose another cluster with --context',
+    });
 }
 
 /** A message if fairway.yml has clusters that were not asked. */
