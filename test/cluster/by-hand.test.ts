@@ -181,13 +181,13 @@ test('after a take-over or give-back that failed halfway, pods still get a sidec
 });
 
 test('take-over needs --force if istiod has a fixed kind of sidecar', async () => {
-  kubectl(['-n', 'shop', 'create', 'deployment', 'istiod', '--image=pilot', '--replicas=0']);
-  kubectl(['-n', 'shop', 'label', 'deployment/istiod', `istio.io/rev=${revision}`]);
-  kubectl(['-n', 'shop', 'set', 'env', 'deployment/istiod', 'ENABLE_NATIVE_SIDECARS=false']);
+  kubectl(['-n', 'istio-system', 'create', 'deployment', 'istiod', '--image=pilot', '--replicas=0']);
+  kubectl(['-n', 'istio-system', 'label', 'deployment/istiod', `istio.io/rev=${revision}`]);
+  kubectl(['-n', 'istio-system', 'set', 'env', 'deployment/istiod', 'ENABLE_NATIVE_SIDECARS=false']);
   const plain = await fairway('admission', 'take-over', revision);
   const forced = await fairway('admission', 'take-over', revision, '--force');
-  kubectl(['-n', 'shop', 'delete', 'deployment/istiod']);
-  assert.match(plain.stderr, /shop\/Deployment\/istiod never injects native sidecars/);
+  kubectl(['-n', 'istio-system', 'delete', 'deployment/istiod']);
+  assert.match(plain.stderr, /istio-system\/Deployment\/istiod never injects native sidecars/);
   assert.deepEqual([plain.status, plain.stdout, forced.status], [2, '', 0]);
   await fairway('admission', 'give-back', revision);
 });

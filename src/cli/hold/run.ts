@@ -47,10 +47,10 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     const hold = { namespace, revision, untilMs, because };
     const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep });
     const problems = await readHoldProblems(cluster, hold).catch(unchecked);
-    const isFollowed = warning === undefined && problems.every(({ severity }) => severity !== 'error');
+    const isFollowed = warning === undefined && problems.every(({ code }) => code !== 'hold-ignored');
     writeLine(io.stdout, `The ${describeHold(hold)}.`);
     if (isFollowed) writeLine(io.stdout, `New pods get ${revision} from now on.`);
-    else io.exitCode = 1;
+    if (warning !== undefined || problems.some(({ severity }) => severity === 'error')) io.exitCode = 1;
     if (warning !== undefined) writeLine(io.stderr, `warning: ${warning}`);
     writeProblems(problems, io);
     writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');

@@ -248,6 +248,13 @@ const limit = 'discoverySelectors: [{matchLabels: {discover: "yes"}}]';
 for (const [what, old, next, labels, isLost] of [
   ['only the new revision ignores', '{}', limit, {}, true],
   ['the new revision discovers', '{}', limit, { discover: 'yes' }, false],
+  [
+    'the new revision discovers by its next label',
+    '{}',
+    'discoverySelectors: [{matchLabels: {istio.io/rev: 1-26-0}}]',
+    { 'istio.io/rev': '1-25-2' },
+    false,
+  ],
   ['both revisions ignore', limit, limit, {}, false],
   ['only the old revision ignores', limit, '{}', {}, false],
 ] as const)
@@ -255,11 +262,7 @@ for (const [what, old, next, labels, isLost] of [
     const meshes = [meshOf('1-25-2', old), meshOf('1-26-0', next), newInjector];
     const web = deployment('shop/web', { 'istio.io/rev': '1-25-2' });
     const { stderr } = await run(`${plan} --snapshot -`, await snapshotOf(namespace('shop', labels), web, ...meshes));
-    assert.equal(
-      /discoverySelectors\/istio-1-26-0: they do not select shop, .*-loses-pods/.test(stderr),
-      isLost,
-      stderr,
-    );
+    assert.equal(/discoverySelectors\/istio-1-26-0: .* do not select shop, .*-loses-pods/.test(stderr), isLost, stderr);
     assert.equal(stderr.includes('-pods]'), isLost);
   });
 
@@ -278,7 +281,7 @@ test("an owner's Deployment with the label of a Gateway is one workload", async 
 for (const [of, image, isLost] of [
   ['istio-system', 'pilot:1.26.0', true],
   ['istio-system', 'pilot:1.25.3', false],
-  ['mallory', 'pilot:1.25.3', true],
+  ['mallory', 'pilot:1.26.0', false],
 ] as const)
   test(`a patch for 1.25 ${isLost ? 'loses' : 'keeps'} the pods of canary, with ${image} in ${of}`, async () => {
     const canary = injectorOf('canary');
@@ -295,12 +298,14 @@ for (const [of, image, isLost] of [
   });
 
 test('plan warns of a gateway of istioctl in istio-system, but not of ztunnel', async () => {
-  const stderrWith = async (kind: string) => {
-    const workloads = [{ namespace: 'istio-system', kind, name: 'x', outsideMesh: true, templateProxy: '1-25-2' }];
+  const stderrWith = async (name: string) => {
+    const workloads = [
+      { namespace: 'istio-system', kind: 'DaemonSet', name, outsideMesh: true, templateProxy: '1-25-2' },
+    ];
     return (await run(`${plan} --snapshot -`, JSON.stringify({ version: 1, workloads }))).stderr;
   };
-  assert.match(await stderrWith('Deployment'), /gateway-unassigned/);
-  assert.doesNotMatch(await stderrWith('DaemonSet'), /gateway-unassigned/);
+  assert.match(await stderrWith('istio-ingressgateway'), /gateway-unassigned/);
+  assert.doesNotMatch(await stderrWith('ztunnel'), /gateway-unassigned/);
 });
 
 test('plan requests no other label of a namespace whose tag is that of rollouts.yml', async () => {

@@ -46,27 +46,36 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
  */
 export async function reportUses(
   revision: string,
-  { clusters, unreachable }: { readonly clusters: readonly ClusterState[]; readonly unreachable: readonly string[] },
+  {
+    clusters,
+    unreachable,
+    unasked,
+  }: Pick<ClusterStates, 'unreachable' | 'unasked'> & { readonly clusters: readonly ClusterState[] },
   { output, kubeconfig, config }: Pick<CheckFlags, 'output' | 'kubeconfig' | 'config'>,
   io: Io,
 ): Promise<boolean> {
   rejectTag(revision, clusters);
-  const isKnown = clusters.some((cluster) => hasRevision(cluster, revision));
-  const uses = usesOf(revision, clusters, await readShared(config, io)).map((use) => useWithAccess(use, kubeconfig));
-  if (!isKnown && uses.length === 0 && unreachable.length === 0)
+  // A check of some clusters says nothing about the rules of the others.
+  const shared = unasked.length === 0 ? await readShared(config, io) : [];
+  const uses = usesOf(revision, clusters, shared).map((use) => useWithAccess(use, kubeconfig));
+  if (uses.length === 0 && unreachable.length === 0 && !clusters.some((each) => hasRevision(each, revision)))
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
   if (output !== 'table') await printData(io, output, { revision, uses, unreachable });
   else if (uses.length > 0) io.stdout.write(table(rowsOf(uses), io.columns));
   if (uses.length > 0) io.exitCode = 1;
-  else if (unreachable.length > 0)
+  else requireAllKnown(revision, clusters, unreachable);
+  return uses.length > 0;
+}
+
+function requireAllKnown(revision: string, clusters: readonly ClusterState[], unreachable: readonly string[]): void {
+  if (unreachable.length > 0)
     throw new TransientError(`it is not known whether ${unreachable.join(', ')} still needs ${revision}`, {
       hint: 'run the command again when all clusters answer',
     });
-  else if (clusters.some(({ holds }) => holds === undefined))
+  if (clusters.some(({ holds }) => holds === undefined))
     throw new TransientError(`it is not known whether a hold names ${revision}`, {
       hint: 'use an account that can list the ConfigMaps fairway-hold of all namespaces',
     });
-  return uses.length > 0;
 }
 
 /** `default` can be both a tag and a revision. */

@@ -30,7 +30,7 @@ export async function chooseCluster(flags: ClusterChoice, { clusters }: Fleet, i
     throw new UsageError(
       `--cluster is ${named}, but the context is ${cluster}, which is another cluster of fairway.yml`,
       {
-        hint: `--cluster only chooses the rules: to read that cluster, use --context ${named}`,
+        hint: `--cluster only chooses the rules: name the context of ${named} with --context`,
       },
     );
   }

@@ -22,7 +22,7 @@ interface ControlPlanes {
 
 /** What the account may not read is left out. */
 export async function readControlPlanes(cluster: ApiServer): Promise<ControlPlanes> {
-  const own = await readNamespaces(cluster);
+  const own = await readOwnNamespaces(cluster);
   const configMaps = (await Promise.all(own.map((namespace) => readConfigMaps(cluster, namespace)))).flat();
   const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
   return {
@@ -32,7 +32,7 @@ export async function readControlPlanes(cluster: ApiServer): Promise<ControlPlan
 }
 
 /** Webhooks show the namespaces of control planes, and tenants cannot create webhooks. */
-async function readNamespaces(cluster: ApiServer): Promise<readonly string[]> {
+async function readOwnNamespaces(cluster: ApiServer): Promise<readonly string[]> {
   const namespaces = (await configurationsOf(cluster).catch(noneIfForbidden))
     .flatMap(({ webhooks = [] }) => webhooks)
     .filter(({ name }) => isIstioWebhook(name))

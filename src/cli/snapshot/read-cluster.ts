@@ -152,6 +152,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,
       installedWith: prunedWith(metadata.labels),
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
+      isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
       pinnedImage: workload.pinnedImage,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),

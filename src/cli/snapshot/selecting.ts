@@ -42,21 +42,38 @@ export async function readLostFinder(
     warn(`the account may not list these kinds, so they are not checked for selectors by revision: ${kinds}`);
   // A revision such as `canary` shows its version only in the image of its istiod.
   const istiods = selecting.some(({ versions }) => versions !== undefined) ? await readIstiods(cluster) : [];
-  return lostFinder(selecting, proxyVersions(fleet, istiodImages(istiods)), planned);
+  const versions = proxyVersions(fleet, istiodImages(istiods));
+  return lostFinder(selecting, { versions, planned, isChecked: checkTest(versions, warn) });
 }
 
-function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned: readonly string[]): FindLost {
+/** A patch for some versions is checked only if the version of the next revision is known. Otherwise it would stop every upgrade. */
+function checkTest({ versionOf }: ProxyVersions, warn: (message: string) => void): Setting['isChecked'] {
+  const warned = new Set<string>();
+  return ({ versions }, revision) => {
+    if (versions === undefined || versionOf(revision) !== undefined) return true;
+    if (!warned.has(revision))
+      warn(
+        `the version of ${revision} is not known, so \`proxyVersion\` in EnvoyFilters is not checked: set its proxyImage in fairway.yml`,
+      );
+    warned.add(revision);
+    return false;
+  };
+}
+
+interface Setting {
+  readonly versions: ProxyVersions;
+  readonly planned: readonly string[];
+  readonly isChecked: (selecting: Selecting, revision: string) => boolean;
+}
+
+function lostFinder(all: readonly Selecting[], { versions, planned, isChecked }: Setting): FindLost {
   const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
   return (workload, installed) => {
     const { namespace, labels } = workload;
-    const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] => {
-      if (from === to) return [];
-      const before = from === undefined ? labels : { ...labels, [revisionKey]: from };
-      const pods = { namespace, before, after: { ...labels, [revisionKey]: to } };
-      return lostSelections(some, [pods], versions).map(
-        ({ selecting }) => `${selecting.namespace}/${selecting.kind}/${selecting.name}`,
-      );
-    };
+    const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] =>
+      lostBy(some, { namespace, labels, from, to }, versions)
+        .filter((each) => isChecked(each, to))
+        .map(keyOf);
     const { proxies, oldLabels } = presentRevisions(workload);
     const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
@@ -69,6 +86,27 @@ function lostFinder(all: readonly Selecting[], versions: ProxyVersions, planned:
     return entries.length === 0 ? undefined : Object.fromEntries(entries);
   };
 }
+
+interface Change extends Pick<Pods, 'namespace' | 'labels'> {
+  /** Undefined: the workload may not be in the mesh, so only the objects of its own namespace count. */
+  readonly from: string | undefined;
+  readonly to: string;
+}
+
+function lostBy(
+  all: readonly Selecting[],
+  { namespace, labels, from, to }: Change,
+  versions: ProxyVersions,
+): readonly Selecting[] {
+  if (from === to) return [];
+  const before = from === undefined ? labels : { ...labels, [revisionKey]: from };
+  const some = from === undefined ? all.filter((each) => each.namespace === namespace) : all;
+  return lostSelections(some, [{ namespace, before, after: { ...labels, [revisionKey]: to } }], versions).map(
+    ({ selecting }) => selecting,
+  );
+}
+
+const keyOf = ({ namespace, kind, name }: Selecting): string => `${namespace}/${kind}/${name}`;
 
 /** The revisions of its proxies, and the labels of its pods. A workload without a label and without pods may have had any. */
 function presentRevisions({ labels, injected, running, runningLabel, isIdle = false }: Pods) {

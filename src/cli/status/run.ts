@@ -142,7 +142,7 @@ async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
   return { ...users, silent, namespaceLabels, lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)) };
 }
 
-/** False if the account may not see the policy. */
+/** Whether the cluster has neither Krispr's webhook nor its policy. False if the account may not look for the policy. */
 async function lacksKrispr(cluster: ApiServer): Promise<boolean> {
   if (krisprsOf(await configurationsOf(cluster)).length > 0) return false;
   try {

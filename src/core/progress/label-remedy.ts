@@ -8,6 +8,7 @@ import { shellFlag } from '../std/shell-flag.ts';
 import {
   controlPlaneNamespace,
   defaultRevision,
+  discoveryKind,
   labelGatewaysArguments,
   losingNamespace,
   overridingLabelHint,
@@ -76,7 +77,7 @@ function revisionStep(to: string, { inventory, silent = [] }: ClusterState): str
   return `first start the control plane of ${to}, or its injector: \`fairway doctor\` shows which one is down`;
 }
 
-/** Objects of other teams do not, and neither do EnvoyFilters, which are often workarounds for the new version. `key` is namespace/Kind/name. */
+/** Other teams must not stop a rollback. EnvoyFilters do not stop it either, because they are often workarounds for the new version. */
 function stopsRollback(key: string, namespace: string): boolean {
   const [own, kind] = key.split('/');
   return (own === namespace || own === controlPlaneNamespace) && kind !== 'EnvoyFilter';
@@ -84,6 +85,8 @@ function stopsRollback(key: string, namespace: string): boolean {
 
 /** `lost` are the objects that lose pods of any workload of the namespace. */
 function lostPodsStep(lost: readonly string[], to: string): string | undefined {
+  if (lost.some((key) => key.includes(`/${discoveryKind}/`)))
+    return `first let the ${discoveryKind} of ${to} select the namespace`;
   return lost.length === 0
     ? undefined
     : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;

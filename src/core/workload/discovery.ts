@@ -1,9 +1,9 @@
 // `discoverySelectors` of a revision. Its istiod ignores the Services and the configuration of other namespaces, but still injects their pods.
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
 import { type Labels, revisionKey } from './labels.ts';
-import { discoveryKind, type Selecting } from './lost-selection.ts';
 import { meshConfigOf } from './mesh-config.ts';
 import { selectableLabels } from './namespace-label.ts';
+import { discoveryKind, type Selecting } from './selecting.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
 
 /** Empty: all namespaces. */
@@ -15,7 +15,7 @@ export function discoverySelectorsOf(configMap: JsonObject): readonly Selector[]
 export function discoveryText(namespaces: string, pods: string): Readonly<Record<'code' | 'message' | 'hint', string>> {
   return {
     code: 'config-loses-pods',
-    message: `they do not select ${namespaces}, so the Services and policies there do not apply to ${pods}`,
+    message: `the ${discoveryKind} in this ConfigMap do not select ${namespaces}, so the Services and policies there do not apply to ${pods}`,
     hint: `label the namespace so that the ${discoveryKind} select it, or change them`,
   };
 }
@@ -30,10 +30,10 @@ export function undiscovered(
 ): readonly Selecting[] {
   const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
   const ignored = namespaces.flatMap((each) => {
-    const labels = selectableLabels(each);
-    const by = limited.filter(
-      ({ namespace, selectors }) => namespace !== each.name && !selectors.some((one) => selects(one, labels)),
-    );
+    const by = limited.filter(({ namespace, revision, selectors }) => {
+      const labels = labelsWith(selectableLabels(each), revision);
+      return namespace !== each.name && !selectors.some((one) => selects(one, labels));
+    });
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });
   const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));
@@ -44,6 +44,11 @@ export function undiscovered(
     const place = { kind: discoveryKind, namespace: by[0]?.namespace, name, path: [] };
     return { ...place, selector: { matchExpressions: [others] }, ...scope };
   });
+}
+
+/** If the label of a namespace decides, its pods get another revision only with another label. */
+function labelsWith(labels: Labels, revision: string): Labels {
+  return (labels[revisionKey] ?? revision) === revision ? labels : { ...labels, [revisionKey]: revision };
 }
 
 function meshOf(configMap: JsonObject) {

@@ -1,6 +1,6 @@
 // Public API of workload: the decisions about workloads that every command shares.
 
-export { forTemplate, injectedKeys } from './added-labels.ts';
+export { forTemplate, injectedKeys, isAddedLabel } from './added-labels.ts';
 export {
   agentName,
   hasFairwayAgent,
@@ -35,13 +35,9 @@ export {
   uninjectedNamespaces,
 } from './labels.ts';
 export {
-  type ChangedPods,
-  discoveryKind,
   isConfiguration,
   type LostSelection,
   lostSelections,
-  type ProxyVersions,
-  type Selecting,
   withoutForeign,
 } from './lost-selection.ts';
 export {
@@ -89,6 +85,7 @@ export {
   validRevisionName,
 } from './proxy-revision.ts';
 export { componentKey, prunedWith } from './pruned.ts';
+export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { leastDrain, longestHookSeconds, shortDrain } from './short-drain.ts';

@@ -39,7 +39,7 @@ const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 't
 
 /** The words for `breaksPinnedAgent`. */
 export const brokenAgentText =
-  'the agent in its pinned proxy image does not start if istiod 1.25 or newer rewrites its HTTP or TCP hook';
+  'istiod 1.25 rewrites HTTP and TCP hooks, and the older agent in the pinned proxy image then exits';
 
 export function pinnedImageOf(pod: object): string | undefined {
   return pinnedImage((path) => valueAt(pod as JsonValue, path));

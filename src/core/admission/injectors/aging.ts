@@ -2,7 +2,7 @@
 // (`src/core/rollout/reach`), those whose restarts keep them young, and those without a revision label.
 
 import { isStampAhead } from '../../rollout/mutate/index.ts';
-import { hasEnvoy, type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
+import { isMeshedOrGateway, type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { isImageOf, type Labels, membershipOf, overridingLabel, revisionKey } from '../../workload/index.ts';
@@ -91,11 +91,7 @@ function pinnedAmong({ workloads, rules }: AgingFacts) {
 
 /** Gateways in the control plane's namespace that nothing moves. */
 function unassignedFindings({ workloads, rules }: AgingFacts): readonly Problem[] {
-  const found = workloads.filter(
-    ({ key, namespace, isOutside = false, templateProxy }) =>
-      hasEnvoy({ kind: key.split('/')[1] ?? '', outsideMesh: isOutside, templateProxy }) &&
-      rules?.isUnassigned(namespace) === true,
-  );
+  const found = workloads.filter((each) => isMeshedOrGateway(each) && rules?.isUnassigned(each.namespace) === true);
   return unassignedProblems(found.map(({ key }) => key));
 }
 

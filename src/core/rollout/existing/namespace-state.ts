@@ -1,8 +1,14 @@
 // The revision that each namespace of a cluster uses today, in order of certainty: its running proxies, the injectors of its workloads, its label.
 import { pluralize } from '../../std/pluralize.ts';
 import { controlPlaneNamespace, dataplaneModeKey, overridingLabel, systemNamespaces } from '../../workload/index.ts';
-import { type ClusterInventory, type InventoryWorkload, labelledRevision, type Namespace } from '../inventory/index.ts';
-import { hasEnvoy } from '../reach/index.ts';
+import {
+  type ClusterInventory,
+  type InventoryWorkload,
+  labelledRevision,
+  type Namespace,
+  workloadKey,
+} from '../inventory/index.ts';
+import { isMeshedOrGateway } from '../reach/index.ts';
 import { compareRevisions } from '../spec/index.ts';
 
 export interface NamespaceState {
@@ -36,7 +42,7 @@ function stateOf(
   cluster: ClusterInventory,
 ): NamespaceState {
   const overriding = overridingLabel(Object.fromEntries(namespace.labels));
-  const meshed = workloads.filter((each) => hasEnvoy(each) && !isAmbientGateway(each, namespace));
+  const meshed = workloads.filter((each) => countsIn(namespace, each));
   const running = count(meshed.flatMap(({ running: proxies = {} }) => Object.entries(proxies)));
   const injected = count(meshed.flatMap((each) => each.injected ?? each.templateProxy ?? []).map((name) => [name, 1]));
   const machines = (cluster.machines ?? []).filter((each) => each.namespace === namespace.name);
@@ -56,8 +62,10 @@ function stateOf(
 }
 
 /** A waypoint must not give its namespace a revision, because `mutate` would add sidecars if it has no labels of namespaces. */
-function isAmbientGateway({ outsideMesh }: InventoryWorkload, { labels }: Namespace): boolean {
-  return outsideMesh && labels.get(dataplaneModeKey) === 'ambient';
+function countsIn({ labels }: Namespace, workload: InventoryWorkload): boolean {
+  const { outsideMesh, isWaypoint, templateProxy } = workload;
+  if (isWaypoint === true || (outsideMesh && labels.get(dataplaneModeKey) === 'ambient')) return false;
+  return isMeshedOrGateway({ key: workloadKey(workload), isOutside: outsideMesh, templateProxy });
 }
 
 type Counts = readonly (readonly [revision: string, amount: number])[];

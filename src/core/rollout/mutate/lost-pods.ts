@@ -4,6 +4,7 @@ import { type ByteText, byteText } from '../../formats/manifest/index.ts';
 import {
   boundPath,
   type ChangedPods,
+  isAddedLabel,
   istiodLimitText,
   type KindRule,
   keysOf,
@@ -68,7 +69,7 @@ function movedOf({ source, result }: MutatedStream, { kinds, namespace }: Settin
   });
 }
 
-/** One object of each controller and label. Krispr keeps a tag, and a label by which the owner selects. */
+/** One object for each controller and set of labels. Krispr keeps a tag, and a label by which the owner selects. */
 function controlledOf({ source }: MutatedStream, { kinds, krispr }: Setting): readonly Moved[] {
   if (krispr === undefined) return [];
   const all = readWorkloads(source, kinds).workloads;
@@ -83,7 +84,8 @@ function controlledOf({ source }: MutatedStream, { kinds, krispr }: Setting): re
     if (assignment.kind !== 'assigned' || label === assignment.revision) return [];
     if (membershipOf({ pod, namespace: { name: namespace } }).kind === 'out') return [];
     const after = { ...pod.labels, [revisionKey]: assignment.revision };
-    return [[`${owner} ${label}`, { workload, namespace, before: pod.labels, after }] as const];
+    const key = JSON.stringify([owner, Object.entries(pod.labels).filter(([name]) => !isAddedLabel(name))]);
+    return [[key, { workload, namespace, before: pod.labels, after }] as const];
   });
   return [...new Map(moved).values()];
 }

@@ -4,8 +4,8 @@
 import type { Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import type { PromisedBound } from '../fleet/index.ts';
-import type { Inventory } from '../inventory/index.ts';
-import { hasEnvoy, isUnassigned } from '../reach/index.ts';
+import { type Inventory, workloadKey } from '../inventory/index.ts';
+import { isMeshedOrGateway, isUnassigned } from '../reach/index.ts';
 import { type Assignment, createResolver, type Resolver, slots } from '../spec/index.ts';
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
@@ -162,8 +162,12 @@ function followersOf(inventory: Inventory, { resolve }: Resolver) {
 
 function unassignedIn({ workloads }: Inventory, { resolve }: Resolver): readonly string[] {
   return workloads
-    .filter((workload) => hasEnvoy(workload) && isUnassigned(resolve(workload.namespace)))
-    .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
+    .filter(
+      (workload) =>
+        isMeshedOrGateway({ ...workload, key: workloadKey(workload), isOutside: workload.outsideMesh }) &&
+        isUnassigned(resolve(workload.namespace)),
+    )
+    .map(workloadKey);
 }
 
 /** Two sides with the same salt share the hashes of the names. */

@@ -13,6 +13,6 @@ export {
   unreachedHint,
   unreachedProblems,
 } from './reach.ts';
-export { hasEnvoy, isUnassigned, unassigned, unassignedProblems } from './unassigned.ts';
+export { isMeshedOrGateway, isUnassigned, unassigned, unassignedProblems } from './unassigned.ts';
 export { unservedProblem } from './unserved.ts';
 export { isWatchedKind, maySelectByRevision, type WatchedType, watchedTypes } from './watched.ts';

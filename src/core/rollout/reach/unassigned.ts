@@ -27,12 +27,15 @@ export function unassignedProblems(workloads: readonly string[]): readonly Probl
   return [{ ...unassigned, message }];
 }
 
-/** Whether its pods have a proxy that should follow rollouts.yml. The gateways of istioctl and of the Gateway API switch injection off, as ztunnel does. */
-export function hasEnvoy(workload: {
-  readonly kind: string;
-  readonly outsideMesh: boolean;
+/** Whether it is in the mesh, or a gateway. The gateways of istioctl and of the Gateway API switch injection off, as ztunnel does. */
+export function isMeshedOrGateway(workload: {
+  /** namespace/Kind/name */
+  readonly key: string;
+  readonly isOutside?: boolean | undefined;
   readonly templateProxy?: string | undefined;
 }): boolean {
-  const { kind, outsideMesh, templateProxy } = workload;
-  return !outsideMesh || kind === 'Gateway' || (templateProxy !== undefined && kind !== 'DaemonSet');
+  const { key, isOutside = false, templateProxy } = workload;
+  return (
+    !isOutside || key.includes('/Gateway/') || (templateProxy !== undefined && !key.includes('/DaemonSet/ztunnel'))
+  );
 }

@@ -694,6 +694,20 @@ test('a second injection keeps changes to a container of the application that a 
   assert.deepEqual(specOf(second).containers, containers);
 });
 
+test("another revision replaces a template's own container, also if the pod overrides its image", () => {
+  const configOf = (revision: string) =>
+    parseInjector({
+      config: `${defaultConfigText()}\n  own: |\n    spec:\n      containers:\n      - {name: app, image: authz, args: [${revision}]}\n`,
+      values: JSON.stringify(config.values),
+      mesh: '',
+    });
+  const first = run(podOf({ annotations: { 'inject.istio.io/templates': 'sidecar,own' } }), {
+    config: configOf('a'),
+  }).pod;
+  const [container] = specOf(run(first, { config: configOf('b') }).pod).containers;
+  assert.deepEqual([container?.['image'], container?.['args']], ['registry.example/app:1', ['b']]);
+});
+
 test('the given pod is not changed', () => {
   const pod = podOf({ proxy: { env: [{ name: 'MINE', value: '1' }] } });
   const before = structuredClone(pod);

@@ -43,21 +43,29 @@ import { keepSavedApplications, undoInjection } from './undo-injection.ts';
  */
 export function inject(request: InjectRequest): Injected {
   checkSize(request.pod, chosenTemplates(request, request.pod).length);
-  const meshPort = statusPortOf(request.config.mesh);
   const before = editable(normalize(wholePod(), request.pod, ''));
   if (request.namespace !== '') objectAt(before, 'metadata')['namespace'] ??= request.namespace;
-  const original = request.compat === 'fairway' ? toClassicProxy(undoInjection(before, meshPort), request) : before;
-  checkAnnotations(annotationsOf(original) as Record<string, string>);
-  const context = contextOf(request, original);
+  const original = request.compat === 'fairway' ? originalOf(before, request) : before;
+  const { context, pod: merged, template } = renderFor(request, original);
   const { mesh, overrides } = context;
-  const stripped = withStatusPort(strippedPod(original, meshPort, overrides), context);
-  const { pod: merged, template } = render({ request: context.request, mesh, pod: original, stripped });
   const pod = editable(applyOverrides(merged, { original, template, saved: overrides }));
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
   const warnings = [...dnsWarning(original), ...finish(context, { pod, original, template })];
   normalizeProxy(pod);
   if (original !== before) keepSavedApplications(before, pod);
   return { before, pod, warnings };
+}
+
+function originalOf(pod: JsonObject, request: InjectRequest): JsonObject {
+  const templateOf = (undone: JsonObject) => renderFor(request, toClassicProxy(undone, request)).template;
+  return toClassicProxy(undoInjection(pod, statusPortOf(request.config.mesh), templateOf), request);
+}
+
+function renderFor(request: InjectRequest, pod: JsonObject) {
+  checkAnnotations(annotationsOf(pod) as Record<string, string>);
+  const context = contextOf(request, pod);
+  const stripped = withStatusPort(strippedPod(pod, statusPortOf(request.config.mesh), context.overrides), context);
+  return { context, ...render({ request: context.request, mesh: context.mesh, pod, stripped }) };
 }
 
 function statusPortOf(mesh: Mesh): number {

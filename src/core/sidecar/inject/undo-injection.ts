@@ -13,7 +13,7 @@ import {
   setContainers,
   validationName,
 } from './container.ts';
-import { annotationsOf, type Overrides, previousStatus, savedOverrides } from './previous-injection.ts';
+import { annotationsOf, type Overrides, previousStatus, type Status, savedOverrides } from './previous-injection.ts';
 import { restoreProbes } from './probes.ts';
 import { restorePrometheus } from './prometheus.ts';
 import { normalize } from './schema/normalize.ts';
@@ -21,17 +21,39 @@ import { wholePod } from './schema/schema.ts';
 
 const lists: readonly ContainerList[] = ['containers', 'initContainers'];
 
-/** Returns the pod before its injection, or the pod itself if it was not injected. */
-export function undoInjection(pod: JsonObject, statusPort: number): JsonObject {
+/**
+ * Returns the pod before its injection, or the pod itself if it was not injected. A container of the application that a template such as
+ * `grpc-agent` has only extended stays as it is, because its owner may have changed it since then.
+ * @param render returns the result of the templates for a pod. A container for which it has an image is not the application's
+ */
+export function undoInjection(
+  pod: JsonObject,
+  statusPort: number,
+  render: (pod: JsonObject) => JsonObject,
+): JsonObject {
   const status = previousStatus(pod);
   if (status === undefined) return pod;
+  const kept = new Set(Object.values(savedOverrides(pod)).flat().filter(mayBeApplication).map(nameOf));
+  const undone = undo(pod, { status, statusPort, kept });
+  if (kept.size === 0) return undone;
+  const template = render(undone);
+  const own = lists.flatMap((list) => containersOf(template, list)).filter(({ image }) => image !== undefined);
+  return undo(pod, { status, statusPort, kept: kept.difference(new Set(own.map(nameOf))) });
+}
+
+interface Undoing {
+  readonly status: Status;
+  readonly statusPort: number;
+  /** The names of the containers that stay as they are. */
+  readonly kept: ReadonlySet<string>;
+}
+
+function undo(pod: JsonObject, { status, statusPort, kept }: Undoing): JsonObject {
   const proxy = findProxy(pod) ?? {};
   const result = clone(pod);
   const annotations = annotationsOf(result);
   restorePrometheus(annotations, variableOf(proxy, 'ISTIO_PROMETHEUS_ANNOTATIONS'), statusPort);
-  const saved = savedOverrides(pod);
-  const applications = new Set([...saved.containers, ...saved.initContainers].filter(isApplication).map(nameOf));
-  const injected = new Set([...status.containers, ...status.initContainers, proxyName]).difference(applications);
+  const injected = new Set([...status.containers, ...status.initContainers, proxyName]).difference(kept);
   for (const list of lists)
     setContainers(
       result,
@@ -40,7 +62,7 @@ export function undoInjection(pod: JsonObject, statusPort: number): JsonObject {
     );
   const table = parseObject(variableOf(proxy, probersVariable)) ?? {};
   for (const list of lists) for (const container of containersOf(result, list)) restoreProbes(container, table);
-  restoreOverrides(saved, result);
+  restoreOverrides(savedOverrides(pod), result, kept);
   dropVolumes(result, new Set(status.volumes));
   delete annotations[injectionStatusKey];
   delete annotations[overridesKey];
@@ -51,15 +73,11 @@ export function undoInjection(pod: JsonObject, statusPort: number): JsonObject {
 export function keepSavedApplications(before: JsonObject, pod: JsonObject): void {
   const [old, now] = [before, pod].map((each) => Object.values(savedOverrides(each)).flat());
   const isSame = old?.map(nameOf).join() === now?.map(nameOf).join();
-  if (isSame && old?.some(isApplication) === true)
+  if (isSame && old?.some(mayBeApplication) === true)
     annotationsOf(pod)[overridesKey] = annotationsOf(before)[overridesKey] ?? '';
 }
 
-/**
- * Whether a saved container is one of the application, which a template such as `grpc-agent` has only extended. It stays as it is, because
- * its owner may have changed it since then.
- */
-function isApplication(saved: JsonObject): boolean {
+function mayBeApplication(saved: JsonObject): boolean {
   const image = textAt(saved, 'image') ?? '';
   return (
     image !== '' && image !== 'auto' && ![proxyName, initName, validationName, coreDumpName].includes(nameOf(saved))
@@ -72,9 +90,9 @@ function variableOf(container: JsonObject, name: string): string {
 }
 
 /** Restores the user's own containers. The proxy goes to `containers`, even if it was injected as a native sidecar. */
-function restoreOverrides(saved: Overrides, result: JsonObject): void {
+function restoreOverrides(saved: Overrides, result: JsonObject, kept: ReadonlySet<string>): void {
   for (const list of lists) {
-    const restored = saved[list].filter((each) => !isApplication(each));
+    const restored = saved[list].filter((each) => !kept.has(nameOf(each)));
     const byTarget = Map.groupBy(restored, (each) => (nameOf(each) === proxyName ? 'containers' : list));
     for (const [target, containers] of byTarget) {
       const own = new Map(containers.map((each) => [nameOf(each), each]));

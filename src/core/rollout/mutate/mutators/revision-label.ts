@@ -216,7 +216,7 @@ function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): rea
   const at = (to: readonly string[]) => subject.at('template', to);
   return pinnedProblems(pinnedImage(at), revision, versionOf).map((problem) =>
     breaksPinnedAgent(at, { from: undefined, to: versionOf(revision) })
-      ? { ...problem, message: `${problem.message}, and ${brokenAgentText}` }
+      ? { ...problem, message: `${problem.message}. Its pods may not start: ${brokenAgentText}` }
       : problem,
   );
 }

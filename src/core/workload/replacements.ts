@@ -1,0 +1,62 @@
+// A copy of the configuration for the new revision replaces the one for the old revision. Its name differs only in numbers. Other names
+// count if the pods get as many objects as they lose. Each patch of an EnvoyFilter counts as an object.
+import { boundPath } from './bound-config.ts';
+import { type Labels, revisionKey } from './labels.ts';
+import type { ChangedPods, ProxyVersions, Selecting } from './selecting.ts';
+
+/** Whether a selector applies to the pods if they have these labels. */
+type Applies = (selecting: Selecting, pods: ChangedPods, labels: Labels) => boolean;
+
+/** The function returns whether other objects replace one that loses the pods. */
+export function replacementTest(all: readonly Selecting[], { versionOf }: ProxyVersions, applies: Applies) {
+  const stemsOf = stemFinder(all, applies);
+  return (selecting: Selecting, pods: ChangedPods): boolean => {
+    const purpose = purposeOf(selecting);
+    if (purpose === undefined) return false;
+    // Pods without the label are assumed to have had the revision of this object.
+    const revision = pods.before[revisionKey] ?? selecting.selector.matchLabels?.[revisionKey] ?? '';
+    const [before, after] = [stemsOf(purpose, pods, revision), stemsOf(purpose, pods)];
+    const [old = 0, now = 0] = [before, after].map(({ byStem }) => byStem.get(stemOf(selecting))?.length);
+    // Without the old version, it is not known which other patches have applied.
+    const isUnknown = selecting.versions !== undefined && versionOf(revision) === undefined;
+    return now >= (isUnknown ? 1 : Math.max(1, old)) || (before.count > 0 && after.count >= before.count);
+  };
+}
+
+interface Stems {
+  readonly byStem: ReadonlyMap<string, readonly Selecting[]>;
+  readonly count: number;
+}
+
+/** The selectors with this purpose that select the pods after the change, or with `oldRevision` before it. */
+type StemsOf = (purpose: string, pods: ChangedPods, oldRevision?: string) => Stems;
+
+/** Keeps its results, because one EnvoyFilter can have thousands of patches with the same purpose. */
+function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
+  const known = new Map<ChangedPods, Map<string, Stems>>();
+  let byPurpose: ReadonlyMap<string | undefined, readonly Selecting[]> | undefined;
+  const find: StemsOf = (purpose, pods, oldRevision) => {
+    byPurpose ??= Map.groupBy(all, purposeOf);
+    const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
+    const found = byPurpose.get(purpose)?.filter((each) => applies(each, pods, labels)) ?? [];
+    return { byStem: Map.groupBy(found, stemOf), count: found.length };
+  };
+  return (purpose, pods, oldRevision) => {
+    const ofPods = known.get(pods) ?? new Map<string, Stems>();
+    const key = JSON.stringify([purpose, oldRevision]);
+    const stems = ofPods.get(key) ?? find(purpose, pods, oldRevision);
+    known.set(pods, ofPods.set(key, stems));
+    return stems;
+  };
+}
+
+function stemOf({ name }: Selecting): string {
+  return name.replaceAll(/[-.]?v?\d+/g, '');
+}
+
+/** Equal for an object and its copy for another revision. Undefined for selectors that no copy replaces. */
+function purposeOf({ path, versions, kind, namespace, isTooLarge, limitsIstiod }: Selecting): string | undefined {
+  if (isTooLarge === true) return undefined;
+  if (versions !== undefined) return `${namespace} ${versions.applyTo}`;
+  return path === boundPath || limitsIstiod === true ? `${namespace} ${kind}` : undefined;
+}
