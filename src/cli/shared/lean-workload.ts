@@ -4,6 +4,7 @@ import { nodeKeepingAnnotations } from '../../core/rollout/reach/index.ts';
 import { detachText } from '../../core/std/detach.ts';
 import { asObject, type JsonObject, type JsonValue, objectAt, valueAt } from '../../core/std/json.ts';
 import {
+  hasOutdatedAgent,
   injectedRevision,
   injectKey,
   limitName,
@@ -20,6 +21,7 @@ export interface Workload extends Named {
   /** What Krispr remembers of it. */
   readonly record: OwnerRecord | undefined;
   readonly pinnedImage?: string | undefined;
+  readonly hasOutdatedAgent?: true | undefined;
   /** The revision of a proxy that its template contains. */
   readonly templateProxy?: string | undefined;
   /** An injector may keep that proxy. */
@@ -57,7 +59,6 @@ export function leanWorkload(
   // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod. istiod then takes the proxy for the user's own.
   const ofJob = injectedRevision(metadataOf(objectAt(spec, 'jobTemplate')));
   const proxy = proxyRevision(metadataOf(template)) ?? ofJob;
-  const image = pinnedImageOf(template);
   return {
     kind: type.kind,
     metadata: leanMetadata(objectAt(object, 'metadata'), templateCounters),
@@ -66,11 +67,18 @@ export function leanWorkload(
       ...smallFields(status, ['desiredNumberScheduled', 'currentRevision', 'updateRevision', 'phase']),
       conditions: leanConditions(status),
     },
-    pinnedImage: image && detachText(image.slice(0, longestImage)),
+    ...pinnedOf(template),
     templateProxy: proxy && limitName(proxy),
     mayKeepProxy: ofJob !== undefined || hasClassicProxy(template) || undefined,
     record: ownerRecord(type, object),
   } as unknown as Workload;
+}
+
+function pinnedOf(template: JsonObject): Pick<Workload, 'pinnedImage' | 'hasOutdatedAgent'> {
+  const image = pinnedImageOf(template);
+  if (image === undefined) return {};
+  const isOutdated = hasOutdatedAgent((at) => valueAt(template, at));
+  return { pinnedImage: detachText(image.slice(0, longestImage)), hasOutdatedAgent: isOutdated || undefined };
 }
 
 function hasClassicProxy(template: JsonObject): boolean {

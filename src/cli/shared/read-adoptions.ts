@@ -52,6 +52,6 @@ export function adoptionFacts(
   };
 }
 
-function templateOf({ key, namespace, podLabels = {} }: Snapshot['workloads'][number]): PodTemplate {
-  return { workload: key, namespace, labels: podLabels };
+function templateOf({ key, namespace, podLabels = {}, hasOutdatedAgent }: Snapshot['workloads'][number]): PodTemplate {
+  return { workload: key, namespace, labels: podLabels, hasOutdatedAgent };
 }

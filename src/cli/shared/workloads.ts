@@ -106,7 +106,7 @@ function leanBudget(budget: JsonObject): JsonObject {
 }
 
 export function workloadFacts(object: Workload, isUnevictable = false): WorkloadFacts {
-  const { namespace = '', creationTimestamp } = object.metadata;
+  const { namespace = '' } = object.metadata;
   const { template } = object.spec ?? {};
   const { labels = {}, annotations = {} } = template?.metadata ?? {};
   const selectsRevision = object.record?.selectsRevision === true;
@@ -119,15 +119,22 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     namespace,
     revision: labels[revisionKey],
     selectsRevision,
-    createdMs: parseTimestamp(creationTimestamp),
-    stampMs: object.record?.stamp?.atMs,
-    restartedMs: parseTimestamp(annotations[restartedKey]),
+    ...timesOf(object),
     isOutside,
     isIndirect: object.spec?.workloadRef !== undefined || ownerOf(object) !== undefined,
     templateProxy,
     podLabels: pod.labels,
     pinnedImage: object.pinnedImage,
+    hasOutdatedAgent: object.hasOutdatedAgent,
     unreached: unreachedBecause({ ...subjectOf(object), hasOwnProxy, selectsRevision, isUnevictable, annotations }),
+  };
+}
+
+function timesOf({ metadata, record, spec }: Workload): Pick<WorkloadFacts, 'createdMs' | 'stampMs' | 'restartedMs'> {
+  return {
+    createdMs: parseTimestamp(metadata.creationTimestamp),
+    stampMs: record?.stamp?.atMs,
+    restartedMs: parseTimestamp(spec?.template?.metadata?.annotations?.[restartedKey]),
   };
 }
 

@@ -154,6 +154,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
       isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
       pinnedImage: workload.pinnedImage,
+      hasOutdatedAgent: workload.hasOutdatedAgent,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };

@@ -241,6 +241,16 @@ test('--label-commands leaves out the command for a Gateway, because it replaces
   assert.match(stderr, /replaces its pods: kubectl label -n cart gateways\S+ 'a;id' istio.io\/rev=1-24-5\n/);
 });
 
+test('there is no command with which a pinned agent would not start', async () => {
+  const annotations = { 'sidecar.istio.io/proxyImage': 'proxyv2:1.24.5' };
+  const containers = [{ name: 'app', lifecycle: { preStop: { httpGet: { port: 80 } } } }];
+  const web = { ...deployment('cart/web'), spec: { template: { metadata: { annotations }, spec: { containers } } } };
+  const objects = [namespace('cart', { 'istio.io/rev': '1-24-5' }), pod('cart/a', 'Job/a', '1-24-5'), web];
+  const { stdout, stderr } = await status(objects, 1, '--label-commands');
+  assert.equal(stdout, '');
+  assert.match(stderr, /first update or remove the proxy image of cart\/Deployment\/web/);
+});
+
 test('a namespace whose workloads have no pods needs its label too', async () => {
   const objects = [
     ...pods('1-26-0'),

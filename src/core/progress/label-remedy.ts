@@ -1,7 +1,9 @@
 // The next step for a namespace whose label keeps its pods on another revision: the command that changes the label, or what must
 // happen before it. Users pipe these commands into a shell, so an unsafe one is never returned.
-import { lostObjectKeys } from '../rollout/inventory/index.ts';
+import { proxyVersions } from '../rollout/fleet/index.ts';
+import { type InventoryWorkload, lostObjectKeys, workloadKey } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
+import { unpinHint } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
@@ -15,6 +17,7 @@ import {
   relabelCommand,
   reselectHint,
   revisionKey,
+  startsForwardingHooks,
   withoutOverriding,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -23,16 +26,20 @@ import type { Counted } from './workloads.ts';
 
 /** `labelled` is the revision that the label names now. */
 export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
-  const losing = cluster.inventory.workloads.filter(({ lostWith }) => lostWith !== undefined);
+  const losing = cluster.inventory.workloads.filter(
+    ({ lostWith, hasOutdatedAgent }) => (lostWith ?? hasOutdatedAgent) !== undefined,
+  );
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
   return ({ remaining: { namespace, to } }, labelled) => {
     const isBack = isLowerVersion(to, labelled, cluster.fleet);
     const counts = (key: string): boolean => !isBack || stopsRollback(key, namespace);
-    const lost = (byNamespace.get(namespace) ?? []).flatMap((each) => lostObjectKeys(each, to)).filter(counts);
+    const workloads = byNamespace.get(namespace) ?? [];
+    const lost = workloads.flatMap((each) => lostObjectKeys(each, to)).filter(counts);
     const selecting = losingAfterChange({ namespace, to }, cluster).filter(counts);
     return (
       revisionStep(to, cluster) ??
       lostPodsStep(lost, to) ??
+      agentStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
     );
   };
@@ -90,6 +97,18 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
   return lost.length === 0
     ? undefined
     : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;
+}
+
+function agentStep(
+  workloads: readonly InventoryWorkload[],
+  { from, to }: Readonly<Record<'from' | 'to', string>>,
+  { fleet }: ClusterState,
+): string | undefined {
+  const { versionOf } = proxyVersions(fleet);
+  const outdated = workloads.filter(({ hasOutdatedAgent }) => hasOutdatedAgent === true).map(workloadKey);
+  return outdated.length > 0 && startsForwardingHooks({ from: versionOf(from), to: versionOf(to) })
+    ? unpinHint(outdated)
+    : undefined;
 }
 
 function labelStep(

@@ -35,9 +35,10 @@ export function supports(proxy: JsonObject, setting: AgentSetting, compat: 'fair
   return minor >= firstMinor[setting];
 }
 
-/** Whether the istiod of this version sends hooks through the agent. */
-export function forwardsHooks(version: string): boolean {
-  return minorOf(version) >= firstMinor.lifecycleHook;
+/** Whether only the istiod of the version `to` sends hooks through the agent. An unknown `from` counts as old, an unknown `to` as new. */
+export function startsForwardingHooks({ from, to }: Readonly<Record<'from' | 'to', string | undefined>>): boolean {
+  const forwards = (version: string): boolean => minorOf(version) >= firstMinor.lifecycleHook;
+  return (from === undefined || !forwards(from)) && (to === undefined || forwards(to));
 }
 
 /** The variable with the probes and hooks that the agent forwards, by their paths. */

@@ -6,6 +6,7 @@ export {
   hasFairwayAgent,
   proberSettings,
   probersVariable,
+  startsForwardingHooks,
   supports,
   unsupportedProbers,
 } from './agent-version.ts';
@@ -72,7 +73,7 @@ export {
 } from './native-sidecars.ts';
 export { sidecarKindDependence } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
-export { breaksPinnedAgent, brokenAgentText, overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
+export { brokenAgentText, hasOutdatedAgent, overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';
 export {

@@ -29,7 +29,9 @@ export function istiodLimitText(pods: string): Readonly<Record<'code' | 'message
 function limitOf(policy: JsonObject, path: readonly string[]): readonly PodSelector[] {
   const spec = objectAt(policy, 'spec');
   const selectorsOf = (part: JsonObject) => selectorsIn({ apiVersion: policy['apiVersion'] ?? '', spec: part });
-  const rules = objectsAt(spec, 'egress').filter((rule) => (textAt(rule, 'action') ?? 'Allow') === 'Allow');
+  const rules = objectsAt(spec, 'egress').filter((rule) =>
+    ['Allow', 'Accept'].includes(textAt(rule, 'action') ?? 'Allow'),
+  );
   const lists = rules.flatMap((rule) => [
     ...Iterator.from(selectorsOf(rule)).filter(selectsIstiod).map(revisionsOf),
     ...byService(rule),

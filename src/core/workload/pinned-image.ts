@@ -2,7 +2,7 @@
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
-import { forwardsHooks, supports } from './agent-version.ts';
+import { supports } from './agent-version.ts';
 import { injectionStatusKey, labelText } from './labels.ts';
 import { findContainerPath, ownProxyPath, type Reader } from './own-proxy.ts';
 
@@ -17,17 +17,10 @@ export function pinnedImage(at: Reader): string | undefined {
   return [own, annotation('sidecar.istio.io/proxyImage')].find(isImage);
 }
 
-/**
- * Whether the pod's pinned agent stops working when its istiod changes between these versions. Since 1.25, istiod sends HTTP and TCP hooks
- * through the agent, and an older agent then exits. An unknown old version counts as old.
- */
-export function breaksPinnedAgent(
-  at: Reader,
-  { from, to }: Readonly<Record<'from' | 'to', string | undefined>>,
-): boolean {
+/** Whether the pod names a proxy image whose agent exits if istiod sends the pod's HTTP or TCP hooks through it. */
+export function hasOutdatedAgent(at: Reader): boolean {
   const image = pinnedImage(at);
   if (image === undefined || supports({ image }, 'lifecycleHook', 'istio')) return false;
-  if ((from !== undefined && forwardsHooks(from)) || (to !== undefined && !forwardsHooks(to))) return false;
   const rewrites = at(['metadata', 'annotations', 'sidecar.istio.io/rewriteAppHTTPProbers']);
   if (parseGoBool(labelText(rewrites)) === false) return false;
   const hasHook = (name: unknown, path: readonly string[]): boolean =>
@@ -37,7 +30,7 @@ export function breaksPinnedAgent(
 
 const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 'tcpSocket'].map((kind) => [hook, kind]));
 
-/** The words for `breaksPinnedAgent`. */
+/** The words for `hasOutdatedAgent`. */
 export const brokenAgentText =
   'istiod 1.25 rewrites HTTP and TCP hooks, and the older agent in the pinned proxy image then exits';
 

@@ -35,7 +35,7 @@ export function* selectorsIn(object: JsonObject): Iterable<PodSelector> {
 }
 
 export function isGlobalPolicy(object: JsonObject): boolean {
-  return /^(?:CiliumClusterwide|Global|Admin|BaselineAdmin)NetworkPolicy$/.test(textAt(object, 'kind') ?? '');
+  return /^(?:CiliumClusterwide|Global|Cluster|Admin|BaselineAdmin)NetworkPolicy$/.test(textAt(object, 'kind') ?? '');
 }
 
 /** Cilium's keys can start with the source of the label. */

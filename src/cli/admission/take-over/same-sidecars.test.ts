@@ -15,7 +15,10 @@ const usual = {
 function clusterOf({ istio, kubelet, setting, revision, isOpenShift, more }: typeof usual): ApiServer {
   const env = setting === '' ? more : [{ name: 'ENABLE_NATIVE_SIDECARS', value: setting }];
   const template = { spec: { containers: [{ name: 'discovery', image: `pilot:${istio}`, env }] } };
-  const istiod = { metadata: { name: 'istiod', labels: { 'istio.io/rev': revision } }, spec: { template } };
+  const istiod = {
+    metadata: { name: 'istiod', namespace: 'istio-system', labels: { 'istio.io/rev': revision } },
+    spec: { template },
+  };
   const node = { metadata: { name: 'node' }, status: { nodeInfo: { kubeletVersion: kubelet } } };
   return {
     send: ({ path }) =>

@@ -119,6 +119,21 @@ const rows: readonly (readonly [
   ],
   ['a policy of the next revision', enabled, { templates: [labelled], configuration: policyOf('1-26-0') }, 'remove'],
   ['a revision whose injector is down', enabled, { templates: [labelled], silent: ['1-26-0'] }, 'serve'],
+  [
+    'a pinned agent that does not start with the next revision',
+    enabled,
+    {
+      templates: [{ ...labelled, hasOutdatedAgent: true }],
+      rules: { ...rules(true), versionOf: (name) => (name === '1-26-0' ? '1.26.0' : '1.24.5') },
+    },
+    'unpin',
+  ],
+  [
+    'a pinned agent whose istiod already rewrites hooks',
+    enabled,
+    { templates: [{ ...labelled, hasOutdatedAgent: true }] },
+    'remove',
+  ],
   ['no workload', enabled, {}, 'remove'],
   ['an unlabelled workload', enabled, { templates: [labelled, pods('CronJob/report')] }, 'label'],
   ['all are labelled', enabled, { templates: [labelled] }, 'remove'],

@@ -15,7 +15,7 @@ import {
 import { type Injector, matching } from '../injectors/index.ts';
 import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
 import { coverageOf } from './coverage.ts';
-import { ambientStep, hasRevision, nextStep, unique, withConfiguration } from './next-step.ts';
+import { ambientStep, hasRevision, nextStep, unique, withConfiguration, withPinnedAgents } from './next-step.ts';
 
 /** One result for each namespace that has sidecars, or whose label requests them. */
 export function adopt(facts: AdoptionFacts): readonly Adoption[] {
@@ -63,7 +63,8 @@ function adoptionOf(
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
   const newPods = [...templates, ...(isLabelled ? labelledByKrispr(name, [...templates, ...operatorPods], facts) : [])];
-  const step = ambientStep(change, progress, facts) ?? withConfiguration(nextStep(progress), newPods, change, facts);
+  const first = withPinnedAgents(nextStep(progress), newPods, change, facts);
+  const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;
   return { namespace: name, namespaceLabels, workloads: templates.length, labelled, ...step, coverage, ...revisions };

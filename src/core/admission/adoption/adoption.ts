@@ -8,6 +8,7 @@ export interface PodTemplate {
   readonly workload: string;
   readonly namespace: string;
   readonly labels: Labels;
+  readonly hasOutdatedAgent?: true | undefined;
 }
 
 export interface AdoptionFacts extends CoverageFacts {
@@ -32,10 +33,20 @@ export interface AdoptionFacts extends CoverageFacts {
 /**
  * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
- * `configure`: change Istio's objects that the next revision would ignore.
+ * `configure`: change Istio's objects that the next revision would ignore. `unpin`: change proxy images that would not start with it.
  * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
  */
-export type Step = 'ambient' | 'label' | 'serve' | 'gateway' | 'select' | 'cover' | 'configure' | 'remove' | 'done';
+export type Step =
+  | 'ambient'
+  | 'label'
+  | 'serve'
+  | 'gateway'
+  | 'select'
+  | 'cover'
+  | 'configure'
+  | 'unpin'
+  | 'remove'
+  | 'done';
 
 export interface Adoption {
   readonly namespace: string;

@@ -1,4 +1,5 @@
 // The text of a namespace's next step, for `adopt` and for the hints of `doctor` and `plan`.
+import { unpinHint } from '../../rollout/reach/index.ts';
 import { listNames } from '../../std/list-names.ts';
 import { shellWord } from '../../std/shell-flag.ts';
 import {
@@ -28,6 +29,7 @@ export function nextCommand(adoption: Adoption): string {
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
     configure: `first make these objects apply to ${adoption.after.join(', ')} too: ${listNames(adoption.affected)}`,
+    unpin: unpinHint(names),
     remove: `kubectl label namespace ${shellWord(namespace)} ${keys}`,
     done: 'done',
   };

@@ -1,7 +1,7 @@
 // Chooses the first step that a namespace still needs.
 import { proxyVersions } from '../../rollout/fleet/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
-import { type Labels, lostSelections, membershipOf, revisionKey } from '../../workload/index.ts';
+import { type Labels, lostSelections, membershipOf, revisionKey, startsForwardingHooks } from '../../workload/index.ts';
 import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
 import type { Coverage } from './coverage.ts';
 
@@ -53,6 +53,25 @@ export function withConfiguration(
   });
   const affected = unique(lost.map(({ selecting: { namespace, kind, name } }) => `${namespace}/${kind}/${name}`));
   return affected.length === 0 ? next : { step: 'configure', affected };
+}
+
+/** An old agent in a pinned image does not start with the next istiod. */
+export function withPinnedAgents(
+  next: NextStep,
+  templates: readonly PodTemplate[],
+  change: Change,
+  { rules }: AdoptionFacts,
+): NextStep {
+  const versionOf = ([revision = '']: readonly string[]) => (rules ?? proxyVersions(undefined)).versionOf(revision);
+  const failing = templates.filter((each) => {
+    const [now, then] = [change.revisionsNow(each), change.revisionsThen(each)];
+    return (
+      each.hasOutdatedAgent === true &&
+      now[0] !== then[0] &&
+      startsForwardingHooks({ from: versionOf(now), to: versionOf(then) })
+    );
+  });
+  return next.step === 'remove' && failing.length > 0 ? { step: 'unpin', affected: workloadsOf(failing) } : next;
 }
 
 interface Progress {

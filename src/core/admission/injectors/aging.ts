@@ -27,6 +27,8 @@ export interface WorkloadFacts {
   /** The template's labels. */
   readonly podLabels?: Labels;
   readonly pinnedImage?: string | undefined;
+  /** The agent in that image exits if istiod rewrites the pod's hooks. */
+  readonly hasOutdatedAgent?: true | undefined;
   /** The revision of a proxy that its template contains. */
   readonly templateProxy?: string | undefined;
   /** Why it does not move to a new revision by itself. */

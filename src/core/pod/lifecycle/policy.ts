@@ -31,6 +31,10 @@ export interface Gates {
   readonly EvictionRequestAPI: boolean;
   readonly H2CContainerProbe: boolean;
   readonly GRPCContainerProbeTLS: boolean;
+  readonly EmptyDirVolumeMode: boolean;
+  readonly VolumeBindMountOptions: boolean;
+  readonly ClusterTrustBundleProjection: boolean;
+  readonly PodCertificateRequest: boolean;
 }
 
 /**
@@ -99,6 +103,10 @@ export const defaultSince: Readonly<Record<keyof Gates, KubeletVersion | undefin
   EvictionRequestAPI: undefined,
   H2CContainerProbe: undefined,
   GRPCContainerProbeTLS: undefined,
+  EmptyDirVolumeMode: undefined,
+  VolumeBindMountOptions: undefined,
+  ClusterTrustBundleProjection: '1.37',
+  PodCertificateRequest: '1.37',
 };
 
 /** The feature gates that affect pods. */

@@ -28,6 +28,12 @@ function clusterText({ revisions, oldestNode, namespaces, workloads, machines = 
 
 function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloads'][number]): object {
   const { moving: _moving, unfinishedMoves: _moves, hasUnfinishedCall: _call, isBridged: _is, ...lasting } = fields;
-  const { installedWith: _with, hasAmbientProxy: _ambient, isWaypoint: _waypoint, ...rest } = lasting;
+  const {
+    installedWith: _with,
+    hasAmbientProxy: _ambient,
+    isWaypoint: _waypoint,
+    hasOutdatedAgent: _agent,
+    ...rest
+  } = lasting;
   return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };
 }

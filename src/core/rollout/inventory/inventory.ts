@@ -41,6 +41,8 @@ export interface InventoryWorkload {
   readonly stuck?: Unreached;
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
+  /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */
+  readonly hasOutdatedAgent?: true;
   /** By installed revision or tag: the objects (namespace/kind/name) that no longer apply to its pods if these get that label. */
   readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */

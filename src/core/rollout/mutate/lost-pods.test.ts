@@ -471,3 +471,11 @@ test('`istio: pilot` selects only the istiod without a revision', () => {
   assert.equal(warnings(policy, 'istio.io/rev: default').length, 1);
   assert.equal(warnings(policy.replace('istio: pilot', 'app: istiod'), 'istio.io/rev: default').length, 0);
 });
+
+test('pods with a revision tag may lose the configuration of any other revision', () => {
+  const policy = (revision: string) =>
+    bound('security.istio.io/v1 AuthorizationPolicy', { labels: `istio.io/rev: ${revision}` });
+  const count = (revision: string, label: string) =>
+    warnings(policy(revision), `app: shop, istio.io/rev: ${label}`).length;
+  assert.deepEqual([count('1-25-2', 'prod'), count('1-26-0', 'prod'), count('1-25-2', '1-24-5')], [1, 0, 0]);
+});

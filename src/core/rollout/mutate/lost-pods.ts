@@ -5,6 +5,7 @@ import {
   boundPath,
   type ChangedPods,
   isAddedLabel,
+  isConfiguration,
   istiodLimitText,
   type KindRule,
   keysOf,
@@ -52,10 +53,24 @@ export function lostPods(streams: readonly MutatedStream[], setting: Setting): r
     })),
   );
   const moved = [movedOf, controlledOf].flatMap((find) => streams.flatMap((stream) => find(stream, setting)));
-  const lost = lostSelections(selecting, moved, setting.versions);
+  const [selectors, configuration] = [
+    selecting.filter((each) => !isConfiguration(each)),
+    selecting.filter(isConfiguration),
+  ];
+  const proxies = moved.map((each) => withoutTag(each, setting));
+  const lost = [
+    ...lostSelections(selectors, moved, setting.versions),
+    ...lostSelections(configuration, proxies, setting.versions),
+  ].sort((a, b) => a.selecting.offset - b.selecting.offset);
   return streams.map((_, stream) =>
     lost.flatMap((each) => (each.selecting.stream === stream ? [warningOf(each, setting.versions)] : [])),
   );
+}
+
+/** A label without a known version may be a revision tag. Then the revision of the proxy is unknown, as without a label. */
+function withoutTag(pods: Moved, { versions }: Setting): Moved {
+  const { [revisionKey]: label = '', ...before } = pods.before;
+  return versions.versionOf(label) === undefined ? { ...pods, before } : pods;
 }
 
 function movedOf({ source, result }: MutatedStream, { kinds, namespace }: Setting): readonly Moved[] {

@@ -8,6 +8,7 @@ export {
   type Subject,
   type Unreached,
   type UnreachedWorkload,
+  unpinHint,
   unreached,
   unreachedBecause,
   unreachedHint,

@@ -2,7 +2,7 @@
 // Krispr's age rule when their pods are recreated, at the latest when their nodes are replaced. Only known facts count as reasons.
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
-import { isImageOf, versionOfRevision } from '../../workload/index.ts';
+import { brokenAgentText, isImageOf, versionOfRevision } from '../../workload/index.ts';
 
 export const unreached = [
   'selector',
@@ -99,6 +99,11 @@ export function unreachedHint(because: Unreached): string {
   return texts[because][1];
 }
 
+/** What to do before these workloads get an istiod with which their pinned agent does not start. */
+export function unpinHint(workloads: readonly string[]): string {
+  return `first update or remove the proxy image of ${listNames(workloads)}: ${brokenAgentText}`;
+}
+
 /** The warning for a pod with a `pinnedImage`; none if that has the version of the revision. */
 export function pinnedProblems(
   image: string | undefined,
@@ -136,7 +141,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'install it again with another revision, for example with its Helm chart',
   ],
   'pinned-image': [
-    'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes',
+    'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes. With HTTP or TCP hooks, an agent older than 1.25 does not start under a newer istiod',
     'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
   ],
   'bare-pod': [

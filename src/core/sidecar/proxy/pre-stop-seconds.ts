@@ -12,11 +12,11 @@ export function preStopSeconds(container: JsonObject): number {
   return amounts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
 }
 
-/** Whether the hook sleeps in a loop, or for the time in a variable. */
+/** Whether the hook sleeps in a loop, without an end, or for the time in a variable. */
 export function hasUncountedSleep(container: JsonObject): boolean {
   const command = commandOf(container);
   return (
-    /\bsleep\s+["']?[$`]/.test(command) ||
+    /\bsleep\s+["']?(?:[$`]|inf)/.test(command) ||
     (/\bsleep\s/.test(command) && /\bdone\b/.test(command) && /\bdo\s/.test(command))
   );
 }

@@ -30,6 +30,17 @@ const cases: readonly (readonly [
     main({}),
   ],
   [
+    'modes and options of volumes',
+    '1.37',
+    {},
+    {
+      ...main({ volumeMounts: [{ name: 'v', mountPath: '/v', bindMountOptions: ['noexec'] }] }),
+      volumes: [{ name: 'v', emptyDir: { mode: 448 } }],
+    },
+    ['spec.volumes[0].emptyDir.mode', 'spec.containers[0].volumeMounts[0].bindMountOptions'],
+    { ...main({ volumeMounts: [{ name: 'v', mountPath: '/v' }] }), volumes: [{ name: 'v', emptyDir: {} }] },
+  ],
+  [
     'restart rules are on',
     '1.35',
     {},

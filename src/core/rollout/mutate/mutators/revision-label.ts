@@ -1,9 +1,9 @@
 // Sets the label `istio.io/rev` on the pod templates of workloads that are in the mesh.
 import { isNamespaceName } from '../../../std/object-name.ts';
 import {
-  breaksPinnedAgent,
   brokenAgentText,
   controlPlaneNamespace,
+  hasOutdatedAgent,
   injectionKey,
   injectKey,
   isNativeByDefault,
@@ -14,6 +14,7 @@ import {
   revisionKey,
   type Selector,
   sidecarKindDependence,
+  startsForwardingHooks,
   versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
@@ -215,7 +216,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
 function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
   const at = (to: readonly string[]) => subject.at('template', to);
   return pinnedProblems(pinnedImage(at), revision, versionOf).map((problem) =>
-    breaksPinnedAgent(at, { from: undefined, to: versionOf(revision) })
+    hasOutdatedAgent(at) && startsForwardingHooks({ from: undefined, to: versionOf(revision) })
       ? { ...problem, message: `${problem.message}. Its pods may not start: ${brokenAgentText}` }
       : problem,
   );
