@@ -38,7 +38,7 @@ const cases: readonly (readonly [
       volumes: [{ name: 'v', emptyDir: { mode: 448 } }],
     },
     ['spec.volumes[0].emptyDir.mode', 'spec.containers[0].volumeMounts[0].bindMountOptions'],
-    { ...main({ volumeMounts: [{ name: 'v', mountPath: '/v' }] }), volumes: [{ name: 'v', emptyDir: {} }] },
+    { ...main({ volumeMounts: [{ name: 'v', mountPath: '/v' }] }), volumes: [{ name: 'v' }] },
   ],
   [
     'restart rules are on',
