@@ -46,7 +46,7 @@ for (const [what, labels, version, lost] of rows)
 const many = (count: number, pattern: (index: number) => string) => Array.from({ length: count }, (_, i) => pattern(i));
 const unknown = /check whether/;
 const costly: readonly (readonly [what: string, patterns: readonly string[], message: RegExp])[] = [
-  ['3000 patches and their copy', [...many(3000, () => '25'), '26'], /^$/],
+  ['3000 patches and their copy', many(6000, (i) => (i < 3000 ? '25' : '26')), /^$/],
   ['short repetitions', ['^1\\.25\\.\\d{1,3}$'], /does not apply/],
   ['long repetitions', ['(a|b){1000}'.repeat(90)], unknown],
   ['a large range of characters', ['(?i)[B-\\x{1E942}]'], unknown],
