@@ -112,6 +112,16 @@ test('another label for the namespace is not suggested while the pod would lose 
   assert.match(prepared.refusal.hint ?? '', /^first change shop\/AuthorizationPolicy\/deny: its label/);
 });
 
+test('another label for the namespace is not suggested while a pinned agent would not start', async () => {
+  const overrides = JSON.stringify({ containers: [{ name: 'istio-proxy', image: 'proxyv2:1.24.5' }] });
+  const { metadata, spec } = annotated({ 'proxy.istio.io/overrides': overrides });
+  const hooked = { name: 'hooked', lifecycle: { preStop: { httpGet: { port: 80 } } } };
+  const pod = { ...old, metadata, spec: { ...spec, containers: [...spec.containers, hooked] } };
+  const prepared = await prepare(pod, 'a-1', { to: '1-26-0', isBack: false });
+  assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));
+  assert.match(prepared.refusal.hint ?? '', /^first update or remove the proxy image of its workload/);
+});
+
 test('a refusal says if the pod has the revision, and only new pods get another one', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'a-1', isBack: false });
   assert.ok(prepared.kind === 'refused', JSON.stringify(prepared));

@@ -1,7 +1,7 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
 
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { pinnedProblems, unreachedHint } from '../../core/rollout/reach/index.ts';
+import { pinnedProblems, unpinHint, unreachedHint } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
   bridgeFor,
@@ -25,12 +25,15 @@ import {
   uncountedRequests,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { asObject, valueAt } from '../../core/std/json.ts';
 import {
+  breaksAgent,
   injectedRevision,
   managedGatewayKey,
   pinnedImageOf,
   proxyRevision,
   type Selecting,
+  versionOfRevision,
   withoutForeign,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -132,7 +135,8 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const { revision, selecting } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
-  const stopping = lostObjects(pod, destination, { namespace, selecting: stoppingSelectors(wanted) });
+  const own = stoppingSelectors(wanted);
+  const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
   const refusal =
     bridgeRefusal(pod, wanted.metrics.get(name), revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
@@ -162,7 +166,7 @@ function isCurrent(pod: Pod, { revision, image }: Pick<Destination, 'revision' |
   return isSame && recordOf(pod)?.call === undefined && !isDrained(pod) && !hasRunningBridge(pod);
 }
 
-/** Suggests no other label for the namespace while new pods would lose an object with it. */
+/** Suggests no other label for the namespace while new pods would lose an object with it, or would not start. */
 async function overriddenRefusal(
   cluster: Cluster,
   { pod, injected, revision }: { readonly pod: Pod; readonly injected: Pod; readonly revision: string },
@@ -174,7 +178,10 @@ async function overriddenRefusal(
   if (isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' }))
     return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
   const [lost] = lostObjects(pod, { revision, image: '' }, { namespace, selecting: stoppingSelectors(wanted) });
-  return lost === undefined ? refusal : { ...refusal, hint: `first change ${lost.path}: ${lost.message}` };
+  if (lost !== undefined) return { ...refusal, hint: `first change ${lost.path}: ${lost.message}` };
+  const versions = { from: versionOfRevision(proxyRevision(pod.metadata) ?? ''), to: versionOfRevision(revision) };
+  const breaks = breaksAgent((path) => valueAt(asObject(pod), path), versions);
+  return breaks ? { ...refusal, hint: unpinHint(['its workload']) } : refusal;
 }
 
 /** Objects of other teams do not stop the way back. */

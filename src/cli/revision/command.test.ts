@@ -7,6 +7,7 @@ import { after, test } from 'node:test';
 import { readClusterStates } from '../status/read-clusters.ts';
 import { capture } from '../testing/capture.ts';
 import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { readGatewayObjects } from './gateway-objects.ts';
 import { markRetired } from './mark-retired.ts';
 import { reportUses } from './run.ts';
 
@@ -288,7 +289,7 @@ test('revision retire needs all clusters of fairway.yml', async () => {
   assert.match((await retire()).stderr, /error: fairway.yml lists eu.*us, which the command did not read/);
 });
 
-test('revision check: without the right to read holds, nothing is proved', async () => {
+test('revision check: without the right to read holds or Services, nothing is proved', async () => {
   const [stdin, stdout] = [new PassThrough().end(listText(...unused)), new PassThrough()];
   const io = { stdin, stdout, stderr: stdout, env: {}, cwd: folder, nowMs: () => 0, exitCode: 0 };
   const states = await readClusterStates({ config: '.', manifests: ['-'] }, io);
@@ -301,6 +302,14 @@ test('revision check: without the right to read holds, nothing is proved', async
   await assert.rejects(
     reportUses('1-25-2', { ...states, clusters }, { output: 'table', config: '.' }, io),
     /whether a hold names 1-25-2/,
+  );
+  const send = ({ path }: { path: string }) =>
+    Promise.resolve({ status: path.includes('/services') ? 403 : 200, body: { items: [] } });
+  const gatewayObjects = await readGatewayObjects({ send });
+  const withoutServices = states.clusters.map((each) => ({ ...each, gatewayObjects }));
+  await assert.rejects(
+    reportUses('1-25-2', { ...states, clusters: withoutServices }, { output: 'table', config: '.' }, io),
+    /whether `istioctl uninstall` deletes objects of gateways/,
   );
 });
 

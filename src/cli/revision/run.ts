@@ -42,7 +42,7 @@ export async function runCheck(revision: string, flags: CheckFlags, io: Io): Pro
 
 /**
  * Prints what uses the revision, and returns whether anything does.
- * @throws TransientError if nothing is found, but a cluster or its holds could not be read
+ * @throws TransientError if nothing is found, but a cluster or some of its objects could not be read
  */
 export async function reportUses(
   revision: string,
@@ -76,6 +76,13 @@ function requireAllKnown(revision: string, clusters: readonly ClusterState[], un
     throw new TransientError(`it is not known whether a hold names ${revision}`, {
       hint: 'use an account that can list the ConfigMaps fairway-hold of all namespaces',
     });
+  if (clusters.some(({ gatewayObjects }) => gatewayObjects === undefined))
+    throw new TransientError(
+      `it is not known whether \`istioctl uninstall\` deletes objects of gateways with ${revision}`,
+      {
+        hint: 'use an account that can list Services, ServiceAccounts, Roles and RoleBindings of all namespaces',
+      },
+    );
 }
 
 /** `default` can be both a tag and a revision. */

@@ -15,7 +15,7 @@ export interface ClusterRulesFlags {
 export interface ClusterRules {
   /** Undefined without rollouts.yml. */
   readonly read: ReadRules | undefined;
-  /** The path where a rollouts.yml was expected and is not. */
+  /** The missing rollouts.yml, for a message that begins with "there is no". */
   readonly missing: string | undefined;
   readonly problems: readonly Problem[];
 }

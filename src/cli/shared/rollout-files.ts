@@ -90,7 +90,7 @@ export function readerOf({ config, fleet, lock }: RolloutFlags, io: Io): ReadFil
 export interface FolderRules {
   /** The files' texts by name, as the admission server reads them. */
   readonly files: RuleFiles;
-  /** The path of the rollouts.yml that should be there and is not. */
+  /** The missing rollouts.yml, for a message that begins with "there is no". */
   readonly missing: string | undefined;
 }
 
@@ -105,7 +105,10 @@ export async function readRuleFiles(config: string, cluster: string | undefined,
   };
   const { paths, fleet, rollouts } = await readFiles({ cluster }, read);
   if (fleet === undefined) await similarFile(paths.fleet, read);
-  return { files, missing: rollouts === undefined ? place.nameOf(paths.rollouts) : undefined };
+  if (rollouts !== undefined) return { files, missing: undefined };
+  const similar = await similarFile(paths.rollouts, place.read);
+  const note = similar === undefined ? '' : ` (only ${similar}, which is not read)`;
+  return { files, missing: place.nameOf(paths.rollouts) + note };
 }
 
 /** The same for the admission server, which needs a rollouts.yml. @throws UsageError if it does not exist */

@@ -80,14 +80,17 @@ async function readKnown(
   const { kinds, replicaSets, revisions, running, findLost } = options;
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
   const summaries = summariesOf(workloads, await factsOf(cluster, workloads), options);
-  const all = withRunning(summaries, running, ({ namespace, labels, ...pods }) =>
-    findLost?.({ namespace, labels, injected: undefined, ...revisionsOfPods(pods) }, revisions),
+  const all = withRunning(summaries, running, (pods) =>
+    findLost?.(
+      { namespace: pods.namespace, labels: pods.labelSets[0] ?? {}, injected: undefined, ...factsOfPods(pods) },
+      revisions,
+    ),
   );
   return { workloads: all, activity: await readActivity(cluster, workloads, replicaSets) };
 }
 
-function revisionsOfPods(pods: Pick<Running, 'counts' | 'revision'> | undefined) {
-  return { running: [...(pods?.counts.keys() ?? [])], runningLabel: pods?.revision };
+function factsOfPods(pods: Running | undefined) {
+  return { running: [...(pods?.counts.keys() ?? [])], runningLabel: pods?.revision, labelSets: pods?.labelSets ?? [] };
 }
 
 /** Without the numbers of their running pods. */
@@ -105,7 +108,7 @@ function summariesOf(
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     const isGateway = summary.kind === 'Gateway';
     if (summary.outsideMesh && !isGateway) return summary;
-    const proxy = { injected: isGateway ? of.templateProxy : injected, ...revisionsOfPods(running.get(of.key)) };
+    const proxy = { injected: isGateway ? of.templateProxy : injected, ...factsOfPods(running.get(of.key)) };
     const isIdle = summary.pods === 0 || summary.kind === 'CronJob';
     const lostWith = findLost?.({ namespace: of.namespace, labels: of.podLabels ?? {}, isIdle, ...proxy }, revisions);
     return lostWith === undefined ? summary : { ...summary, lostWith };

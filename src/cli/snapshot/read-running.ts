@@ -7,6 +7,7 @@ import {
   controllersAbove,
   directController,
   gatewayNameKey,
+  haveSameOwnLabels,
   injectedRevision,
   type Labels,
   moverKey,
@@ -20,7 +21,8 @@ import { runningPods } from '../shared/pods.ts';
 
 export interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
   readonly counts: Map<string, number>;
-  readonly labels: PodProxy['labels'];
+  /** The different labels of its pods. An operator may give one pod `role: primary`. */
+  readonly labelSets: Labels[];
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
   unfinishedMoves?: number;
@@ -33,7 +35,7 @@ interface PodProxy {
   readonly namespace: string;
   readonly controller: Controller;
   readonly label: string | undefined;
-  /** Those of the first pod of its controller, to save memory. */
+  /** Pods of one controller share equal labels, to save memory. */
   readonly labels: Labels;
   readonly proxy: string;
   readonly injected: string;
@@ -46,14 +48,25 @@ export async function readProxies(
   pods: Iterable<Named> | undefined,
 ): Promise<Iterable<PodProxy | undefined>> {
   if (pods !== undefined) return Iterator.from(pods).map(proxyOf);
-  const firstLabels = new Map<string, Labels>();
+  const labelSets = new Map<string, Labels[]>();
   return await list(cluster, runningPods, metadataOnly, (pod) => {
     const proxy = proxyOf(pod as Named);
     if (proxy === undefined) return undefined;
     const key = `${proxy.namespace}/${proxy.controller.kind}/${proxy.controller.name}`;
-    if (!firstLabels.has(key)) firstLabels.set(key, proxy.labels);
-    return { ...proxy, labels: firstLabels.get(key) ?? proxy.labels };
+    const known = labelSets.get(key) ?? [];
+    labelSets.set(key, known);
+    return { ...proxy, labels: intern(proxy.labels, known) };
   });
+}
+
+/** An operator may give each pod a label with its name. */
+const mostLabelSets = 16;
+
+/** Adds the labels to `known` if they are new, and returns those that stand for them. */
+function intern(labels: Labels, known: Labels[]): Labels {
+  const found = known.find((each) => haveSameOwnLabels(each, labels)) ?? known[mostLabelSets - 1];
+  if (found === undefined) known.push(labels);
+  return found ?? labels;
 }
 
 function proxyOf({ metadata }: Named): PodProxy | undefined {
@@ -99,11 +112,12 @@ export function countRunning(
       namespace,
       kind,
       name,
-      labels,
+      labelSets: [],
       counts: new Map(),
       ...withoutUndefined({ revision }),
     };
     addProxy(workload, pod);
+    intern(labels, workload.labelSets);
     found.set(key, workload);
   }
   return found;

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { capture } from '../testing/capture.ts';
+import { pod } from '../testing/mesh-objects.ts';
 
 const injector = (revision: string): string => `
 apiVersion: admissionregistration.k8s.io/v1
@@ -56,4 +57,16 @@ for (const [selector, revision, warns, label = '1-25-2'] of rows)
     const warning =
       'shop/Service/front depends on the revision, and will not apply as before to the pods of shop/Deployment/web';
     assert.equal((stdout + stderr).includes(warning), warns, stdout + stderr);
+  });
+
+for (const owner of ['Cluster/db', 'Deployment/web'])
+  test(`a snapshot knows a Service that selects only one pod of ${owner}`, async () => {
+    const pods = ['replica', 'primary'].map((role) => {
+      const each = pod(`shop/${role}`, owner, '1-25-2') as { metadata: { labels: object } };
+      Object.assign(each.metadata.labels, { role });
+      return JSON.stringify(each);
+    });
+    const stdin = [objects('{role: primary, istio.io/rev: 1-25-2}', '1-25-2'), ...pods].join('\n---\n');
+    const { stdout, stderr } = await capture(['snapshot', '--manifests=-'], { stdin });
+    assert.match(stdout, /shop\/Service\/front/, stderr);
   });

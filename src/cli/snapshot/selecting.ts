@@ -2,6 +2,7 @@
 import { type Fleet, proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { type ClusterInventory, type InventoryWorkload, resolveTag } from '../../core/rollout/inventory/index.ts';
 import {
+  haveSameOwnLabels,
   isConfiguration,
   type Labels,
   lostSelections,
@@ -22,6 +23,8 @@ interface Pods {
   readonly running: readonly string[];
   /** The revision label of a running pod. It can be a tag. */
   readonly runningLabel: string | undefined;
+  /** The labels of running pods. They can have more than their template. */
+  readonly labelSets: readonly Labels[];
   /** It is scaled to 0, or a CronJob. */
   readonly isIdle?: boolean;
 }
@@ -43,11 +46,11 @@ export async function readLostFinder(
   // A revision such as `canary` shows its version only in the image of its istiod.
   const istiods = selecting.some(({ versions }) => versions !== undefined) ? await readIstiods(cluster) : [];
   const versions = proxyVersions(fleet, istiodImages(istiods));
-  return lostFinder(selecting, { versions, planned, isChecked: checkTest(versions, warn) });
+  return lostFinder(selecting, { versions, planned, isChecked: knownVersionFilter(versions, warn) });
 }
 
 /** A patch for some versions is checked only if the version of the next revision is known. Otherwise it would stop every upgrade. */
-function checkTest({ versionOf }: ProxyVersions, warn: (message: string) => void): Setting['isChecked'] {
+function knownVersionFilter({ versionOf }: ProxyVersions, warn: (message: string) => void): Setting['isChecked'] {
   const warned = new Set<string>();
   return ({ versions }, revision) => {
     if (versions === undefined || versionOf(revision) !== undefined) return true;
@@ -70,8 +73,9 @@ function lostFinder(all: readonly Selecting[], { versions, planned, isChecked }:
   const [configuration, selectors] = [all.filter(isConfiguration), all.filter((each) => !isConfiguration(each))];
   return (workload, installed) => {
     const { namespace, labels } = workload;
+    const labelSets = [labels, ...workload.labelSets.filter((each) => !haveSameOwnLabels(each, labels))];
     const lost = (some: readonly Selecting[], from: string | undefined, to: string): readonly string[] =>
-      lostBy(some, { namespace, labels, from, to }, versions)
+      lostBy(some, { namespace, labelSets, from, to }, versions)
         .filter((each) => isChecked(each, to))
         .map(keyOf);
     const { proxies, oldLabels } = presentRevisions(workload);
@@ -87,7 +91,7 @@ function lostFinder(all: readonly Selecting[], { versions, planned, isChecked }:
   };
 }
 
-interface Change extends Pick<Pods, 'namespace' | 'labels'> {
+interface Change extends Pick<Pods, 'namespace' | 'labelSets'> {
   /** Undefined: the workload may not be in the mesh, so only the objects of its own namespace count. */
   readonly from: string | undefined;
   readonly to: string;
@@ -95,15 +99,17 @@ interface Change extends Pick<Pods, 'namespace' | 'labels'> {
 
 function lostBy(
   all: readonly Selecting[],
-  { namespace, labels, from, to }: Change,
+  { namespace, labelSets, from, to }: Change,
   versions: ProxyVersions,
 ): readonly Selecting[] {
   if (from === to) return [];
-  const before = from === undefined ? labels : { ...labels, [revisionKey]: from };
+  const changed = labelSets.map((labels) => ({
+    namespace,
+    before: from === undefined ? labels : { ...labels, [revisionKey]: from },
+    after: { ...labels, [revisionKey]: to },
+  }));
   const some = from === undefined ? all.filter((each) => each.namespace === namespace) : all;
-  return lostSelections(some, [{ namespace, before, after: { ...labels, [revisionKey]: to } }], versions).map(
-    ({ selecting }) => selecting,
-  );
+  return lostSelections(some, changed, versions).map(({ selecting }) => selecting);
 }
 
 const keyOf = ({ namespace, kind, name }: Selecting): string => `${namespace}/${kind}/${name}`;

@@ -32,8 +32,8 @@ export interface ClusterState {
   readonly deployedRevisions?: readonly string[];
   /** The value `revisionTags` of each Helm release of istiod that records its values. */
   readonly releaseTags?: readonly Readonly<Record<'namespace' | 'name' | 'tag', string>>[];
-  /** Services and other objects of gateways (namespace/Kind/name), and the revision with which `istioctl uninstall` deletes them. */
-  readonly gatewayObjects?: readonly Readonly<Record<'key' | 'revision', string>>[];
+  /** Services and other objects of gateways (namespace/Kind/name), and the revision with which `istioctl uninstall` deletes them. Absent: unknown. */
+  readonly gatewayObjects?: readonly Readonly<Record<'key' | 'revision', string>>[] | undefined;
   readonly selections?: readonly NamespaceSelection[];
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];

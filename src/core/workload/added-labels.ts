@@ -1,5 +1,5 @@
 // Labels that pods have but their template lacks. A selector may name them beside the revision.
-import type { Labels } from './labels.ts';
+import { type Labels, revisionKey } from './labels.ts';
 import type { Selector } from './selector.ts';
 
 /** An injector adds these, after Krispr has seen the pod. */
@@ -25,4 +25,11 @@ export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selecto
     matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
     matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),
   };
+}
+
+/** Whether both are equal without the added labels and the revision. */
+export function haveSameOwnLabels(a: Labels, b: Labels): boolean {
+  const isIn = (some: Labels, other: Labels): boolean =>
+    Object.keys(some).every((key) => some[key] === other[key] || key === revisionKey || isAddedLabel(key));
+  return a === b || (isIn(a, b) && isIn(b, a));
 }

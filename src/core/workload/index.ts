@@ -1,6 +1,6 @@
 // Public API of workload: the decisions about workloads that every command shares.
 
-export { forTemplate, injectedKeys, isAddedLabel } from './added-labels.ts';
+export { forTemplate, haveSameOwnLabels, injectedKeys, isAddedLabel } from './added-labels.ts';
 export {
   agentName,
   hasFairwayAgent,
@@ -73,7 +73,14 @@ export {
 } from './native-sidecars.ts';
 export { sidecarKindDependence } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
-export { brokenAgentText, hasOutdatedAgent, overridesKey, pinnedImage, pinnedImageOf } from './pinned-image.ts';
+export {
+  breaksAgent,
+  brokenAgentText,
+  hasOutdatedAgent,
+  overridesKey,
+  pinnedImage,
+  pinnedImageOf,
+} from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';
 export {

@@ -2,7 +2,7 @@
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
-import { supports } from './agent-version.ts';
+import { startsForwardingHooks, supports } from './agent-version.ts';
 import { injectionStatusKey, labelText } from './labels.ts';
 import { findContainerPath, ownProxyPath, type Reader } from './own-proxy.ts';
 
@@ -26,6 +26,11 @@ export function hasOutdatedAgent(at: Reader): boolean {
   const hasHook = (name: unknown, path: readonly string[]): boolean =>
     name !== 'istio-proxy' && forwardedHooks.some((hook) => at([...path, 'lifecycle', ...hook]) !== undefined);
   return findContainerPath(at, hasHook) !== undefined;
+}
+
+/** Whether a pod starts with an istiod of the version `from`, but not with one of `to`. */
+export function breaksAgent(at: Reader, versions: Parameters<typeof startsForwardingHooks>[0]): boolean {
+  return startsForwardingHooks(versions) && hasOutdatedAgent(at);
 }
 
 const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 'tcpSocket'].map((kind) => [hook, kind]));

@@ -11,13 +11,7 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import {
-  hasOutdatedAgent,
-  revisionKey,
-  startsForwardingHooks,
-  textMap,
-  versionOfRevision,
-} from '../../workload/index.ts';
+import { breaksAgent, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide, type Rules, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
@@ -112,8 +106,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
 
 function breakTest(pod: Subject, label: string | undefined, { versionOf = versionOfRevision }: ReviewContext['rules']) {
   return (revision: string): boolean =>
-    startsForwardingHooks({ from: versionOf(label ?? ''), to: versionOf(revision) }) &&
-    hasOutdatedAgent((path) => pod.at('template', path));
+    breaksAgent((path) => pod.at('template', path), { from: versionOf(label ?? ''), to: versionOf(revision) });
 }
 
 const unchanged = { patch: [], remarks: [] };

@@ -81,3 +81,17 @@ for (const [title, key, codes] of many) {
     assert.ok(found.length <= 101, String(found.length));
   });
 }
+
+for (const [exclude, codes] of [
+  ['.*', ['all-excluded']],
+  ['[a-z0-9-]+', ['all-excluded']],
+  ['[a-z].*', []],
+] as const)
+  test(`conflicts with the excluded pattern ${exclude}: ${codes.join()}`, () => {
+    const [rollouts, compiled] = [parseRollouts('production: {1-2: 100}'), compilePattern(exclude)];
+    assert.ok(rollouts.kind === 'valid' && compiled.kind === 'pattern');
+    assert.deepEqual(
+      findConflicts(rollouts.value, undefined, [compiled.pattern]).map(({ code }) => code),
+      codes,
+    );
+  });

@@ -12,7 +12,7 @@ import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { isNamespaceName, namespaceRule } from '../../std/object-name.ts';
 import { candidatePairs } from './candidate-pairs.ts';
-import { pinsOutside } from './pins.ts';
+import { allExcluded, pinsOutside } from './pins.ts';
 import type { Bucket, Rollouts } from './rollouts.ts';
 
 /** A bucket that has a pattern. */
@@ -55,7 +55,13 @@ export function findConflicts(
   const lost = [...unusedDefault(field, rollouts), ...buckets.flatMap((bucket) => neverWins(field, bucket) ?? [])];
   const [first] = buckets;
   const ended = first === undefined ? [] : unchecked(field, first, { ties: ties.length, spent: left <= 0 });
-  return [...pinsOutside(rollouts, exclude), ...lost, ...ties.slice(0, maxTies), ...ended];
+  return [
+    ...allExcluded(rollouts, exclude, spend),
+    ...pinsOutside(rollouts, exclude),
+    ...lost,
+    ...ties.slice(0, maxTies),
+    ...ended,
+  ];
 }
 
 /** A warning if a limit ended the search. */

@@ -1,9 +1,9 @@
 // Sets the label `istio.io/rev` on the pod templates of workloads that are in the mesh.
 import { isNamespaceName } from '../../../std/object-name.ts';
 import {
+  breaksAgent,
   brokenAgentText,
   controlPlaneNamespace,
-  hasOutdatedAgent,
   injectionKey,
   injectKey,
   isNativeByDefault,
@@ -14,7 +14,6 @@ import {
   revisionKey,
   type Selector,
   sidecarKindDependence,
-  startsForwardingHooks,
   versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
@@ -216,7 +215,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
 function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
   const at = (to: readonly string[]) => subject.at('template', to);
   return pinnedProblems(pinnedImage(at), revision, versionOf).map((problem) =>
-    hasOutdatedAgent(at) && startsForwardingHooks({ from: undefined, to: versionOf(revision) })
+    breaksAgent(at, { from: undefined, to: versionOf(revision) })
       ? { ...problem, message: `${problem.message}. Its pods may not start: ${brokenAgentText}` }
       : problem,
   );
