@@ -2,7 +2,7 @@
 // differ in their control group.
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Kubernetes' own, and that of OpenShift. */
+/** The pause program is called `pause` in Kubernetes, and `pod` in OpenShift. */
 const pausePrograms: readonly string[] = ['pause', 'pod'];
 
 /** Whether process 1 is a pause program, which starts first in a shared process namespace. */

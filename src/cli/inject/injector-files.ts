@@ -17,7 +17,7 @@ interface File {
   readonly map: JsonObject | undefined;
 }
 
-/** @throws UsageError if a file cannot be read, or is another one than its flag needs */
+/** @throws UsageError if a file cannot be read, or has the wrong content for its flag */
 export function readInjectorFiles(flags: InjectFlags, io: Io): Partial<InjectorTexts> {
   const [template, values, mesh] = [flags.template, flags.values, flags.meshConfig].map((name) =>
     name === undefined ? undefined : readFile(name, io),

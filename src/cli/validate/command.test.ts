@@ -48,6 +48,8 @@ test('validate: files that end in .yaml are not read, and the hint is to rename 
   writeFileSync(join(folder, 'fairway.yaml'), 'exclude: [shop]\n');
   const missing = await capture(['validate'], { cwd: folder });
   assert.match(missing.stderr, /there is no rollouts\.yml\n {2}hint: there is rollouts\.yaml: rename it, or name/);
+  const manifests = await capture(['mover', 'manifests', '--config=.', '--image=fairway:1'], { cwd: folder });
+  assert.match(manifests.stderr, /there is no \S*rollouts\.yml \(only rollouts\.yaml, which is not read\)/);
   const named = await capture(['validate', 'rollouts.yaml', '--strict'], { cwd: folder });
   assert.deepEqual([missing.code, named.code], [2, 1]);
   assert.match(named.stderr, /^fairway\.yaml: warning: this file is not read/);

@@ -51,10 +51,10 @@ export function revisionSelectors(
   const { tape, number } = document;
   const found = find(startOf(tape, object.root), endOf(tape, object.root));
   // These can depend on the revision without its label: by the version of the proxy, or by another label of istiod.
-  const needsNoLabel = isEnvoyFilter(object.apiVersion, object.kind) || isNetworkPolicy(object.kind);
-  if (found.length === 0 && !needsNoLabel) return none;
+  const dependsWithoutLabel = isEnvoyFilter(object.apiVersion, object.kind) || isNetworkPolicy(object.kind);
+  if (found.length === 0 && !dependsWithoutLabel) return none;
   // With an alias, labels can also be a selector.
-  const mayDepend = needsNoLabel || mayBeBound(object.apiVersion, object.kind);
+  const mayDepend = dependsWithoutLabel || mayBeBound(object.apiVersion, object.kind);
   const isSimple = !mayDepend && !tape.hasProperties && found.length <= maxPaths;
   if (isSimple && found.every((offset) => isMetadata(pathAt(tape, object.root, offset)))) return none;
   const { namespace, apiVersion, kind, name } = readIdentity(document, object);
