@@ -155,3 +155,20 @@ test('a new namespace gets a revision that its cluster has', () => {
       assert.deepEqual(revisionsOf(filesOf(clusters), ['new'], 'us'), ['1-27-0']);
   }
 });
+
+test('a revision that only running pods still have gets a warning', () => {
+  const { problems } = describeClusters(new Map([['', cluster({ shop: { running: { '1-24-5': 2 } } })]]));
+  assert.deepEqual(
+    problems.filter(({ code }) => code === 'revision-unserved').map(({ path }) => path),
+    ['1-24-5'],
+  );
+});
+
+test('a waypoint gives its namespace no revision', () => {
+  const all = cluster({ shop: { running: { '1-25-2': 1 }, kind: 'Gateway' } });
+  const workloads = all.workloads.map((each) => ({ ...each, templateProxy: '1-25-2' }));
+  const countWith = (more: object) =>
+    describeClusters(new Map([['', { ...all, workloads: workloads.map((each) => ({ ...each, ...more })) }]])).counts
+      .size;
+  assert.deepEqual([countWith({}), countWith({ isWaypoint: true })], [1, 0]);
+});

@@ -2,7 +2,8 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { compareCodePoints } from '../../std/order.ts';
-import type { ClusterInventory, InstalledRevision } from '../inventory/index.ts';
+import { type ClusterInventory, type InstalledRevision, resolveTag } from '../inventory/index.ts';
+import { unservedProblem } from '../reach/index.ts';
 import { compareRevisions, usualDefaultBucket } from '../spec/index.ts';
 import { type NamespaceState, namespaceStates } from './namespace-state.ts';
 import { type FleetContent, fleetText, rolloutsText } from './texts.ts';
@@ -41,7 +42,7 @@ export function describeClusters(clusters: ReadonlyMap<string, ClusterInventory>
   const problems = [...states].flatMap(([cluster, each]) =>
     [...each].flatMap(([name, state]) => warningsOf(cluster === '' ? name : `${cluster}/${name}`, state)),
   );
-  return { files, counts, problems };
+  return { files, counts, problems: [...problems, ...unservedWarnings(states, clusters)] };
 }
 
 /** Which namespaces and clusters need settings. `own` has the rollouts files of clusters. */
@@ -161,4 +162,23 @@ function warningsOf(path: string, { mixed, revision, withoutSidecar }: Namespace
     problems.push({ code: 'sidecar-added', severity: 'warning', path, message, hint });
   }
   return problems;
+}
+
+/** Proxies can still run after their control plane was removed. A cluster without any injector injects with `fairway inject`. */
+function unservedWarnings(
+  states: ReadonlyMap<string, States>,
+  clusters: ReadonlyMap<string, ClusterInventory>,
+): readonly Problem[] {
+  return [...clusters].flatMap(([cluster, { revisions }]) => {
+    const byRevision = Map.groupBy(states.get(cluster) ?? [], ([, { revision }]) => revision);
+    return [...byRevision].flatMap(([revision, namespaces]): readonly Problem[] => {
+      if (revision === undefined || revisions.size === 0 || revisions.has(resolveTag(revision, revisions))) return [];
+      const problem = unservedProblem(
+        revision,
+        namespaces.map(([name]) => name),
+      );
+      const path = cluster === '' ? revision : `${cluster}/${revision}`;
+      return [{ ...problem, severity: 'warning', path, hint: 'give these namespaces an installed revision' }];
+    });
+  });
 }

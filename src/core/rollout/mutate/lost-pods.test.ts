@@ -414,6 +414,14 @@ for (const [what, text, count] of [
     ] as const;
   }),
   [
+    'the old one, with the action Accept',
+    object(
+      'policy.networking.k8s.io/v1alpha2 ClusterNetworkPolicy',
+      `{subject: {namespaces: {}}, egress: [{action: Accept, to: [{pods: {podSelector: ${istiod('1-25-2')}}}]}]}`,
+    ),
+    1,
+  ],
+  [
     'the old one, and all of istio-system',
     egress('{}', '1-25-2').replace(
       '[{to: [',
