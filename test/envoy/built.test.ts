@@ -2,15 +2,18 @@
 // values.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { buildAgent } from '../../scripts/build-agent.ts';
 import { version } from '../../src/cli/shared/version.ts';
 import { startLoad } from './load.ts';
 import { goalMb, measureAgent } from './measure.ts';
-import { startScene, timeLimit, until, waitUntilReady } from './scene.ts';
+import { freePorts, startScene, timeLimit, until, waitUntilReady } from './scene.ts';
 import { frequentRenewal, nextCertificate, startSecureScene, waitForMtls } from './secure-scene.ts';
 import { startApp } from './servers.ts';
 
@@ -92,4 +95,22 @@ test('the built agent needs at most 150 ms of CPU time to start, and 64 MB of me
     `RSS ${found.rss5kMb} MB after 5,000 polls, ${found.rss25kMb} MB after 25,000`,
   );
   assert.ok(found.pssFurtherMb <= 12, `each further agent uses ${found.pssFurtherMb} MB`);
+});
+
+test('`fairway agent` exits while it forwards a hook that does not end', timeLimit, async (t) => {
+  const [port = 0] = await freePorts(1);
+  const app = createServer((request) => request.resume()).listen(port, '127.0.0.1');
+  t.after(() => app.close().closeAllConnections());
+  const agent = join(folder, 'fairway-agent');
+  const main = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
+  writeFileSync(agent, `#!/bin/sh\nexec ${process.execPath} ${main} agent "$@"\n`, { mode: 0o755 });
+  const path = '/app-lifecycle/app/prestopz';
+  const probers = JSON.stringify({ [path]: { httpGet: { path: '/', port } } });
+  const env = { ISTIO_KUBE_APP_PROBERS: probers, INSTANCE_IP: '127.0.0.1' };
+  const scene = await startScene(t, { agent, env, config: { terminationDrainDuration: '1s' } });
+  await waitUntilReady(scene);
+  fetch(`http://127.0.0.1:${scene.ports.status}${path}`).catch(() => undefined);
+  await once(app, 'request');
+  scene.agent.process.kill('SIGTERM');
+  await until('the exit', () => scene.agent.process.exitCode === 0, 30_000);
 });
