@@ -157,6 +157,24 @@ for (const [what, volume, containers, expected] of [
     assert.match(stdout.split('Findings\n')[1] ?? '', expected);
   });
 
+const readOnlyRoot = { securityContext: { readOnlyRootFilesystem: true } };
+const mounted = (more = {}) => ({ volumeMounts: [{ name: 'v', mountPath: '/tmp', ...more }] });
+for (const [what, container, volume, fails] of [
+  ['a read-only root', readOnlyRoot, { emptyDir: {} }, true],
+  ['an emptyDir in a read-only root', { ...readOnlyRoot, ...mounted() }, { emptyDir: {} }, false],
+  ['a read-only mount', mounted({ readOnly: true }), { emptyDir: {} }, true],
+  ['a ConfigMap', mounted(), { configMap: { name: 'c' } }, true],
+] as const)
+  test(`pod explain: a hook ${fails ? 'cannot' : 'can'} write to ${what}`, async () => {
+    const command = ['sh', '-c', 'echo stop > /proc/1/fd/1 && touch /tmp/drain && sleep 15'];
+    const containers = [{ name: 'app', image: 'x', lifecycle: { preStop: { exec: { command } } }, ...container }];
+    const spec = { containers, volumes: [{ name: 'v', ...volume }] };
+    const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+    const { drill, findings } = JSON.parse((await capture(['pod', 'explain', '-ojson', '-'], { cwd, stdin })).stdout);
+    assert.equal(drill.ends[0].hook.what, fails ? 'failed' : 'ended');
+    assert.equal(JSON.stringify(findings).includes('cannot write /tmp/drain'), fails);
+  });
+
 test('pod explain: a container that was not running at the deletion is a finding', async () => {
   const gated = { containers: [{ name: 'app', image: 'x' }], schedulingGates: [{ name: 'a' }] };
   const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec: gated });

@@ -12,21 +12,22 @@ type Range = readonly [shortest: number, longest: number];
  * Returns a function that gives the duration of a hook. It is not exact if the hook depends on files that others write, or
  * if neither the scenario nor the manifest defines all that the hook does.
  */
-export function hookDurationOf(scenario: Scenario): (container: Container, hook: HookName) => Range {
+export function hookDurationOf(scenario: Scenario, spec?: object): (container: Container, hook: HookName) => Range {
   const behaviour = behaviourOf(scenario);
   return (container, hook) => {
     const handler = container.lifecycle?.[hook];
     if (handler === undefined) return [0, 0];
     const program = behaviour.hook(container, 0, hook, handler);
-    const alone = runAlone(program, podFiles().view(container, 'hook'));
-    const withFiles = runAlone(program, everyFile);
+    const files = podFiles(spec).view(container, 'hook');
+    const alone = runAlone(program, files);
+    const withFiles = runAlone(program, { ...everyFile, isWritable: (path) => files.isWritable(path) });
     const isExact = alone[0] === withFiles[0];
     return [Math.min(alone[0], withFiles[0]), isExact ? Math.max(alone[1], withFiles[1]) : Number.POSITIVE_INFINITY];
   };
 }
 
 /** Each file exists, whatever the hook does. */
-const everyFile: FileView = {
+const everyFile: Omit<FileView, 'isWritable'> = {
   version: 0,
   exists: () => true,
   read: () => '',

@@ -9,6 +9,7 @@ export { columnsOf } from './output/kubectl.ts';
 export { svgOf } from './output/svg.ts';
 export { describeTermination, terminationFindings } from './output/termination.ts';
 export { timelineHead, timelineOf } from './output/timeline.ts';
+export { readOnlyFindings } from './read-only-files.ts';
 export { durationMs } from './scenario/duration.ts';
 export { type Scenario, scenarioJsonSchema } from './scenario/format.ts';
 export { readScenario } from './scenario/read.ts';

@@ -4,7 +4,7 @@ import type { Behaviour, HookName } from './behaviour.ts';
 import type { Clock } from './clock.ts';
 import type { Delays, Operation } from './delays.ts';
 import type { FileView } from './process/files.ts';
-import { type PodFiles, podFiles } from './process/files.ts';
+import { type PodFiles } from './process/files.ts';
 import type { Process } from './process/process.ts';
 import { durationMs } from './scenario/duration.ts';
 import type { NodeTraceEntry } from './trace.ts';
@@ -64,9 +64,10 @@ export interface NodeOptions {
   readonly delays: Delays;
   readonly behaviour: Behaviour;
   readonly observe: Node['observe'];
+  readonly files: PodFiles;
 }
 
-export function createNode({ clock, delays, behaviour, observe }: NodeOptions): Node {
+export function createNode({ clock, delays, behaviour, observe, files }: NodeOptions): Node {
   const attempts = new Map<string, number>();
   const pulledImages = new Set<string>();
   const runs: Node['runs'] = new Map();
@@ -75,7 +76,7 @@ export function createNode({ clock, delays, behaviour, observe }: NodeOptions): 
     clock,
     behaviour,
     observe,
-    files: podFiles(),
+    files,
     runs,
     sandboxes: [],
     lostSandboxes: new Set(),

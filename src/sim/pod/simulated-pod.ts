@@ -22,6 +22,7 @@ import { behaviourOf } from './behaviour.ts';
 import type { Clock } from './clock.ts';
 import { delaysOf } from './delays.ts';
 import { type NodeEvent, resolveEvent } from './events.ts';
+import { podFiles } from './process/files.ts';
 import { createRuntime, type SimulatedRuntime } from './runtime.ts';
 import { durationMs } from './scenario/duration.ts';
 import type { Scenario, ScenarioEvent } from './scenario/format.ts';
@@ -52,6 +53,7 @@ export function startSimulatedPod(options: SimulatedPodOptions): SimulatedPod {
   const runtime = createRuntime({
     clock,
     behaviour: behaviourOf(scenario, manifest.spec),
+    files: podFiles(manifest.spec),
     delays: delaysOf(policy.timing, manifest.metadata.name),
     observe: (entry) => observeNode(options, entry),
   });

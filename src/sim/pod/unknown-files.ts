@@ -50,6 +50,7 @@ function recording(files: FileView, missing: Set<string>): FileView {
       return files.version;
     },
     exists,
+    isWritable: (path) => files.isWritable(path),
     read: (path) => (exists(path) ? files.read(path) : undefined),
     write: (path, text) => {
       // A command reads a file before it writes it.

@@ -19,6 +19,7 @@ import {
   describeTermination,
   hookDurationOf,
   policyFor,
+  readOnlyFindings,
   simulateTermination,
   terminationFindings,
   unknownFileFindings,
@@ -39,12 +40,12 @@ export async function explainPod(file: string, flags: ExplainFlags, io: Io): Pro
   const scenario = await loadScenario(flags.scenario, io);
   const policy = policyFor(scenario, policyOptions(flags));
   const { manifest } = onePod(await loadPods([file], io, policy), flags.name);
-  const hookTime = hookDurationOf(scenario);
+  const hookTime = hookDurationOf(scenario, manifest.spec);
   const start = startSteps(manifest.spec, hookTime);
   const termination = budgetOf(manifest.spec, hookTime);
   const simulated = simulateTermination({ manifest, scenario, policy });
   const risks = [...risksOf(manifest.spec, termination, simulated), ...unknownFileFindings(manifest, scenario)];
-  const findings = [...risks, ...terminationFindings(simulated, termination)];
+  const findings = [...risks, ...readOnlyFindings(manifest, scenario), ...terminationFindings(simulated, termination)];
   const assumptions = [...missingProxy(manifest), ...assumptionsOf(manifest, scenario)];
   if (findings.some(({ severity }) => severity === 'error')) io.exitCode = 1;
   if (flags.output !== 'text')

@@ -1,12 +1,15 @@
 // The files of a simulated pod. Files in a volume belong to the pod and remain after a container restarts. All other
 // files belong to one run of a container; its next run starts without them.
 import type { Container } from '../../../core/pod/lifecycle/index.ts';
+import { asObject, nameOf, objectAt, objectsAt } from '../../../core/std/json.ts';
 
 /** The files that exist for one run of a container. Paths are absolute. */
 export interface FileView {
   /** Grows with each change of any file of the pod. */
   readonly version: number;
   exists(path: string): boolean;
+  /** `write` and `remove` do not check it. */
+  isWritable(path: string): boolean;
   read(path: string): string | undefined;
   write(path: string, text: string): void;
   remove(path: string): void;
@@ -18,13 +21,25 @@ export interface PodFiles {
   onNextChange(call: () => void): void;
 }
 
-/** A file system without files. */
-export function podFiles(): PodFiles {
+/** The kubelet mounts volumes of these types read-only. */
+const readOnlyTypes = ['configMap', 'secret', 'downwardAPI', 'projected', 'image'];
+
+/** A file system without files, for a pod with this spec. */
+export function podFiles(spec: object = {}): PodFiles {
+  const volumes = objectsAt(asObject(spec), 'volumes');
+  const readOnly = new Set(volumes.filter((each) => readOnlyTypes.some((type) => type in each)).map(nameOf));
   const disk: Disk = { contents: new Map(), version: 0, calls: [] };
   return {
     view: (container, instance) => {
       const mounts = mountsOf(container);
-      return viewOf(disk, (path) => keyOf(path, mounts, instance));
+      const isRootWritable = objectAt(asObject(container), 'securityContext')['readOnlyRootFilesystem'] !== true;
+      const isWritable = (path: string): boolean => {
+        const mount = findMount(mounts, path);
+        if (mount !== undefined) return !mount.isReadOnly && !readOnly.has(mount.name);
+        // A relative path can be in a mount, because the image decides about the working folder.
+        return isRootWritable || !path.startsWith('/') || /^\/(?:dev|proc)\//.test(path);
+      };
+      return viewOf(disk, (path) => keyOf(path, mounts, instance), isWritable);
     },
     onNextChange: (call) => void disk.calls.push(call),
   };
@@ -36,12 +51,13 @@ interface Disk {
   readonly calls: (() => void)[];
 }
 
-function viewOf(disk: Disk, key: (path: string) => string): FileView {
+function viewOf(disk: Disk, key: (path: string) => string, isWritable: FileView['isWritable']): FileView {
   const { contents } = disk;
   return {
     get version() {
       return disk.version;
     },
+    isWritable,
     exists: (path) => contents.has(key(path)),
     read: (path) => contents.get(key(path)),
     write: (path, text) => {
@@ -65,6 +81,7 @@ interface Mount {
   readonly name: string;
   readonly at: string;
   readonly volume: string;
+  readonly isReadOnly: boolean;
 }
 
 /** Mounts with the longest path first, because a mount inside another one takes precedence. */
@@ -72,11 +89,12 @@ function mountsOf(container: Container): readonly Mount[] {
   const mounts = container['volumeMounts'];
   if (!Array.isArray(mounts)) return [];
   return (mounts as readonly Readonly<Record<string, unknown>>[])
-    .flatMap(({ name, mountPath, subPathExpr, subPath = subPathExpr }) =>
+    .flatMap(({ name, mountPath, readOnly, subPathExpr, subPath = subPathExpr }) =>
       typeof name === 'string' && typeof mountPath === 'string'
         ? [
             {
               name,
+              isReadOnly: readOnly === true,
               at: mountPath.replace(/\/+$/, ''),
               volume: typeof subPath === 'string' ? `${name}/${subPath}` : name,
             },

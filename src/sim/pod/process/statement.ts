@@ -7,8 +7,9 @@ export type Statement =
   /** `holds`: traps run only after the sleep, as in a shell that waits for a command. */
   | { readonly kind: 'sleep'; readonly ms: number; readonly holds: boolean }
   | { readonly kind: 'write'; readonly path: Word; readonly text: Word; readonly append: boolean }
-  | { readonly kind: 'touch'; readonly path: Word }
-  | { readonly kind: 'remove'; readonly path: Word; readonly force: boolean }
+  /** `isStep`: a step of a scenario, which also changes read-only files. */
+  | { readonly kind: 'touch'; readonly path: Word; readonly isStep?: true }
+  | { readonly kind: 'remove'; readonly path: Word; readonly force: boolean; readonly isStep?: true }
   | { readonly kind: 'print'; readonly text: Word }
   | { readonly kind: 'cat'; readonly path: Word }
   | { readonly kind: 'trap'; readonly signals: readonly string[]; readonly does: Trap }
@@ -82,8 +83,8 @@ export const ignoreSignals: readonly Statement[] = [{ kind: 'trap', signals: ['*
 function stepStatements(step: Step, shell: Shell): readonly Statement[] {
   if (step.sleep !== undefined) return [{ kind: 'sleep', ms: durationMs(step.sleep), holds: false }];
   if (step.busy !== undefined) return [{ kind: 'sleep', ms: durationMs(step.busy), holds: true }];
-  if (step.touch !== undefined) return [{ kind: 'touch', path: word(step.touch) }];
-  if (step.rm !== undefined) return [{ kind: 'remove', path: word(step.rm), force: true }];
+  if (step.touch !== undefined) return [{ kind: 'touch', path: word(step.touch), isStep: true }];
+  if (step.rm !== undefined) return [{ kind: 'remove', path: word(step.rm), force: true, isStep: true }];
   if (step.trap !== undefined) return trapStatements(step.trap, shell);
   if (step.exit !== undefined) return [exitStatement(step.exit)];
   if (step.repeat !== undefined)
