@@ -30,7 +30,7 @@ export function hookDurationOf(scenario: Scenario, spec?: object): (container: C
 const everyFile: Omit<FileView, 'isWritable'> = {
   version: 0,
   exists: () => true,
-  read: () => '',
+  read: () => '1',
   write: () => undefined,
   remove: () => undefined,
 };

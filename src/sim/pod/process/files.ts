@@ -1,7 +1,7 @@
 // The files of a simulated pod. Files in a volume belong to the pod and remain after a container restarts. All other
 // files belong to one run of a container; its next run starts without them.
 import type { Container } from '../../../core/pod/lifecycle/index.ts';
-import { asObject, nameOf, objectAt, objectsAt } from '../../../core/std/json.ts';
+import { asObject, nameOf, objectAt, objectsAt, textAt } from '../../../core/std/json.ts';
 
 /** The files that exist for one run of a container. Paths are absolute. */
 export interface FileView {
@@ -28,47 +28,86 @@ const readOnlyTypes = ['configMap', 'secret', 'downwardAPI', 'projected', 'image
 export function podFiles(spec: object = {}): PodFiles {
   const volumes = objectsAt(asObject(spec), 'volumes');
   const readOnly = new Set(volumes.filter((each) => readOnlyTypes.some((type) => type in each)).map(nameOf));
-  const disk: Disk = { contents: new Map(), version: 0, calls: [] };
+  const disk: Disk = { contents: new Map(), folders: new Map(), version: 0, calls: [] };
   return {
-    view: (container, instance) => {
-      const mounts = mountsOf(container);
-      const isRootWritable = objectAt(asObject(container), 'securityContext')['readOnlyRootFilesystem'] !== true;
-      const isWritable = (path: string): boolean => {
-        const mount = findMount(mounts, path);
-        if (mount !== undefined) return !mount.isReadOnly && !readOnly.has(mount.name);
-        // A relative path can be in a mount, because the image decides about the working folder.
-        return isRootWritable || !path.startsWith('/') || /^\/(?:dev|proc)\//.test(path);
-      };
-      return viewOf(disk, (path) => keyOf(path, mounts, instance), isWritable);
-    },
+    view: (container, instance) => viewOf(disk, locator(container, instance, readOnly)),
     onNextChange: (call) => void disk.calls.push(call),
   };
 }
 
 interface Disk {
+  /** The text of each file, by its key. A folder from `mkdir` is an empty file. */
   readonly contents: Map<string, string>;
+  /** The keys in each folder that has files. */
+  readonly folders: Map<string, Set<string>>;
   version: number;
   readonly calls: (() => void)[];
 }
 
-function viewOf(disk: Disk, key: (path: string) => string, isWritable: FileView['isWritable']): FileView {
+interface Place {
+  readonly key: string;
+  readonly isWritable: boolean;
+  /** A mount point, or a folder that every image has. */
+  readonly isGiven: boolean;
+}
+
+function locator(container: Container, instance: string, readOnly: ReadonlySet<string>): (path: string) => Place {
+  const mounts = mountsOf(container);
+  const folder = textAt(asObject(container), 'workingDir');
+  const isRootWritable = objectAt(asObject(container), 'securityContext')['readOnlyRootFilesystem'] !== true;
+  return (written) => {
+    const path = normalize(folder && !written.startsWith('/') ? `${folder}/${written}` : written);
+    const mount = findMount(mounts, path);
+    if (mount !== undefined) {
+      const key = `volume ${mount.volume}${path.slice(mount.at.length)}`;
+      return { key, isWritable: !mount.isReadOnly && !readOnly.has(mount.name), isGiven: path === mount.at };
+    }
+    // A relative path can be in a mount, because the image decides about the working folder.
+    const isWritable = isRootWritable || !path.startsWith('/') || /^\/(?:dev|proc)\//.test(path);
+    return { key: `run ${instance} ${path}`, isWritable, isGiven: ['/', '/tmp', '/etc', '.'].includes(path) };
+  };
+}
+
+function normalize(path: string): string {
+  return path.replaceAll(/\/(?:\.?\/)+/g, '/').replace(/^\.\/(?=.)|(?<=.)\/$/g, '');
+}
+
+function viewOf(disk: Disk, locate: (path: string) => Place): FileView {
   const { contents } = disk;
   return {
     get version() {
       return disk.version;
     },
-    isWritable,
-    exists: (path) => contents.has(key(path)),
-    read: (path) => contents.get(key(path)),
-    write: (path, text) => {
-      if (contents.get(key(path)) === text) return;
-      contents.set(key(path), text);
-      changed(disk);
+    isWritable: (path) => locate(path).isWritable,
+    exists: (path) => {
+      const { key, isGiven } = locate(path);
+      return isGiven || contents.has(key) || disk.folders.has(key);
     },
-    remove: (path) => {
-      if (contents.delete(key(path))) changed(disk);
-    },
+    read: (path) => contents.get(locate(path).key),
+    write: (path, text) => write(disk, locate(path).key, text),
+    remove: (path) => remove(disk, locate(path).key),
   };
+}
+
+/** Deeper folders are not recorded, because a script can build very long paths. */
+const mostDepth = 16;
+
+function write(disk: Disk, key: string, text: string): void {
+  if (disk.contents.get(key) === text) return;
+  disk.contents.set(key, text);
+  const [top = '', ...names] = key.split('/', mostDepth);
+  let folder = top;
+  for (const name of names) {
+    const child = `${folder}/${name}`;
+    disk.folders.set(folder, (disk.folders.get(folder) ?? new Set()).add(child));
+    folder = child;
+  }
+  changed(disk);
+}
+
+function remove(disk: Disk, key: string): void {
+  for (const child of disk.folders.get(key) ?? []) remove(disk, child);
+  if ([disk.contents.delete(key), disk.folders.delete(key)].includes(true)) changed(disk);
 }
 
 function changed(disk: Disk): void {
@@ -111,9 +150,4 @@ export function mountAt(container: Container, path: string): Mount | undefined {
 
 function findMount(mounts: readonly Mount[], path: string): Mount | undefined {
   return mounts.find(({ at }) => path === at || path.startsWith(`${at}/`));
-}
-
-function keyOf(path: string, mounts: readonly Mount[], instance: string): string {
-  const mount = findMount(mounts, path);
-  return mount === undefined ? `run ${instance} ${path}` : `volume ${mount.volume}${path.slice(mount.at.length)}`;
 }

@@ -43,6 +43,9 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
     case 'trap':
       for (const signal of statement.signals) change(shell, shell.traps, signalName(signal), statement.does);
       return done(shell, 0);
+    case 'exec':
+      for (const [signal, does] of shell.traps) if (does !== 'ignore') change(shell, shell.traps, signal, 'default');
+      return undefined;
     case 'unknown':
       shell.counts.unknown++;
       return done(shell, 0);
@@ -78,7 +81,7 @@ function cut(text: string): string {
 
 function write(shell: ShellState, statement: Statement & { readonly kind: 'touch' | 'write' }): undefined {
   const path = expand(shell, statement.path);
-  if (!('isStep' in statement || shell.files.isWritable(path))) return done(shell, 1);
+  if (!('isAlwaysAllowed' in statement || shell.files.isWritable(path))) return done(shell, 1);
   const before = shell.files.read(path) ?? '';
   if (statement.kind === 'touch') shell.files.write(path, before);
   else shell.files.write(path, cut(`${statement.append ? before : ''}${expand(shell, statement.text)}\n`));
@@ -88,7 +91,8 @@ function write(shell: ShellState, statement: Statement & { readonly kind: 'touch
 function remove(shell: ShellState, statement: Statement & { readonly kind: 'remove' }): undefined {
   shell.counts.reads++;
   const path = expand(shell, statement.path);
-  if (shell.files.exists(path) && !('isStep' in statement || shell.files.isWritable(path))) return done(shell, 1);
+  if (shell.files.exists(path) && !('isAlwaysAllowed' in statement || shell.files.isWritable(path)))
+    return done(shell, 1);
   const status = statement.force || shell.files.exists(path) ? 0 : 1;
   shell.files.remove(path);
   return done(shell, status);

@@ -7,9 +7,9 @@ export type Statement =
   /** `holds`: traps run only after the sleep, as in a shell that waits for a command. */
   | { readonly kind: 'sleep'; readonly ms: number; readonly holds: boolean }
   | { readonly kind: 'write'; readonly path: Word; readonly text: Word; readonly append: boolean }
-  /** `isStep`: a step of a scenario, which also changes read-only files. */
-  | { readonly kind: 'touch'; readonly path: Word; readonly isStep?: true }
-  | { readonly kind: 'remove'; readonly path: Word; readonly force: boolean; readonly isStep?: true }
+  /** `isAlwaysAllowed`: also on a read-only file system, as for the steps of a scenario. */
+  | { readonly kind: 'touch'; readonly path: Word; readonly isAlwaysAllowed?: true }
+  | { readonly kind: 'remove'; readonly path: Word; readonly force: boolean; readonly isAlwaysAllowed?: true }
   | { readonly kind: 'print'; readonly text: Word }
   | { readonly kind: 'cat'; readonly path: Word }
   | { readonly kind: 'trap'; readonly signals: readonly string[]; readonly does: Trap }
@@ -19,6 +19,8 @@ export type Statement =
       readonly reason?: string | undefined;
       readonly message?: string | undefined;
     }
+  /** The next program replaces the shell, and has none of its handlers. */
+  | { readonly kind: 'exec' }
   | { readonly kind: 'status'; readonly code: number }
   /** A command that is not simulated: it takes no time and succeeds, and a loop around it ends. */
   | { readonly kind: 'unknown' }
@@ -83,8 +85,8 @@ export const ignoreSignals: readonly Statement[] = [{ kind: 'trap', signals: ['*
 function stepStatements(step: Step, shell: Shell): readonly Statement[] {
   if (step.sleep !== undefined) return [{ kind: 'sleep', ms: durationMs(step.sleep), holds: false }];
   if (step.busy !== undefined) return [{ kind: 'sleep', ms: durationMs(step.busy), holds: true }];
-  if (step.touch !== undefined) return [{ kind: 'touch', path: word(step.touch), isStep: true }];
-  if (step.rm !== undefined) return [{ kind: 'remove', path: word(step.rm), force: true, isStep: true }];
+  if (step.touch !== undefined) return [{ kind: 'touch', path: word(step.touch), isAlwaysAllowed: true }];
+  if (step.rm !== undefined) return [{ kind: 'remove', path: word(step.rm), force: true, isAlwaysAllowed: true }];
   if (step.trap !== undefined) return trapStatements(step.trap, shell);
   if (step.exit !== undefined) return [exitStatement(step.exit)];
   if (step.repeat !== undefined)

@@ -95,7 +95,8 @@ const commands: ReadonlyMap<string, (call: Call) => Statement> = new Map<string,
   ['exit', ({ args: [code] }) => ({ kind: 'exit', code })],
   ['touch', ({ args }) => each(paths(args), (path) => ({ kind: 'touch', path }))],
   ['rm', remove],
-  ['mkdir', () => ok],
+  // The image may have the folder already, so this succeeds on a read-only file system too.
+  ['mkdir', ({ args }) => each(paths(args), (path) => ({ kind: 'touch', path, isAlwaysAllowed: true }))],
   ['echo', print],
   ['printf', print],
   ['date', (call) => print({ ...call, args: [word('0')] })],
@@ -118,7 +119,10 @@ const commands: ReadonlyMap<string, (call: Call) => Statement> = new Map<string,
         ? ok
         : unsupported('set supports only -e, -u, -x and -o pipefail'),
   ],
-  ['exec', (call) => ({ kind: 'group', statements: [wrapped(call), { kind: 'exit', code: undefined }] })],
+  [
+    'exec',
+    (call) => ({ kind: 'group', statements: [{ kind: 'exec' }, wrapped(call), { kind: 'exit', code: undefined }] }),
+  ],
   [
     'pilot-agent',
     ({ args }) => (literalOr(args[0] ?? [], '') === 'request' ? ok : unsupported('unknown command "pilot-agent"')),
@@ -152,6 +156,8 @@ function sleepMs(text: string): number {
 
 /** The arguments that are not flags. */
 function paths(args: readonly Word[]): readonly Word[] {
+  if (args.flat().some((piece) => piece.kind === 'text' && piece.text.includes('*')))
+    unsupported('* in a path is not supported');
   return args.filter((arg) => !literalOr(arg, '').startsWith('-'));
 }
 
@@ -180,7 +186,14 @@ function test(args: readonly Word[]): Statement {
   const [first = [], second = [], third = []] = args;
   if (args.length > 5) throw new UnsupportedSyntax('unsupported test expression');
   if (literalOr(first, '') === '!') return { kind: 'not', inner: test(args.slice(1)) };
-  if (args.length === 2 && ['-f', '-e', '-s', '-d'].includes(literalOr(first, '')))
+  if (args.length === 2 && literalOr(first, '') === '-s')
+    return {
+      kind: 'compare',
+      left: [{ kind: 'output', statements: [{ kind: 'cat', path: second }] }],
+      operator: '!=',
+      right: [],
+    };
+  if (args.length === 2 && ['-f', '-e', '-d'].includes(literalOr(first, '')))
     return { kind: 'exists', path: second, negate: false };
   if (args.length === 2 && ['-n', '-z'].includes(literalOr(first, '')))
     return { kind: 'compare', left: second, operator: literal(first) === '-n' ? '!=' : '=', right: [] };
