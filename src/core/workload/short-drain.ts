@@ -35,10 +35,12 @@ export function shortDrain(
   const { key, seconds, verb } = leastDrain(proxyConfig, drainMs);
   const delaySeconds = preStop === undefined ? 0 : longestHookSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
-  if (neededSeconds <= seconds) return [];
+  // The application gets SIGTERM only after its hook, and then needs the proxy for its last requests.
+  const stopsLater = what === 'preStop hook' && hookSeconds > 0;
+  if (stopsLater ? neededSeconds < seconds : neededSeconds <= seconds) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
   const message = `the application's ${what} takes ${hookSeconds} s, but ${agent} ${verb} the proxy ${seconds} s after ${start}, so the application has no network for the rest`;
-  const hint = `${nativeSidecarHint}, or set ${key} to at least ${neededSeconds}s in the annotation proxy.istio.io/config`;
+  const hint = `${nativeSidecarHint}, or set ${key} to at least ${neededSeconds + (stopsLater ? usualDrainMs / 1000 : 1)}s in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
 }
 

@@ -91,7 +91,7 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
   ['a worker whose proxy sleeps to the end', { containers: [worker, proxy(hook('sleep 23'))] }, []],
   [
     'a server with a short preStop hook',
-    { containers: [{ ...server, lifecycle: { preStop: { sleep: { seconds: 5 } } } }, proxy()] },
+    { containers: [{ ...server, lifecycle: { preStop: { sleep: { seconds: 3 } } } }, proxy()] },
     [],
   ],
   [
@@ -106,8 +106,8 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
   ],
   ['two sleeps', { containers: [{ ...server, ...hook('sleep 3; rm /x; sleep 3') }, proxy()] }, ['proxy-stops-first']],
   [
-    'a proxy that drains for as long',
-    { containers: [{ ...server, ...longHook }, proxy(variable('PROXY_CONFIG', '{"terminationDrainDuration":"20s"}'))] },
+    'a proxy that drains for longer',
+    { containers: [{ ...server, ...longHook }, proxy(variable('PROXY_CONFIG', '{"terminationDrainDuration":"25s"}'))] },
     [],
   ],
   [
@@ -123,7 +123,7 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
         proxy({
           env: [
             { name: 'EXIT_ON_ZERO_ACTIVE_CONNECTIONS', value: 'true' },
-            { name: 'MINIMUM_DRAIN_DURATION', value: '20s' },
+            { name: 'MINIMUM_DRAIN_DURATION', value: '25s' },
           ],
         }),
       ],
@@ -160,10 +160,14 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
     },
     ['proxy-stops-first'],
   ],
-  ['a proxy that sleeps and drains for as long', { containers: [{ ...server, ...longHook }, proxy(sleeps)] }, []],
+  [
+    'a proxy that sleeps and drains for longer',
+    { containers: [{ ...server, ...hook('sleep 19') }, proxy(sleeps)] },
+    [],
+  ],
   [
     'a proxy with a shorter sleep',
-    { containers: [{ ...server, ...hook('sleep 21') }, proxy(sleeps)] },
+    { containers: [{ ...server, ...hook('sleep 20') }, proxy(sleeps)] },
     ['proxy-stops-first'],
   ],
   [
