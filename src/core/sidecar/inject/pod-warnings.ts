@@ -4,14 +4,22 @@ import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts'
 import { classicProxyRisks } from '../classic/index.ts';
 import { reservedPorts } from '../proxy/index.ts';
 import { sharedUserWarnings } from './application-user.ts';
-import { containersOf, proxyName } from './container.ts';
+import { containersOf, findContainer, findProxy, proxyName } from './container.ts';
 
 export function podWarnings(pod: JsonObject): readonly string[] {
+  if (findProxy(pod) === undefined) return needsNoProxy(pod) ? [] : [noProxy];
   return [
     ...sharedUserWarnings(pod),
     ...classicProxyRisks(objectAt(pod, 'spec')).map(({ message, hint }) => `${message}; ${hint}`),
     ...portWarnings(pod),
   ];
+}
+
+const noProxy = `its templates add no container ${proxyName}, so the pod is not in the mesh; add \`sidecar\` to inject.istio.io/templates`;
+
+/** Istio's template `grpc-simple` adds only an init container. */
+function needsNoProxy(pod: JsonObject): boolean {
+  return findContainer(pod, 'initContainers', 'grpc-bootstrap-init') !== undefined;
 }
 
 /** Two programs cannot listen on the same port. */
