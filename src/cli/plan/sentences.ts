@@ -173,13 +173,22 @@ function podSentences(bound: Plan['bound'], { workloads }: Plan['totals']): read
 }
 
 /** What changes for pods besides their revision. */
-export function sidecarSentences({ nativeSidecars }: Plan): readonly string[] {
-  if (!nativeSidecars) return [];
-  return [
-    'From Istio 1.27 on, the proxy is a native sidecar: it starts before the application and ends after it, and Jobs end',
-    'See docs/explanation/pod-lifecycle.md#classic-and-native-sidecars',
-  ];
+export function sidecarSentences({ nativeSidecars, classicSidecars }: Plan): readonly string[] {
+  const sentences = [...(nativeSidecars ? toNative : []), ...(classicSidecars ? toClassic : [])];
+  return sentences.length === 0
+    ? []
+    : [...sentences, 'See docs/explanation/pod-lifecycle.md#classic-and-native-sidecars'];
 }
+
+const toNative = [
+  'From Istio 1.27 on, the proxy is a native sidecar: it starts before the application and ends after it, and Jobs end',
+  'Pods whose own istio-proxy has a preStop hook without exec may be rejected',
+];
+
+const toClassic = [
+  'Before Istio 1.27, the proxy is a classic sidecar: Jobs do not end, init containers cannot use the mesh, and pods whose own istio-proxy is an init container are rejected',
+  'To keep native sidecars, set ENABLE_NATIVE_SIDECARS=true on the older istiod',
+];
 
 /** In whole days, as fairway.yml accepts them, or else in hours and minutes. */
 function daysText(ms: number): string {

@@ -1,6 +1,6 @@
 // The container istio-proxy that a pod has before its injection. istiod merges some of these only with one kind of sidecar.
 import { injectionStatusKey } from './labels.ts';
-import { nativeSidecarKey } from './native-sidecars.ts';
+import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
 
 /** Reads the values of a pod by their path. */
 export type Reader = (path: readonly string[]) => unknown;
@@ -45,4 +45,19 @@ export function sidecarKindDependence(at: Reader): 'native' | 'injected' | 'hook
   if (!has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
   return ['sleep', 'httpGet'].some((key) => has(...path, 'lifecycle', 'preStop', key)) ? 'hook' : undefined;
+}
+
+/**
+ * Why a pod must keep its kind of sidecar when it gets another version of Istio: its `sidecarKindDependence`, or `job` if it would
+ * no longer end. Undefined versions are unknown.
+ */
+export function keptSidecarKind(at: Reader, { from, to }: Readonly<Record<'from' | 'to', string | undefined>>) {
+  const dependence = sidecarKindDependence(at);
+  const wasNative = from !== undefined && isNativeByDefault(from);
+  // Such a hook can work with a native sidecar, for example if the proxy holds the application. The pod must not lose that.
+  if (dependence !== undefined) return dependence === 'hook' && wasNative ? undefined : dependence;
+  if (!wasNative || isNativeByDefault(to) || at(['metadata', 'annotations', nativeSidecarKey]) !== undefined)
+    return undefined;
+  const restarts = at(['spec', 'restartPolicy']);
+  return restarts === 'Never' || restarts === 'OnFailure' ? 'job' : undefined;
 }

@@ -178,6 +178,15 @@ for (const [what, label, annotations, spec, expected] of [
     );
   });
 
+test('the pod of a Job keeps its native sidecar on the way back to Istio 1.26', () => {
+  const object = {
+    metadata: { labels: { 'istio.io/rev': '1-27-0' } },
+    spec: { containers: [app], restartPolicy: 'Never' },
+  };
+  const rules = { ...context.rules, assignmentOf: () => assigned('shop', '1-26-0'), remutateAfterMs: () => 0 };
+  assert.match(JSON.stringify(reviewKrispr(review({ object }), { ...context, rules }, 0)), /nativeSidecar":"true"/);
+});
+
 test('the shutdown guard does not remove the annotation nativeSidecar from a pod without other annotations', () => {
   const spec = { containers: [{ ...app, ports: [{ containerPort: 80 }] }, sleeping] };
   const object = { metadata: { labels: { 'istio.io/rev': 'gone' } }, spec };

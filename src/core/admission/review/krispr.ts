@@ -120,7 +120,7 @@ function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }
   });
   const verdict = mutator.applies(subject);
   const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
-  const kind = keepSidecarKind(subject, rules);
+  const kind = keepSidecarKind(subject, revision, rules);
   const warnings = [...remarks.filter(isForOwners).map(({ message }) => message), ...kind.warnings];
   return { patch: [...patchOf(mutator, subject), ...kind.patch], remarks: warnings };
 }

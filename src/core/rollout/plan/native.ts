@@ -9,8 +9,9 @@ interface Changes {
   readonly buckets: readonly BucketChange[];
 }
 
-/** False if a version is unknown, or if the nodes of the fleet are too old. */
-export function getsNativeSidecars({ moves, buckets }: Changes, fleet: Fleet): boolean {
+/** Whether some pods get the other kind. False if a version is unknown, or if the nodes of the fleet are too old. */
+export function changesToSidecars(kind: 'native' | 'classic', { moves, buckets }: Changes, fleet: Fleet): boolean {
+  const wanted = kind === 'native';
   const { versionOf } = proxyVersions(fleet);
   const isNative = (revision = ''): boolean | undefined => {
     const version = versionOf(revision);
@@ -19,6 +20,6 @@ export function getsNativeSidecars({ moves, buckets }: Changes, fleet: Fleet): b
   const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
   return [...Map.groupBy(changes, ({ to }) => to)].some(
     ([to, some]) =>
-      isNative(to) === true && [...new Set(some.map(({ from }) => from))].some((from) => isNative(from) === false),
+      isNative(to) === wanted && [...new Set(some.map(({ from }) => from))].some((from) => isNative(from) === !wanted),
   );
 }

@@ -418,6 +418,8 @@ test('plan: an upgrade to Istio 1.27 changes the kind of sidecar', () => {
     [true, false, false, false],
   );
   assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\n'), false);
+  const back = planOf(side('production: {1-27-0: 100}\n'), side('production: {1-26-0: 100}\n'));
+  assert.deepEqual([back.nativeSidecars, back.classicSidecars], [false, true]);
 });
 
 const frozen = 'freezes: [{from: 1970-01-01, to: 1970-01-20}]';

@@ -13,7 +13,7 @@ import { type LatePair, latePairs, latePods } from './late.ts';
 import { lostSidecars } from './lost-sidecars.ts';
 import { type Move, movesOf } from './moves.ts';
 import { movingSettings } from './moving-settings.ts';
-import { getsNativeSidecars } from './native.ts';
+import { changesToSidecars } from './native.ts';
 import {
   hasSidecars,
   movementOf,
@@ -70,6 +70,8 @@ export interface Plan {
   readonly doneByMs: number;
   /** Whether pods move from an Istio before 1.27 to a later one, which injects native sidecars by default. */
   readonly nativeSidecars: boolean;
+  /** The same for the way back. */
+  readonly classicSidecars: boolean;
   readonly problems: readonly Problem[];
   /** Whether a namespace of the inventory moves. Without an inventory: whether any may move. */
   readonly somethingMoves: boolean;
@@ -116,7 +118,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
     ...withoutUndefined({ movingSettings: movingSettings(from?.fleet, to.fleet) }),
     bound,
     doneByMs: Math.min(nowMs + bound.totalMs, latestDateMs),
-    nativeSidecars: getsNativeSidecars({ moves, buckets }, to.fleet),
+    nativeSidecars: changesToSidecars('native', { moves, buckets }, to.fleet),
+    classicSidecars: changesToSidecars('classic', { moves, buckets }, to.fleet),
     problems: warningsOf({
       to,
       resolved,

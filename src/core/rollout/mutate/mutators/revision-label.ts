@@ -6,14 +6,11 @@ import {
   controlPlaneNamespace,
   injectionKey,
   injectKey,
-  isNativeByDefault,
   keysOf,
-  nativeSidecarKey,
   overridingLabel,
   pinnedImage,
   revisionKey,
   type Selector,
-  sidecarKindDependence,
   versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
@@ -23,6 +20,7 @@ import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type Remark, setMember, type Verdict } from '../mutator.ts';
 import { membersOf, type Subject, textOf } from '../subject.ts';
 import { withAmbientWarning } from './ambient.ts';
+import { sidecarKindRemarks } from './sidecar-kind.ts';
 
 /** The revision of a workload's namespace, or why it has none. */
 export type NamespaceRevision =
@@ -205,7 +203,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
     ...remarks,
     ...placeholder(subject, revision),
     ...pinnedRemarks(subject, settings),
-    ...(isNativeByDefault(settings.versionOf(revision)) ? classicProxy(subject, revision) : []),
+    ...sidecarKindRemarks(subject, revision, settings.versionOf),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),
@@ -229,15 +227,6 @@ function placeholder(subject: Subject, revision: string): readonly Remark[] {
   return [
     { ...warning('label-placeholder', message), hint: 'run this after the program that replaces the placeholder' },
   ];
-}
-
-/** Only this dependence on a kind of sidecar needs a warning. With the others, the API server rejects the pods, and the roll-out stops. */
-function classicProxy({ at }: Subject, revision: string): readonly Remark[] {
-  if (sidecarKindDependence((to) => at('template', to)) !== 'injected' || textOf(at('template', path)) === revision)
-    return [];
-  const message = `its template contains a classic proxy; if ${revision} injects native sidecars, its pods keep the old image and control plane`;
-  const hint = `inject it after this step, or annotate the template with ${nativeSidecarKey}: "false"`;
-  return [{ ...warning('sidecar-kind', message), hint }];
 }
 
 /** A cluster may have the Job of the last deploy, with the label of that time. */

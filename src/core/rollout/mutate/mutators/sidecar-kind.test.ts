@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type JsonValue, valueAt } from '../../../std/json.ts';
+import { versionOfRevision } from '../../../workload/index.ts';
+import { sidecarKindRemarks } from './sidecar-kind.ts';
+
+const [app, proxy] = [{ name: 'app' }, { name: 'istio-proxy', image: 'auto' }];
+const specs = {
+  hook: { containers: [app, { ...proxy, lifecycle: { preStop: { sleep: { seconds: 5 } } } }] },
+  native: { containers: [app], initContainers: [proxy] },
+  job: { containers: [app], restartPolicy: 'Never' },
+  server: { containers: [app] },
+};
+
+for (const [spec, from, to, annotation] of [
+  ['hook', '1-26-0', '1-27-0', 'false'],
+  ['hook', '', '1-27-0', 'false'],
+  ['hook', '1-25-2', '1-26-0', undefined],
+  ['hook', '1-27-0', '1-28-0', undefined],
+  ['native', '1-27-0', '1-26-0', 'true'],
+  ['native', '1-25-2', '1-26-0', undefined],
+  ['native', '1-27-0', '1-28-0', undefined],
+  ['job', '1-27-0', '1-26-0', 'true'],
+  ['job', '1-26-0', '1-27-0', undefined],
+  ['job', '', '1-26-0', undefined],
+  ['server', '1-27-0', '1-26-0', undefined],
+] as const)
+  test(`${spec} from ${from || 'no label'} to ${to} needs the annotation nativeSidecar: ${annotation}`, () => {
+    const pod = { metadata: { labels: { 'istio.io/rev': from } }, spec: specs[spec] };
+    const [remark] = sidecarKindRemarks({ at: (_, path) => valueAt<JsonValue>(pod, path) }, to, versionOfRevision);
+    assert.equal(/"(\w+)"$/.exec(remark?.hint ?? '')?.[1], annotation);
+  });

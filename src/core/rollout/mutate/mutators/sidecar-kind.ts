@@ -1,0 +1,30 @@
+// Warns of a template whose pods do not work with the kind of sidecar of its new revision. Krispr does not help them, because their label is current.
+import { isNativeByDefault, keptSidecarKind, nativeSidecarKey, revisionKey } from '../../../workload/index.ts';
+import type { Remark } from '../mutator.ts';
+import { type Subject, textOf } from '../subject.ts';
+
+/** By reason: whether pods need a native sidecar, what the template has, and what happens with the other kind. */
+const reasons = {
+  injected: [false, 'its template contains a classic proxy', 'its pods keep the old image and control plane'],
+  hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
+  native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
+  job: [true, 'its pods end by themselves', 'the proxy keeps them running, so no Job completes'],
+} as const;
+
+export function sidecarKindRemarks(
+  { at }: Pick<Subject, 'at'>,
+  revision: string,
+  versionOf: (revision: string) => string | undefined,
+): readonly Remark[] {
+  const label = textOf(at('template', ['metadata', 'labels', revisionKey])) ?? '';
+  if (label === revision) return [];
+  const [from, to] = [versionOf(label), versionOf(revision)];
+  const reason = keptSidecarKind((path) => at('template', path), { from, to });
+  if (reason === undefined) return [];
+  const [needsNative, has, result] = reasons[reason];
+  // An old istiod that has injected this template has native sidecars switched on.
+  if (needsNative === isNativeByDefault(to) || (needsNative && !isNativeByDefault(from))) return [];
+  const message = `${has}; if ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
+  const hint = `${reason === 'injected' ? 'inject it after this step, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
+  return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
+}
