@@ -54,3 +54,17 @@ test('validate: files that end in .yaml are not read, and the hint is to rename 
   assert.deepEqual([missing.code, named.code], [2, 1]);
   assert.match(named.stderr, /^fairway\.yaml: warning: this file is not read/);
 });
+
+for (const [revision, lifecycle, warns] of [
+  ['1-26-0', '{}', true],
+  ['stable', '{}', true],
+  ['1-27-0', '{}', false],
+  ['1-26-0', '{terminationDrainDuration: 20s}', false],
+] as const)
+  test(`validate ${warns ? 'warns' : 'does not warn'} of the shutdown guard with ${revision} and ${lifecycle}`, async () => {
+    const folder = mkdtempSync(join(cwd, 'guard-'));
+    writeFileSync(join(folder, 'rollouts.yml'), `production: {${revision}: 100}\n`);
+    writeFileSync(join(folder, 'fairway.yml'), `mutators: {shutdown-guard: {}}\nlifecycle: ${lifecycle}\n`);
+    const { code, stderr } = await capture(['validate', '--strict'], { cwd: folder });
+    assert.deepEqual([code, stderr.includes('[proxy-stops-first]')], [warns ? 1 : 0, warns], stderr);
+  });

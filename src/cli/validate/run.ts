@@ -1,5 +1,7 @@
 // `fairway validate`: reads the files, also those of all clusters, and reports their problems and namespaces with tied patterns.
+
 import { unusedBuckets } from '../../core/rollout/index.ts';
+import { guardProblems } from '../../core/rollout/mutate/index.ts';
 import { findConflicts } from '../../core/rollout/spec/index.ts';
 import { formatProblem, type Problem, SpecError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
@@ -23,7 +25,7 @@ export async function validate(flags: ValidateFlags, io: Io): Promise<void> {
   // A cluster's own patterns do not matter, because other clusters may use the same rollouts.yml.
   const exclude = flags.cluster === undefined ? files.fleet.exclude : [];
   const reports = withoutRepeats([
-    [...unused, ...files.warnings, ...findConflicts(files.rollouts, names, exclude)],
+    [...unused, ...files.warnings, ...findConflicts(files.rollouts, names, exclude), ...guardWarnings(files)],
     ...clusters.map(({ rollouts, warnings }) => [...warnings, ...findConflicts(rollouts, names, [])]),
   ]);
   const problems = reports.flat();
@@ -35,6 +37,14 @@ export async function validate(flags: ValidateFlags, io: Io): Promise<void> {
     writeLine(io.stderr, `${rollouts.file}: ${buckets}, ${found === 0 ? 'no problems' : pluralize(found, 'warning')}`);
   }
   if (flags.strict === true && (problems.length > 0 || (await usesCopy(flags, io)))) io.exitCode = 1;
+}
+
+function guardWarnings({ rollouts, fleet, paths }: RolloutFiles): readonly Problem[] {
+  const guarded = [rollouts.defaultBucket, ...rollouts.buckets].filter(
+    ({ name }) => fleet.shutdownGuard?.buckets?.includes(name) !== false,
+  );
+  const revisions = guarded.flatMap(({ shares }) => [...shares].filter(([, share]) => share > 0).map(([name]) => name));
+  return guardProblems(fleet, [...new Set(revisions)]).map((problem) => ({ ...problem, file: paths.fleet }));
 }
 
 /** The files of each cluster that has its own rollouts.yml. @throws SpecError with the problems of all */

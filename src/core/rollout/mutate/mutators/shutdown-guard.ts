@@ -2,20 +2,14 @@
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
 import type { Value } from '../../../formats/manifest/index.ts';
-import { asObject, type JsonObject, objectAt } from '../../../std/json.ts';
-import {
-  holdHook,
-  isNativeByDefault,
-  nativeSidecarKey,
-  pinnedImage,
-  revisionKey,
-  shortDrain,
-  sleepActionMinor,
-} from '../../../workload/index.ts';
-import type { Fleet } from '../../fleet/index.ts';
+import type { Problem } from '../../../std/errors.ts';
+import { asObject, objectAt } from '../../../std/json.ts';
+import { nativeSidecarKey, pinnedImage, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
+import { type Fleet, proxyVersions } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
+import { guardedDrain, type Proxies } from './guarded-drain.ts';
 import type { RevisionOf } from './revision-label.ts';
 import { skipsPatch } from './skips-patch.ts';
 
@@ -34,9 +28,7 @@ export interface ShutdownGuardOptions {
   /** `sleep` needs at least 30. Absent: new enough. */
   readonly kubernetesMinor?: number;
   /** For the warning of a proxy that ends during the sleep. Absent: no warning. */
-  readonly proxies?: Pick<Fleet, 'lifecycle' | 'revisions'> & {
-    readonly versionOf: (revision: string) => string | undefined;
-  };
+  readonly proxies?: Proxies;
 }
 
 const [shortestSeconds, longestSeconds] = [5, 15];
@@ -81,36 +73,39 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   return skipsPatch(subject) ?? { kind: 'applies', remarks };
 }
 
-/** The cluster's mesh configuration is not known here, so fairway.yml stands for it. */
 function drainRemarks(subject: Subject, revision: string, options: ShutdownGuardOptions): readonly Remark[] {
   if (options.proxies === undefined) return [];
-  const { lifecycle, revisions, versionOf } = options.proxies;
-  const { hold = false, preStop, terminationDrainDurationMs } = lifecycle ?? {};
-  const chosen = annotationOf(subject, nativeSidecarKey);
-  const isNative = chosen === '' ? isNativeByDefault(versionOf(revision), options.kubernetesMinor) : chosen !== 'false';
-  if (isNative) return [];
   const containers = containersOf(subject, 'containers');
   const ownHook = containers.filter(isProxy).find(hasPreStop);
   const seconds = containers.some(isUnguarded) ? sleepSeconds(containers, options.seconds) : addedSeconds(subject);
-  const image = pinnedImage((path) => subject.at('template', path)) ?? revisions?.get(revision)?.proxyImage ?? '';
-  const grace = graceOf(subject) - addedSeconds(subject) + seconds;
-  const fleetHook = (preStop as JsonObject | undefined) ?? (hold ? holdHook(image, grace) : undefined);
-  return shortDrain(seconds, {
-    image,
-    preStop: ownHook === undefined ? fleetHook : objectAt(asObject(ownHook['lifecycle']), 'preStop'),
-    proxyConfig: `${annotationOf(subject, 'proxy.istio.io/config')}\n${exitSettings(lifecycle)}`,
-    drainMs: terminationDrainDurationMs,
-  });
+  const pod = {
+    seconds,
+    graceSeconds: graceOf(subject) - addedSeconds(subject) + seconds,
+    native: annotationOf(subject, nativeSidecarKey),
+    proxyConfig: annotationOf(subject, 'proxy.istio.io/config'),
+    image: pinnedImage((path) => subject.at('template', path)),
+    preStop: ownHook && objectAt(asObject(ownHook['lifecycle']), 'preStop'),
+  };
+  return guardedDrain(pod, revision, options.proxies, options.kubernetesMinor);
+}
+
+/** The warnings for pods without settings of their own. Krispr guards pods that `mutate` never sees, and only controllers get its warnings. */
+export function guardProblems(fleet: Fleet, revisions: readonly string[]): readonly Problem[] {
+  if (fleet.shutdownGuard === undefined) return [];
+  const seconds = fleet.shutdownGuard.seconds === 'auto' ? shortestSeconds : fleet.shutdownGuard.seconds;
+  const pod = { seconds, graceSeconds: defaultGraceSeconds + seconds };
+  const proxies = { ...fleet, ...proxyVersions(fleet) };
+  return revisions.flatMap((revision) =>
+    guardedDrain(pod, revision, proxies, fleet.kubernetesMinor).map((problem) => ({
+      ...problem,
+      message: `with the shutdown guard and ${revision}, ${problem.message}`,
+      hint: `give the mesh a longer drain, and repeat that in \`lifecycle\` of fairway.yml. For one workload: ${problem.hint}`,
+    })),
+  );
 }
 
 function annotationOf(subject: Subject, key: string): string {
   return textOf(subject.at('template', ['metadata', 'annotations', key])) ?? '';
-}
-
-/** As lines of a ProxyConfig. The first value of a setting counts, so these follow the pod's own. */
-function exitSettings({ exitOnZero = 'off', minimumDrainDurationMs: leastMs }: Fleet['lifecycle'] = {}): string {
-  const least = leastMs === undefined ? '' : `\nMINIMUM_DRAIN_DURATION: ${leastMs}ms`;
-  return `EXIT_ON_ZERO_ACTIVE_CONNECTIONS: ${exitOnZero !== 'off'}${least}`;
 }
 
 /** What an earlier run has added to the grace period. */
