@@ -45,6 +45,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
   const kubernetesMinor = version.minor() ?? fleet.kubernetesMinor;
   return {
     rules: current,
+    kubernetesMinor,
     served: caches.served(),
     holds: caches.holds,
     selectors: caches.selectors,

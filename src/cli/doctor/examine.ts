@@ -1,6 +1,6 @@
 // Connects to a cluster and examines it for `fairway doctor`.
 import { nextCommand } from '../../core/admission/adoption/index.ts';
-import { diagnose, injectorsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
+import { diagnose, injectorsOf, lifecycleFindings, type Snapshot } from '../../core/admission/injectors/index.ts';
 import { injectConfigurationName } from '../../core/admission/install/index.ts';
 import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
@@ -29,7 +29,8 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const skipped = missing === undefined ? [] : [withoutRules(missing)];
     const snapshot = await readSnapshot(options);
     const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
-    const found = [...diagnosed, ...(await readTemplateProblems(cluster, snapshot))];
+    const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
+    const found = [...diagnosed, ...(await readTemplateProblems(cluster, snapshot)), ...unused];
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
@@ -44,6 +45,12 @@ async function readNextSteps(cluster: ApiServer, snapshot: Snapshot) {
   const facts = adoptionFacts({ ...snapshot, namespaces }, snapshot.policy?.isBound === true);
   const adoptions = await readAdoptions(cluster, { ...facts, ...(await readLabelUsers(cluster, namespaces)) });
   return new Map(adoptions.map((each) => [each.namespace, `next safe step: ${nextCommand(each)}`]));
+}
+
+function injectedByIstiod({ configurations }: Snapshot): readonly string[] {
+  const names = new Set(configurations.map(({ metadata }) => metadata.name));
+  const revisions = new Set(injectorsOf(configurations).map(({ revision }) => revision));
+  return [...revisions].filter((revision) => !names.has(injectConfigurationName(revision)));
 }
 
 /** Fairway's injector keeps its last templates until it restarts, so a dry run does not show that they are gone. */

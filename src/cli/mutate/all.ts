@@ -103,7 +103,16 @@ async function builtInMutators(source: Source, setting: Setting, labelsOf: Names
   const isRetired = (revision: string) => fleet?.revisions?.get(revision)?.retired === true;
   const unlabelled = await unlabelledIn(fleet);
   const versionOf = fleet === undefined ? versionOfRevision : (await versionsIn(fleet)).versionOf;
-  const label = revisionLabel({ revisionOf, labelsOf, overwriteJobs, unlabelled, isRetired, versionOf });
+  const kubernetesMinor = fleet?.kubernetesMinor;
+  const label = revisionLabel({
+    revisionOf,
+    labelsOf,
+    overwriteJobs,
+    unlabelled,
+    isRetired,
+    versionOf,
+    kubernetesMinor,
+  });
   const stamps = stamp ? [deployStamp({ atMs: await stampTime(source, flags, io), nowMs: io.nowMs(), labelsOf })] : [];
   return [label, ...guards(setting, labelsOf, versionOf), ...stamps];
 }

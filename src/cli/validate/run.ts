@@ -26,7 +26,7 @@ export async function validate(flags: ValidateFlags, io: Io): Promise<void> {
   const exclude = flags.cluster === undefined ? files.fleet.exclude : [];
   const reports = withoutRepeats([
     [...unused, ...files.warnings, ...findConflicts(files.rollouts, names, exclude), ...guardWarnings(files)],
-    ...clusters.map(({ rollouts, warnings }) => [...warnings, ...findConflicts(rollouts, names, [])]),
+    ...clusters.map((own) => [...own.warnings, ...findConflicts(own.rollouts, names, []), ...guardWarnings(own)]),
   ]);
   const problems = reports.flat();
   if (problems.some(({ severity }) => severity === 'error')) throw new SpecError(problems);

@@ -71,7 +71,7 @@ export {
   nativeSidecarKey,
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
-export { keptSidecarKind, sidecarKindDependence } from './own-proxy.ts';
+export { endsProxy, keptSidecarKind, sidecarKindDependence } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export {
   breaksAgent,

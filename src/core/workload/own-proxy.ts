@@ -47,17 +47,29 @@ export function sidecarKindDependence(at: Reader): 'native' | 'injected' | 'hook
   return ['sleep', 'httpGet'].some((key) => has(...path, 'lifecycle', 'preStop', key)) ? 'hook' : undefined;
 }
 
-/**
- * Why a pod must keep its kind of sidecar when it gets another version of Istio: its `sidecarKindDependence`, or `job` if it would
- * no longer end. Undefined versions are unknown.
- */
-export function keptSidecarKind(at: Reader, { from, to }: Readonly<Record<'from' | 'to', string | undefined>>) {
+/** Versions of Istio, and the minor version of Kubernetes. Undefined: unknown. */
+export interface VersionChange {
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+  readonly kubernetesMinor: number | undefined;
+}
+
+/** Why a pod must keep its kind of sidecar: its `sidecarKindDependence`, or `job` if it would no longer end. */
+export function keptSidecarKind(at: Reader, { from, to, kubernetesMinor }: VersionChange) {
   const dependence = sidecarKindDependence(at);
-  const wasNative = from !== undefined && isNativeByDefault(from);
+  const wasNative = from !== undefined && isNativeByDefault(from, kubernetesMinor);
   // Such a hook can work with a native sidecar, for example if the proxy holds the application. The pod must not lose that.
   if (dependence !== undefined) return dependence === 'hook' && wasNative ? undefined : dependence;
-  if (!wasNative || isNativeByDefault(to) || at(['metadata', 'annotations', nativeSidecarKey]) !== undefined)
-    return undefined;
+  const becomesClassic =
+    wasNative && !isNativeByDefault(to) && at(['metadata', 'annotations', nativeSidecarKey]) === undefined;
   const restarts = at(['spec', 'restartPolicy']);
-  return restarts === 'Never' || restarts === 'OnFailure' ? 'job' : undefined;
+  if (!becomesClassic || (restarts !== 'Never' && restarts !== 'OnFailure')) return undefined;
+  const ends = (_: unknown, path: readonly string[]) =>
+    ['command', 'args'].some((key) => endsProxy(String(at([...path, key]))));
+  return findContainerPath(at, ends) === undefined ? 'job' : undefined;
+}
+
+/** Whether an application with this text in its container ends a classic proxy itself. */
+export function endsProxy(text: string): boolean {
+  return /quitquitquit|pilot-agent/.test(text);
 }

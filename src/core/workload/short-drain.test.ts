@@ -7,6 +7,9 @@ test('a drain duration in a comment does not count', () => {
   assert.equal(shortDrain(20, { image: '', proxyConfig: 'concurrency: 2\n# terminationDrainDuration: 30s' }).length, 1);
 });
 
-test('the hint leaves the application as much time after its hook as it has without one', () => {
-  assert.match(shortDrain(10, { image: '', proxyConfig: '' })[0]?.hint ?? '', /to at least 15s/);
+test('the hint leaves the application time after its hook', () => {
+  assert.match(
+    shortDrain(10, { image: '', proxyConfig: '' })[0]?.hint ?? '',
+    /to 10s plus the time that the application needs/,
+  );
 });

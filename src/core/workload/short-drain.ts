@@ -39,8 +39,8 @@ export function shortDrain(
   const stopsLater = what === 'preStop hook' && hookSeconds > 0;
   if (stopsLater ? neededSeconds < seconds : neededSeconds <= seconds) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
-  const message = `the application's ${what} takes ${hookSeconds} s, but ${agent} ${verb} the proxy ${seconds} s after ${start}, so the application has no network for the rest`;
-  const hint = `${nativeSidecarHint}, or set ${key} to at least ${neededSeconds + (stopsLater ? usualDrainMs / 1000 : 1)}s in the annotation proxy.istio.io/config`;
+  const message = `the application's ${what} takes ${hookSeconds} s, but ${agent} ${verb} the proxy ${seconds} s after ${start}, so the application has no network ${stopsLater ? 'while it stops' : 'for the rest'}`;
+  const hint = `${nativeSidecarHint}, or set ${key} to ${stopsLater ? `${neededSeconds}s plus the time that the application needs to stop,` : `more than ${neededSeconds}s`} in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
 }
 

@@ -15,6 +15,7 @@ export {
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';
+export { lifecycleFindings } from './lifecycle-findings.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
 export { differsFromAuto, type NativeSidecarSetting, type NodeFacts, nativeSidecarMode } from './native.ts';
 export type { PolicyFacts } from './policy-findings.ts';

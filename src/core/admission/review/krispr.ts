@@ -27,6 +27,8 @@ export interface ReviewContext {
   readonly rules: Rules;
   readonly served: Served | undefined;
   readonly holds?: Holds;
+  /** The version of the API server; undefined means that it is new enough. */
+  readonly kubernetesMinor?: number | undefined;
   readonly selectors?: Selectors | undefined;
   /** A dry run must not record when an owner was first seen. */
   readonly ownersOf: (
@@ -112,7 +114,8 @@ function breakTest(pod: Subject, label: string | undefined, { versionOf = versio
 const unchanged = { patch: [], remarks: [] };
 
 /** The patch that sets the pod's label, by the same mutator as in CI, with its warnings. */
-function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }: ReviewContext) {
+function labelPod(subject: Subject, revision: string, context: ReviewContext) {
+  const { namespaceLabels, rules } = context;
   const mutator = revisionLabel({
     revisionOf: () => ({ kind: 'assigned', revision }),
     labelsOf: namespaceLabels,
@@ -120,7 +123,7 @@ function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }
   });
   const verdict = mutator.applies(subject);
   const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
-  const kind = keepSidecarKind(subject, revision, rules);
+  const kind = keepSidecarKind(subject, revision, context);
   const warnings = [...remarks.filter(isForOwners).map(({ message }) => message), ...kind.warnings];
   return { patch: [...patchOf(mutator, subject), ...kind.patch], remarks: warnings };
 }

@@ -9,10 +9,13 @@ const path = ['metadata', 'annotations', nativeSidecarKey];
 export function keepSidecarKind(
   pod: Subject,
   revision: string,
-  { versionOf = versionOfRevision }: Pick<Rules, 'versionOf'>,
+  {
+    rules: { versionOf = versionOfRevision },
+    kubernetesMinor,
+  }: { readonly rules: Rules; readonly kubernetesMinor?: number | undefined },
 ) {
   const from = versionOf(textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '');
-  const reason = keptSidecarKind((at) => pod.at('template', at), { from, to: versionOf(revision) });
+  const reason = keptSidecarKind((at) => pod.at('template', at), { from, to: versionOf(revision), kubernetesMinor });
   if (reason === undefined) return { patch: [], warnings: [] };
   const warnings =
     reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];

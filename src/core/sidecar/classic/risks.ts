@@ -3,7 +3,7 @@
 import type { Finding, Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
-import { hasFairwayAgent, nativeSidecarHint as hint, leastDrain } from '../../workload/index.ts';
+import { endsProxy, hasFairwayAgent, nativeSidecarHint as hint, leastDrain } from '../../workload/index.ts';
 import { drainBudget, drainTimesOf } from '../proxy/index.ts';
 import { earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
 
@@ -64,8 +64,7 @@ function usesAgent(container: JsonObject, hook: 'postStart' | 'preStop'): boolea
 /** https://github.com/istio/istio/issues/6324. An application can end the proxy with a request to its agent. */
 function endlessRisk(spec: JsonObject, { apps, at }: Place): readonly Problem[] {
   const policy = textAt(spec, 'restartPolicy') ?? 'Always';
-  const endsProxy = apps.some((app) => /quitquitquit|pilot-agent/.test(JSON.stringify(app)));
-  if (policy === 'Always' || apps.length === 0 || endsProxy) return [];
+  if (policy === 'Always' || apps.length === 0 || apps.some((app) => endsProxy(JSON.stringify(app)))) return [];
   const message =
     'the proxy does not end with the application, so a Job never completes, and its CronJob may never run again';
   const way = `${hint}, or let the application end the proxy: POST http://localhost:15020/quitquitquit`;

@@ -47,7 +47,7 @@ interface Disk {
 interface Place {
   readonly key: string;
   readonly isWritable: boolean;
-  /** A mount point, or a folder that every image has. */
+  /** The mount point of a whole volume, or a folder that every image has. */
   readonly isGiven: boolean;
 }
 
@@ -56,11 +56,15 @@ function locator(container: Container, instance: string, readOnly: ReadonlySet<s
   const folder = textAt(asObject(container), 'workingDir');
   const isRootWritable = objectAt(asObject(container), 'securityContext')['readOnlyRootFilesystem'] !== true;
   return (written) => {
-    const path = normalize(folder && !written.startsWith('/') ? `${folder}/${written}` : written);
+    const path = normalize(folder && /^[^/]/.test(written) ? `${folder}/${written}` : written);
     const mount = findMount(mounts, path);
     if (mount !== undefined) {
       const key = `volume ${mount.volume}${path.slice(mount.at.length)}`;
-      return { key, isWritable: !mount.isReadOnly && !readOnly.has(mount.name), isGiven: path === mount.at };
+      return {
+        key,
+        isWritable: !mount.isReadOnly && !readOnly.has(mount.name),
+        isGiven: path === mount.at && mount.volume === mount.name,
+      };
     }
     // A relative path can be in a mount, because the image decides about the working folder.
     const isWritable = isRootWritable || !path.startsWith('/') || /^\/(?:dev|proc)\//.test(path);
@@ -68,8 +72,15 @@ function locator(container: Container, instance: string, readOnly: ReadonlySet<s
   };
 }
 
+/** Linux rejects longer paths. */
+const longestPath = 4096;
+
+/** In usual images, /var/run is a link to /run. */
 function normalize(path: string): string {
-  return path.replaceAll(/\/(?:\.?\/)+/g, '/').replace(/^\.\/(?=.)|(?<=.)\/$/g, '');
+  return path
+    .slice(0, longestPath)
+    .replaceAll(/\/(?:\.?\/)+/g, '/')
+    .replace(/^\.\/(?=.)|(?<=.)\/$|^\/var(?=\/run(?:\/|$))/g, '');
 }
 
 function viewOf(disk: Disk, locate: (path: string) => Place): FileView {
@@ -81,12 +92,23 @@ function viewOf(disk: Disk, locate: (path: string) => Place): FileView {
     isWritable: (path) => locate(path).isWritable,
     exists: (path) => {
       const { key, isGiven } = locate(path);
-      return isGiven || contents.has(key) || disk.folders.has(key);
+      return isGiven || matching(disk, key).length > 0;
     },
     read: (path) => contents.get(locate(path).key),
     write: (path, text) => write(disk, locate(path).key, text),
-    remove: (path) => remove(disk, locate(path).key),
+    remove: (path) => {
+      for (const key of matching(disk, locate(path).key)) remove(disk, key);
+    },
   };
+}
+
+/** The existing keys. The last name of `key` may have one `*`. */
+function matching({ contents, folders }: Disk, key: string): readonly string[] {
+  const [start = '', end] = key.split('*', 2);
+  const candidates = end === undefined ? [key] : [...(folders.get(start.slice(0, start.lastIndexOf('/'))) ?? [])];
+  return candidates.filter(
+    (each) => each.startsWith(start) && each.endsWith(end ?? '') && (contents.has(each) || folders.has(each)),
+  );
 }
 
 /** Deeper folders are not recorded, because a script can build very long paths. */
@@ -134,7 +156,7 @@ function mountsOf(container: Container): readonly Mount[] {
             {
               name,
               isReadOnly: readOnly === true,
-              at: mountPath.replace(/\/+$/, ''),
+              at: normalize(mountPath).replace(/\/$/, ''),
               volume: typeof subPath === 'string' ? `${name}/${subPath}` : name,
             },
           ]

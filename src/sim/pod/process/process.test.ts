@@ -59,6 +59,8 @@ const scripts: readonly (readonly [
   ['ls / /v/ && mkdir -p /v/a/b && test -d /v/a && test -d /v/a/b/ && exit 2', [], [0, 2]],
   ['touch /v/a/b /v/ab; rm -rf /v/a; test -e /v/a/b || test -e /v/a || test -e /v//./ab && exit 2', [], [0, 2]],
   ['touch /v/a/b; rm -rf /v/a; test -e /v/a/b || test -e /v/a || exit 2', [], [0, 2]],
+  ['touch /v/a.pid /v/b; rm /v/*.pid && test -e /v/b && ! test -e /v/a.pid && exit 2', [], [0, 2]],
+  ['touch /var/run/a; test -e /run/a && exit 2', [], [0, 2]],
   ['touch /x; test -s /x && exit 1; echo a > /x; test -s /x && exit 2', [], [0, 2]],
   ['set -e; sleep 1; rm /x; sleep 5', [], [1000, 1]],
   ['set -euo pipefail; false || true; if false; then exit 2; fi; ! true; sleep 1; exit 3', [], [1000, 3]],

@@ -91,8 +91,6 @@ function write(shell: ShellState, statement: Statement & { readonly kind: 'touch
 function remove(shell: ShellState, statement: Statement & { readonly kind: 'remove' }): undefined {
   shell.counts.reads++;
   const path = expand(shell, statement.path);
-  if (shell.files.exists(path) && !('isAlwaysAllowed' in statement || shell.files.isWritable(path)))
-    return done(shell, 1);
   const status = statement.force || shell.files.exists(path) ? 0 : 1;
   shell.files.remove(path);
   return done(shell, status);

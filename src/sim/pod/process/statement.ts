@@ -9,7 +9,7 @@ export type Statement =
   | { readonly kind: 'write'; readonly path: Word; readonly text: Word; readonly append: boolean }
   /** `isAlwaysAllowed`: also on a read-only file system, as for the steps of a scenario. */
   | { readonly kind: 'touch'; readonly path: Word; readonly isAlwaysAllowed?: true }
-  | { readonly kind: 'remove'; readonly path: Word; readonly force: boolean; readonly isAlwaysAllowed?: true }
+  | { readonly kind: 'remove'; readonly path: Word; readonly force: boolean }
   | { readonly kind: 'print'; readonly text: Word }
   | { readonly kind: 'cat'; readonly path: Word }
   | { readonly kind: 'trap'; readonly signals: readonly string[]; readonly does: Trap }
@@ -86,7 +86,7 @@ function stepStatements(step: Step, shell: Shell): readonly Statement[] {
   if (step.sleep !== undefined) return [{ kind: 'sleep', ms: durationMs(step.sleep), holds: false }];
   if (step.busy !== undefined) return [{ kind: 'sleep', ms: durationMs(step.busy), holds: true }];
   if (step.touch !== undefined) return [{ kind: 'touch', path: word(step.touch), isAlwaysAllowed: true }];
-  if (step.rm !== undefined) return [{ kind: 'remove', path: word(step.rm), force: true, isAlwaysAllowed: true }];
+  if (step.rm !== undefined) return [{ kind: 'remove', path: word(step.rm), force: true }];
   if (step.trap !== undefined) return trapStatements(step.trap, shell);
   if (step.exit !== undefined) return [exitStatement(step.exit)];
   if (step.repeat !== undefined)

@@ -156,8 +156,6 @@ function sleepMs(text: string): number {
 
 /** The arguments that are not flags. */
 function paths(args: readonly Word[]): readonly Word[] {
-  if (args.flat().some((piece) => piece.kind === 'text' && piece.text.includes('*')))
-    unsupported('* in a path is not supported');
   return args.filter((arg) => !literalOr(arg, '').startsWith('-'));
 }
 

@@ -28,7 +28,7 @@ export function guardedDrain(pod: GuardedPod, revision: string, proxies: Proxies
     return [];
   const assumed =
     native === '' && version === undefined
-      ? `. A classic sidecar is assumed, because ${revision} has no proxyImage in fairway.yml`
+      ? `. A classic sidecar is assumed, because neither the name of ${revision} nor its proxyImage in fairway.yml shows a version`
       : '';
   return shortDrain(pod.seconds, {
     image,

@@ -43,6 +43,8 @@ export interface RevisionLabelOptions {
   readonly isRetired?: (revision: string) => boolean;
   /** The version of Istio of a revision. Default: the one in its name. */
   readonly versionOf?: (revision: string) => string | undefined;
+  /** Default: new enough for native sidecars. */
+  readonly kubernetesMinor?: number | undefined;
 }
 
 const path = ['metadata', 'labels', revisionKey];
@@ -54,6 +56,7 @@ const defaults: Required<Omit<RevisionLabelOptions, 'revisionOf'>> = {
   unlabelled: () => 'leave',
   isRetired: () => false,
   versionOf: versionOfRevision,
+  kubernetesMinor: undefined,
 };
 
 export function revisionLabel(options: RevisionLabelOptions): Mutator {
@@ -203,7 +206,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
     ...remarks,
     ...placeholder(subject, revision),
     ...pinnedRemarks(subject, settings),
-    ...sidecarKindRemarks(subject, revision, settings.versionOf),
+    ...sidecarKindRemarks(subject, settings),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),

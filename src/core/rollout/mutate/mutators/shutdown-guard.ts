@@ -91,15 +91,15 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
 
 /** The warnings for pods without settings of their own. Krispr guards pods that `mutate` never sees, and only controllers get its warnings. */
 export function guardProblems(fleet: Fleet, revisions: readonly string[]): readonly Problem[] {
-  if (fleet.shutdownGuard === undefined) return [];
-  const seconds = fleet.shutdownGuard.seconds === 'auto' ? shortestSeconds : fleet.shutdownGuard.seconds;
+  if (fleet.shutdownGuard === undefined || (fleet.kubernetesMinor ?? sleepActionMinor) < sleepActionMinor) return [];
+  const seconds = fleet.shutdownGuard.seconds === 'auto' ? longestSeconds : fleet.shutdownGuard.seconds;
   const pod = { seconds, graceSeconds: defaultGraceSeconds + seconds };
   const proxies = { ...fleet, ...proxyVersions(fleet) };
   return revisions.flatMap((revision) =>
     guardedDrain(pod, revision, proxies, fleet.kubernetesMinor).map((problem) => ({
       ...problem,
       message: `with the shutdown guard and ${revision}, ${problem.message}`,
-      hint: `give the mesh a longer drain, and repeat that in \`lifecycle\` of fairway.yml. For one workload: ${problem.hint}`,
+      hint: `raise terminationDrainDuration of the mesh, and repeat it in \`lifecycle\` of fairway.yml. If the revision has Fairway's agent, set its proxyImage there`,
     })),
   );
 }

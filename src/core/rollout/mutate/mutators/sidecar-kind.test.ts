@@ -9,10 +9,15 @@ const specs = {
   hook: { containers: [app, { ...proxy, lifecycle: { preStop: { sleep: { seconds: 5 } } } }] },
   native: { containers: [app], initContainers: [proxy] },
   job: { containers: [app], restartPolicy: 'Never' },
+  quits: { containers: [{ ...app, args: ['curl -X POST localhost:15020/quitquitquit'] }], restartPolicy: 'Never' },
   server: { containers: [app] },
 };
 
-for (const [spec, from, to, annotation] of [
+for (const [spec, from, to, annotation, kubernetesMinor] of [
+  ['hook', '1-26-0', '1-27-0', undefined, 32],
+  ['job', '1-27-0', '1-26-0', undefined, 32],
+  ['quits', '1-27-0', '1-26-0', undefined],
+  ['native', '', '1-26-0', undefined],
   ['hook', '1-26-0', '1-27-0', 'false'],
   ['hook', '', '1-27-0', 'false'],
   ['hook', '1-25-2', '1-26-0', undefined],
@@ -27,6 +32,9 @@ for (const [spec, from, to, annotation] of [
 ] as const)
   test(`${spec} from ${from || 'no label'} to ${to} needs the annotation nativeSidecar: ${annotation}`, () => {
     const pod = { metadata: { labels: { 'istio.io/rev': from } }, spec: specs[spec] };
-    const [remark] = sidecarKindRemarks({ at: (_, path) => valueAt<JsonValue>(pod, path) }, to, versionOfRevision);
+    const [remark] = sidecarKindRemarks(
+      { at: (_, path) => valueAt<JsonValue>(pod, path) },
+      { revision: to, versionOf: versionOfRevision, kubernetesMinor },
+    );
     assert.equal(/"(\w+)"$/.exec(remark?.hint ?? '')?.[1], annotation);
   });

@@ -8,22 +8,28 @@ const reasons = {
   injected: [false, 'its template contains a classic proxy', 'its pods keep the old image and control plane'],
   hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
   native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
-  job: [true, 'its pods end by themselves', 'the proxy keeps them running, so no Job completes'],
+  job: [true, 'its pods belong to Jobs', 'the proxy keeps them running, so no Job completes'],
 } as const;
+
+interface Setting {
+  readonly revision: string;
+  readonly versionOf: (revision: string) => string | undefined;
+  readonly kubernetesMinor: number | undefined;
+}
 
 export function sidecarKindRemarks(
   { at }: Pick<Subject, 'at'>,
-  revision: string,
-  versionOf: (revision: string) => string | undefined,
+  { revision, versionOf, kubernetesMinor }: Setting,
 ): readonly Remark[] {
   const label = textOf(at('template', ['metadata', 'labels', revisionKey])) ?? '';
   if (label === revision) return [];
   const [from, to] = [versionOf(label), versionOf(revision)];
-  const reason = keptSidecarKind((path) => at('template', path), { from, to });
+  const reason = keptSidecarKind((path) => at('template', path), { from, to, kubernetesMinor });
   if (reason === undefined) return [];
   const [needsNative, has, result] = reasons[reason];
-  // An old istiod that has injected this template has native sidecars switched on.
-  if (needsNative === isNativeByDefault(to) || (needsNative && !isNativeByDefault(from))) return [];
+  if (needsNative === isNativeByDefault(to, kubernetesMinor)) return [];
+  // If the template has not come from a new istiod, its old one has native sidecars switched on.
+  if (needsNative && (from === undefined || !isNativeByDefault(from, kubernetesMinor))) return [];
   const message = `${has}; if ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
   const hint = `${reason === 'injected' ? 'inject it after this step, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
   return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
