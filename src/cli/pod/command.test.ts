@@ -157,6 +157,29 @@ for (const [what, volume, containers, expected] of [
     assert.match(stdout.split('Findings\n')[1] ?? '', expected);
   });
 
+for (const [port, ready] of [
+  ['http', true],
+  ['htpp', false],
+] as const)
+  test(`pod explain: a probe for the port ${port} ${ready ? 'succeeds' : 'never succeeds'}`, async () => {
+    const app = {
+      name: 'app',
+      image: 'x',
+      ports: [{ name: 'http', containerPort: 80 }],
+      readinessProbe: { httpGet: { port } },
+    };
+    const stdin = JSON.stringify({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'web' },
+      spec: { containers: [app] },
+    });
+    assert.equal(
+      JSON.parse((await capture(['pod', 'explain', '-ojson', '-'], { cwd, stdin })).stdout).drill.ready,
+      ready,
+    );
+  });
+
 const readOnlyRoot = { securityContext: { readOnlyRootFilesystem: true } };
 const mounted = (more = {}) => ({ volumeMounts: [{ name: 'v', mountPath: '/tmp', ...more }] });
 for (const [what, container, volume, fails] of [

@@ -1,5 +1,6 @@
 // What the containers, probes and hooks of a simulated pod do. The scenario decides; without it, the command from the
 // manifest, if it is simple enough; otherwise a default. `assumptionsOf` lists every use of a default.
+import { portNumber } from '../../core/pod/container/index.ts';
 import type { Container, ContainerRole, HookHandler, Pod, Probe, ProbeKind } from '../../core/pod/lifecycle/index.ts';
 import { containerCommand, execHookCommand, execProbeCommand, staysShell } from './container-command.ts';
 import { ignoreSignals, type Statement, serve, statementsOf, waitForever } from './process/statement.ts';
@@ -110,6 +111,8 @@ function defaultFailure(reason: string): string {
 
 function probeBehaviour(answers: ScenarioAnswers | undefined, container: Container, spec: Probe): ProbeBehaviour {
   if (answers === undefined) {
+    const port = (spec.httpGet ?? spec.tcpSocket)?.port;
+    if (port !== undefined && portNumber(container, port) === undefined) return timed([{ answer: 'error' }]);
     const program = supported(execProbeCommand(container, spec.exec?.command));
     return program === undefined ? timed([{ answer: 'success' }]) : { kind: 'program', program };
   }
