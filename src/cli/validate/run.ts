@@ -1,5 +1,6 @@
 // `fairway validate`: reads the files, also those of all clusters, and reports their problems and namespaces with tied patterns.
 
+import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { unusedBuckets } from '../../core/rollout/index.ts';
 import { guardProblems } from '../../core/rollout/mutate/index.ts';
 import { findConflicts } from '../../core/rollout/spec/index.ts';
@@ -44,7 +45,10 @@ function guardWarnings({ rollouts, fleet, paths }: RolloutFiles): readonly Probl
     ({ name }) => fleet.shutdownGuard?.buckets?.includes(name) !== false,
   );
   const revisions = guarded.flatMap(({ shares }) => [...shares].filter(([, share]) => share > 0).map(([name]) => name));
-  return guardProblems(fleet, [...new Set(revisions)]).map((problem) => ({ ...problem, file: paths.fleet }));
+  return guardProblems({ ...fleet, ...proxyVersions(fleet) }, [...new Set(revisions)]).map((problem) => ({
+    ...problem,
+    file: paths.fleet,
+  }));
 }
 
 /** The files of each cluster that has its own rollouts.yml. @throws SpecError with the problems of all */

@@ -1,5 +1,5 @@
 // The preStop hook of a classic proxy with `hold`. It lets the application stop before the proxy.
-import type { JsonObject } from '../std/json.ts';
+import { asList, type JsonObject, objectAt } from '../std/json.ts';
 
 const longestSeconds = 15;
 /** Istio's default for the drain after SIGTERM, and the kubelet's margin. */
@@ -17,6 +17,12 @@ export function holdHook(image: string, graceSeconds: number): JsonObject | unde
 
 export function hasNoShell(image: string): boolean {
   return image.includes('-distroless');
+}
+
+/** Whether the hook starts a shell, `sleep` or `curl`, which the proxy's image lacks. */
+export function lacksHookProgram(image: string, hook: JsonObject): boolean {
+  const [program] = asList(objectAt(hook, 'exec')['command']);
+  return hasNoShell(image) && typeof program === 'string' && /(?:^|\/)(?:(?:ba)?sh|sleep|curl)$/.test(program);
 }
 
 /** The longest sleep of a proxy's hook that leaves time for its drain. */

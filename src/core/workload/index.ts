@@ -16,7 +16,7 @@ export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.t
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
-export { hasNoShell, holdHook, longestSleepSeconds } from './hold-hook.ts';
+export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { isNetworkPolicy, istiodLimitText } from './istiod-limits.ts';
 export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';

@@ -13,3 +13,9 @@ test('the hint leaves the application time after its hook', () => {
     /to 10s plus the time that the application needs/,
   );
 });
+
+test('a hook that the image cannot run does not delay the proxy', () => {
+  const preStop = { exec: { command: ['/bin/sh', '-c', 'sleep 20'] } };
+  const count = (image: string): number => shortDrain(15, { image, preStop, proxyConfig: '' }).length;
+  assert.deepEqual([count('proxyv2:1.25.2'), count('proxyv2:1.25.2-distroless')], [0, 1]);
+});

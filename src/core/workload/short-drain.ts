@@ -4,7 +4,7 @@ import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import { asList, type JsonObject, objectAt } from '../std/json.ts';
 import { hasFairwayAgent } from './agent-version.ts';
-import { drainCommand } from './hold-hook.ts';
+import { drainCommand, lacksHookProgram } from './hold-hook.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 
 /** Istio's default for terminationDrainDuration and MINIMUM_DRAIN_DURATION. */
@@ -33,7 +33,7 @@ export function shortDrain(
   if (hasFairwayAgent(image) && seesApplication) return [];
   const agent = hasFairwayAgent(image) ? 'the agent sees no port of it, and' : "Istio's agent";
   const { key, seconds, verb } = leastDrain(proxyConfig, drainMs);
-  const delaySeconds = preStop === undefined ? 0 : longestHookSeconds(preStop);
+  const delaySeconds = preStop === undefined || lacksHookProgram(image, preStop) ? 0 : longestHookSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
   // The application gets SIGTERM only after its hook, and then needs the proxy for its last requests.
   const stopsLater = what === 'preStop hook' && hookSeconds > 0;

@@ -20,6 +20,16 @@ const quits: JsonObject = { ...server, args: ['work; curl -X POST localhost:1502
 const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly string[]])[] = [
   ['a server', { containers: [proxy(), server] }, []],
   [
+    'a shell hook in a distroless proxy',
+    { containers: [proxy({ ...longHook, image: 'proxyv2:1.25.2-distroless' }), server] },
+    ['proxy-stops-first'],
+  ],
+  [
+    'a sleep action in a distroless proxy',
+    { containers: [proxy({ ...sleeps, image: 'proxyv2:1.25.2-distroless' }), server] },
+    [],
+  ],
+  [
     'a drain that is longer than the grace period',
     { containers: [proxy(variable('PROXY_CONFIG', '{"terminationDrainDuration":"60s"}')), server] },
     ['drain-exceeds-grace'],

@@ -3,7 +3,13 @@
 import type { Finding, Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
-import { endsProxy, hasFairwayAgent, nativeSidecarHint as hint, leastDrain } from '../../workload/index.ts';
+import {
+  endsProxy,
+  hasFairwayAgent,
+  nativeSidecarHint as hint,
+  lacksHookProgram,
+  leastDrain,
+} from '../../workload/index.ts';
 import { drainBudget, drainTimesOf } from '../proxy/index.ts';
 import { earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
 
@@ -20,6 +26,7 @@ export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): read
   const endless = endlessRisk(spec, { apps, at });
   const early = earlyEndRisks({ spec, proxy, apps, sidecars }, simulated).map((problem) => ({ ...problem, path: at }));
   const waits = [
+    ...failingHookRisk(proxy, at),
     ...lateHookRisk(proxy, [...apps, ...sidecars], at),
     ...lateStopRisk(proxy, sidecars, at),
     ...longDrainRisk(spec, proxy, at),
@@ -45,6 +52,20 @@ function earlyHookRisk(container: JsonObject, index: number): readonly Problem[]
   const message = `the postStart hook of ${nameOf(container)} goes through the proxy, which starts only after it, so the container's first start fails`;
   const way = `${hint}, or set holdApplicationUntilProxyStarts`;
   return [{ code: 'proxy-starts-late', severity: 'warning', message, hint: way, path: `${path}.containers[${index}]` }];
+}
+
+function failingHookRisk(proxy: JsonObject, at: string): readonly Problem[] {
+  if (!lacksHookProgram(textAt(proxy, 'image') ?? '', objectAt(objectAt(proxy, 'lifecycle'), 'preStop'))) return [];
+  const message = "the proxy's preStop hook fails at once, because the distroless image lacks its program";
+  return [
+    {
+      code: 'proxy-stops-first',
+      severity: 'warning',
+      message,
+      hint: `${hint}, or use a hook with \`sleep: {seconds: N}\``,
+      path: at,
+    },
+  ];
 }
 
 /** The kubelet stops all containers at once. Istio's agent closes its status port at SIGTERM (pilot/cmd/pilot-agent/status/server.go, `Run`). */

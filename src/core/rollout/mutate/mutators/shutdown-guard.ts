@@ -5,7 +5,7 @@ import type { Value } from '../../../formats/manifest/index.ts';
 import type { Problem } from '../../../std/errors.ts';
 import { asObject, objectAt } from '../../../std/json.ts';
 import { nativeSidecarKey, pinnedImage, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
-import { type Fleet, proxyVersions } from '../../fleet/index.ts';
+import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
@@ -90,13 +90,12 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
 }
 
 /** The warnings for pods without settings of their own. Krispr guards pods that `mutate` never sees, and only controllers get its warnings. */
-export function guardProblems(fleet: Fleet, revisions: readonly string[]): readonly Problem[] {
+export function guardProblems(fleet: Fleet & Proxies, revisions: readonly string[]): readonly Problem[] {
   if (fleet.shutdownGuard === undefined || (fleet.kubernetesMinor ?? sleepActionMinor) < sleepActionMinor) return [];
   const seconds = fleet.shutdownGuard.seconds === 'auto' ? longestSeconds : fleet.shutdownGuard.seconds;
   const pod = { seconds, graceSeconds: defaultGraceSeconds + seconds };
-  const proxies = { ...fleet, ...proxyVersions(fleet) };
   return revisions.flatMap((revision) =>
-    guardedDrain(pod, revision, proxies, fleet.kubernetesMinor).map((problem) => ({
+    guardedDrain(pod, revision, fleet, fleet.kubernetesMinor).map((problem) => ({
       ...problem,
       message: `with the shutdown guard and ${revision}, ${problem.message}`,
       hint: `raise terminationDrainDuration of the mesh, and repeat it in \`lifecycle\` of fairway.yml. If the revision has Fairway's agent, set its proxyImage there`,
