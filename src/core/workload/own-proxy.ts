@@ -65,7 +65,9 @@ export function keptSidecarKind(at: Reader, { from, to, kubernetesMinor }: Versi
   const restarts = at(['spec', 'restartPolicy']);
   if (!becomesClassic || (restarts !== 'Never' && restarts !== 'OnFailure')) return undefined;
   const ends = (_: unknown, path: readonly string[]) =>
-    ['command', 'args'].some((key) => endsProxy(String(at([...path, key]))));
+    ['command', 'args']
+      .flatMap((key) => at([...path, key]))
+      .some((word) => typeof word === 'string' && endsProxy(word));
   return findContainerPath(at, ends) === undefined ? 'job' : undefined;
 }
 

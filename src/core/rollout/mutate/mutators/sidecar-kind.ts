@@ -28,7 +28,7 @@ export function sidecarKindRemarks(
   if (reason === undefined) return [];
   const [needsNative, has, result] = reasons[reason];
   if (needsNative === isNativeByDefault(to, kubernetesMinor)) return [];
-  // If the template has not come from a new istiod, its old one has native sidecars switched on.
+  // Such a template works on an older istiod only with ENABLE_NATIVE_SIDECARS, which the next one probably has too.
   if (needsNative && (from === undefined || !isNativeByDefault(from, kubernetesMinor))) return [];
   const message = `${has}; if ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
   const hint = `${reason === 'injected' ? 'inject it after this step, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
