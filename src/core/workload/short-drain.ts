@@ -36,11 +36,14 @@ export function shortDrain(
   const delaySeconds = preStop === undefined || lacksHookProgram(image, preStop) ? 0 : longestHookSeconds(preStop);
   const neededSeconds = hookSeconds - delaySeconds;
   // The application gets SIGTERM only after its hook, and then needs the proxy for its last requests.
-  const stopsLater = what === 'preStop hook' && hookSeconds > 0;
-  if (stopsLater ? neededSeconds < seconds : neededSeconds <= seconds) return [];
+  const stopsAfterHook = what === 'preStop hook' && hookSeconds > 0;
+  if (stopsAfterHook ? neededSeconds < seconds : neededSeconds <= seconds) return [];
   const start = delaySeconds === 0 ? 'SIGTERM' : `its own hook of ${delaySeconds} s`;
-  const message = `the application's ${what} takes ${hookSeconds} s, but ${agent} ${verb} the proxy ${seconds} s after ${start}, so the application has no network ${stopsLater ? 'while it stops' : 'for the rest'}`;
-  const hint = `${nativeSidecarHint}, or set ${key} to ${stopsLater ? `${neededSeconds}s plus the time that the application needs to stop,` : `more than ${neededSeconds}s`} in the annotation proxy.istio.io/config`;
+  const message = `the application's ${what} takes ${hookSeconds} s, but ${agent} ${verb} the proxy ${seconds} s after ${start}, so the application has no network ${stopsAfterHook ? 'while it stops' : 'for the rest'}`;
+  const duration = stopsAfterHook
+    ? `${neededSeconds}s plus the time that the application needs to stop,`
+    : `more than ${neededSeconds}s`;
+  const hint = `${nativeSidecarHint}, or set ${key} to ${duration} in the annotation proxy.istio.io/config`;
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
 }
 

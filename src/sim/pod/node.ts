@@ -3,8 +3,7 @@ import type { Container, InstanceId, RuntimeInput } from '../../core/pod/lifecyc
 import type { Behaviour, HookName } from './behaviour.ts';
 import type { Clock } from './clock.ts';
 import type { Delays, Operation } from './delays.ts';
-import type { FileView } from './process/files.ts';
-import { type PodFiles } from './process/files.ts';
+import type { FileView, PodFiles } from './process/files.ts';
 import type { Process } from './process/process.ts';
 import { durationMs } from './scenario/duration.ts';
 import type { NodeTraceEntry } from './trace.ts';

@@ -176,7 +176,7 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
     [],
   ],
   [
-    'a proxy with a shorter sleep',
+    'a proxy that ends together with the hook',
     { containers: [{ ...server, ...hook('sleep 20') }, proxy(sleeps)] },
     ['proxy-stops-first'],
   ],

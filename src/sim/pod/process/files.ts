@@ -8,7 +8,7 @@ export interface FileView {
   /** Grows with each change of any file of the pod. */
   readonly version: number;
   exists(path: string): boolean;
-  /** `write` and `remove` do not check it. */
+  /** False on a read-only file system. `write` and `remove` do not check this, so callers must. */
   isWritable(path: string): boolean;
   read(path: string): string | undefined;
   write(path: string, text: string): void;
@@ -48,7 +48,7 @@ interface Place {
   readonly key: string;
   readonly isWritable: boolean;
   /** The mount point of a whole volume, or a folder that every image has. */
-  readonly isGiven: boolean;
+  readonly alwaysExists: boolean;
 }
 
 function locator(container: Container, instance: string, readOnly: ReadonlySet<string>): (path: string) => Place {
@@ -63,19 +63,19 @@ function locator(container: Container, instance: string, readOnly: ReadonlySet<s
       return {
         key,
         isWritable: !mount.isReadOnly && !readOnly.has(mount.name),
-        isGiven: path === mount.at && mount.volume === mount.name,
+        alwaysExists: path === mount.at && mount.volume === mount.name,
       };
     }
     // A relative path can be in a mount, because the image decides about the working folder.
     const isWritable = isRootWritable || !path.startsWith('/') || /^\/(?:dev|proc)\//.test(path);
-    return { key: `run ${instance} ${path}`, isWritable, isGiven: ['/', '/tmp', '/etc', '.'].includes(path) };
+    return { key: `run ${instance} ${path}`, isWritable, alwaysExists: ['/', '/tmp', '/etc', '.'].includes(path) };
   };
 }
 
 /** Linux rejects longer paths. */
 const longestPath = 4096;
 
-/** In usual images, /var/run is a link to /run. */
+/** Removes `//`, `./` and a final slash. Replaces /var/run by /run, because it is a link in usual images. */
 function normalize(path: string): string {
   return path
     .slice(0, longestPath)
@@ -91,8 +91,8 @@ function viewOf(disk: Disk, locate: (path: string) => Place): FileView {
     },
     isWritable: (path) => locate(path).isWritable,
     exists: (path) => {
-      const { key, isGiven } = locate(path);
-      return isGiven || matching(disk, key).length > 0;
+      const { key, alwaysExists } = locate(path);
+      return alwaysExists || matching(disk, key).length > 0;
     },
     read: (path) => contents.get(locate(path).key),
     write: (path, text) => write(disk, locate(path).key, text),

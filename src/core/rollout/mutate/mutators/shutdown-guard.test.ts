@@ -139,7 +139,12 @@ const drains: readonly (readonly [what: string, annotations: string, setting: Se
     false,
   ],
   ['hold', '', { seconds: 19, proxies: { ...classic, lifecycle: { hold: true } } }, false],
-  ['hold and a longer sleep', '', { seconds: 20, proxies: { ...classic, lifecycle: { hold: true } } }, true],
+  [
+    'hold and a sleep until the proxy ends',
+    '',
+    { seconds: 20, proxies: { ...classic, lifecycle: { hold: true } } },
+    true,
+  ],
   ['exit on zero', '', { proxies: { ...classic, lifecycle: { exitOnZero: 'connections' } } }, true],
   [
     'exit on zero after a least time',

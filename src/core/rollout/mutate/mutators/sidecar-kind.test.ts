@@ -30,7 +30,7 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['job', '', '1-26-0', undefined],
   ['server', '1-27-0', '1-26-0', undefined],
 ] as const)
-  test(`${spec} from ${from || 'no label'} to ${to} needs the annotation nativeSidecar: ${annotation}`, () => {
+  test(`${spec} from ${from || 'no label'} to ${to} on Kubernetes 1.${kubernetesMinor ?? 33} needs ${annotation ? `nativeSidecar: ${annotation}` : 'no annotation'}`, () => {
     const pod = { metadata: { labels: { 'istio.io/rev': from } }, spec: specs[spec] };
     const [remark] = sidecarKindRemarks(
       { at: (_, path) => valueAt<JsonValue>(pod, path) },
