@@ -66,20 +66,7 @@ test('the caBundle is compared with the served certificate and with the Secret, 
 });
 
 test('one old node decides for every new pod', async () => {
-  const istiod = {
-    apiVersion: 'apps/v1',
-    kind: 'Deployment',
-    metadata: { name: 'istiod-a-1', namespace: 'istio-system', labels: { app: 'istiod' } },
-    spec: {
-      replicas: 0,
-      selector: { matchLabels: { app: 'istiod' } },
-      template: {
-        metadata: { labels: { app: 'istiod' } },
-        spec: { containers: [{ name: 'discovery', image: 'example.test/pilot:1' }] },
-      },
-    },
-  };
-  apply(istiod);
+  apply(istiod('a-1', '1'));
   for (const [name, version] of [
     ['new', 'v1.36.1'],
     ['old', 'v1.31.9-eks-1'],
@@ -93,6 +80,34 @@ test('one old node decides for every new pod', async () => {
   assert.match(found?.message ?? '', /every new pod gets a classic sidecar because of old \(1\.31\)/);
   kubectl(['delete', 'node', 'old']);
   assert.deepEqual(await find('native-sidecars'), []);
+});
+
+function istiod(revision: string, version: string): object {
+  const labels = { app: 'istiod', 'istio.io/rev': revision };
+  const containers = [{ name: 'discovery', image: `example.test/pilot:${version}` }];
+  const metadata = { name: `istiod-${revision}`, namespace: 'istio-system', labels };
+  return workload('Deployment', metadata, labels, {
+    replicas: 0,
+    template: { metadata: { labels }, spec: { containers } },
+  });
+}
+
+test('pods that the API server rejects, now or with their next revision, are findings', async () => {
+  apply(istiod('a-1', '1.26.0'));
+  apply(istiod('b-2', '1.27.0'));
+  const labels = { app: 'hook', 'istio.io/rev': 'a-1' };
+  const proxy = { name: 'istio-proxy', image: 'auto', lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+  const spec = { containers: [{ name: 'app', image: 'example.test/app:1' }, proxy], serviceAccountName: 'missing' };
+  apply(
+    workload('Deployment', { name: 'hook', namespace: 'shop' }, labels, { template: { metadata: { labels }, spec } }),
+  );
+  await until('the finding about rejected pods', async () => (await find('pods-rejected')).length === 1);
+  assert.match(
+    await messages('sidecar-kind'),
+    /^sidecar-kind: .*if b-2 injects native sidecars, the API server rejects its pods$/,
+  );
+  kubectl(['-n', 'shop', 'delete', 'deployment/hook']);
+  kubectl(['-n', 'istio-system', 'delete', 'deployment/istiod-a-1', 'deployment/istiod-b-2']);
 });
 
 test('workloads that the age rule does not reach, and workloads without a label, are findings', async () => {

@@ -1,6 +1,12 @@
 // Connects to a cluster and examines it for `fairway doctor`.
 import { nextCommand } from '../../core/admission/adoption/index.ts';
-import { diagnose, injectorsOf, lifecycleFindings, type Snapshot } from '../../core/admission/injectors/index.ts';
+import {
+  diagnose,
+  injectedByFairway,
+  injectorsOf,
+  lifecycleFindings,
+  type Snapshot,
+} from '../../core/admission/injectors/index.ts';
 import { injectConfigurationName } from '../../core/admission/install/index.ts';
 import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
@@ -48,32 +54,27 @@ async function readNextSteps(cluster: ApiServer, snapshot: Snapshot) {
 }
 
 function injectedByIstiod({ configurations }: Snapshot): readonly string[] {
-  const names = new Set(configurations.map(({ metadata }) => metadata.name));
-  const revisions = new Set(injectorsOf(configurations).map(({ revision }) => revision));
-  return [...revisions].filter((revision) => !names.has(injectConfigurationName(revision)));
+  const injectors = injectorsOf(configurations);
+  const revisions = new Set(injectors.map(({ revision }) => revision));
+  for (const revision of injectedByFairway(injectors)) revisions.delete(revision);
+  return [...revisions];
 }
 
 /** Fairway's injector keeps its last templates until it restarts, so a dry run does not show that they are gone. */
 async function readTemplateProblems(cluster: ApiServer, { configurations }: Snapshot): Promise<readonly Problem[]> {
-  const own = injectorsOf(configurations).filter(
-    ({ configuration, revision }) => configuration === injectConfigurationName(revision),
-  );
-  const problems = Array.from(
-    new Set(own.map(({ revision }) => revision)),
-    async (revision): Promise<readonly Problem[]> => {
-      const error = await requireTemplates(cluster, revision).catch((thrown: unknown) => thrown);
-      if (!(error instanceof UsageError)) return [];
-      return [
-        {
-          code: 'injector-silent',
-          severity: 'error',
-          path: injectConfigurationName(revision),
-          message: error.message,
-          hint: error.hint ?? '',
-        },
-      ];
-    },
-  );
+  const problems = injectedByFairway(injectorsOf(configurations)).map(async (revision): Promise<readonly Problem[]> => {
+    const error = await requireTemplates(cluster, revision).catch((thrown: unknown) => thrown);
+    if (!(error instanceof UsageError)) return [];
+    return [
+      {
+        code: 'injector-silent',
+        severity: 'error',
+        path: injectConfigurationName(revision),
+        message: error.message,
+        hint: error.hint ?? '',
+      },
+    ];
+  });
   return (await Promise.all(problems)).flat();
 }
 

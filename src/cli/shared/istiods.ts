@@ -1,6 +1,7 @@
 // Reads what decides which sidecars new pods get: the versions of kubelets, and the settings of each istiod.
 import {
   type Configuration,
+  injectedByFairway,
   injectorsOf,
   type NativeSidecarSetting,
   type NodeFacts,
@@ -72,11 +73,10 @@ export function nativeSettings(
   istiods: readonly Istiod[],
   configurations: readonly Configuration[],
 ): readonly NativeSidecarSetting[] {
-  const isOurs = ({ configuration }: { configuration: string }): boolean =>
-    configuration.startsWith('fairway-2-inject-');
-  const fairwaySettings = injectorsOf(configurations).some(isOurs)
-    ? [{ injector: 'fairway-admission', mode: 'auto' } as const]
-    : [];
+  const fairwaySettings =
+    injectedByFairway(injectorsOf(configurations)).length > 0
+      ? [{ injector: 'fairway-admission', mode: 'auto' } as const]
+      : [];
   return [...istiods.map(settingOf), ...fairwaySettings];
 }
 
@@ -102,6 +102,7 @@ function settingOf(istiod: Istiod): NativeSidecarSetting {
   const value = variablesOf(istiod).find(({ name }) => name === 'ENABLE_NATIVE_SIDECARS')?.value;
   return {
     injector: `${metadata.namespace}/Deployment/${metadata.name}`,
+    revision: revisionOf(istiod),
     mode: nativeSidecarMode(value, imageOf(istiod)),
     isExplicit: value !== undefined,
   };

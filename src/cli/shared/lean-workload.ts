@@ -7,6 +7,7 @@ import {
   hasOutdatedAgent,
   injectedRevision,
   injectKey,
+  type KindDependence,
   limitName,
   pinnedImageOf,
   proxyRevision,
@@ -26,6 +27,7 @@ export interface Workload extends Named {
   readonly templateProxy?: string | undefined;
   /** An injector may keep that proxy. */
   readonly mayKeepProxy?: true | undefined;
+  readonly kindDependence?: KindDependence | undefined;
   readonly spec?: {
     readonly replicas?: number;
     /** Of a Rollout whose template is in another workload. */
@@ -59,6 +61,7 @@ export function leanWorkload(
   // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod. istiod then takes the proxy for the user's own.
   const ofJob = injectedRevision(metadataOf(objectAt(spec, 'jobTemplate')));
   const proxy = proxyRevision(metadataOf(template)) ?? ofJob;
+  const kindDependence = sidecarKindDependence((at) => valueAt<JsonValue>(template, at));
   return {
     kind: type.kind,
     metadata: leanMetadata(objectAt(object, 'metadata'), templateCounters),
@@ -69,7 +72,8 @@ export function leanWorkload(
     },
     ...pinnedOf(template),
     templateProxy: proxy && limitName(proxy),
-    mayKeepProxy: ofJob !== undefined || hasClassicProxy(template) || undefined,
+    mayKeepProxy: ofJob !== undefined || kindDependence === 'injected' || undefined,
+    kindDependence,
     record: ownerRecord(type, object),
   } as unknown as Workload;
 }
@@ -79,10 +83,6 @@ function pinnedOf(template: JsonObject): Pick<Workload, 'pinnedImage' | 'hasOutd
   if (image === undefined) return {};
   const isOutdated = hasOutdatedAgent((at) => valueAt(template, at));
   return { pinnedImage: detachText(image.slice(0, longestImage)), hasOutdatedAgent: isOutdated || undefined };
-}
-
-function hasClassicProxy(template: JsonObject): boolean {
-  return sidecarKindDependence((at) => valueAt<JsonValue>(template, at)) === 'injected';
 }
 
 /** Annotations in which controllers number the pod templates of a workload, from 1. */

@@ -126,6 +126,10 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     podLabels: pod.labels,
     pinnedImage: object.pinnedImage,
     hasOutdatedAgent: object.hasOutdatedAgent,
+    kindDependence: object.kindDependence,
+    hasRejectedPods: object.status?.conditions?.some(
+      ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
+    ),
     unreached: unreachedBecause({ ...subjectOf(object), hasOwnProxy, selectsRevision, isUnevictable, annotations }),
   };
 }

@@ -71,7 +71,7 @@ export {
   nativeSidecarKey,
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
-export { endsProxy, keptSidecarKind, sidecarKindDependence } from './own-proxy.ts';
+export { endsProxy } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export {
   breaksAgent,
@@ -97,6 +97,13 @@ export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } f
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { leastDrain, longestHookSeconds, shortDrain } from './short-drain.ts';
+export {
+  defaultKindChange,
+  type KindDependence,
+  needsNativeSidecar,
+  sidecarKindDependence,
+  sidecarKindProblems,
+} from './sidecar-kind.ts';
 export { sleepActionMinor } from './sleep-action.ts';
 export {
   type Controller,

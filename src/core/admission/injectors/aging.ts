@@ -5,7 +5,14 @@ import { isStampAhead } from '../../rollout/mutate/index.ts';
 import { isMeshedOrGateway, type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
-import { isImageOf, type Labels, membershipOf, overridingLabel, revisionKey } from '../../workload/index.ts';
+import {
+  isImageOf,
+  type KindDependence,
+  type Labels,
+  membershipOf,
+  overridingLabel,
+  revisionKey,
+} from '../../workload/index.ts';
 import type { LabelledNamespace } from './namespace-findings.ts';
 
 export interface WorkloadFacts {
@@ -29,6 +36,9 @@ export interface WorkloadFacts {
   readonly pinnedImage?: string | undefined;
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
+  readonly kindDependence?: KindDependence | undefined;
+  /** Its controller cannot create pods. StatefulSets, DaemonSets and Jobs do not report this. */
+  readonly hasRejectedPods?: boolean | undefined;
   /** The revision of a proxy that its template contains. */
   readonly templateProxy?: string | undefined;
   /** Why it does not move to a new revision by itself. */

@@ -147,3 +147,9 @@ function isInjector(webhook: Webhook): boolean {
 export function injectConfigurationName(revision: string): string {
   return `fairway-2-inject-${revision}`;
 }
+
+/** The revisions whose sidecars Fairway's own injector adds. istiod adds those of the others. */
+export function injectedByFairway(injectors: readonly Injector[]): readonly string[] {
+  const own = injectors.filter(({ configuration, revision }) => configuration === injectConfigurationName(revision));
+  return [...new Set(own.map(({ revision }) => revision))];
+}

@@ -111,10 +111,24 @@ const nodes = (...minors: readonly (number | undefined)[]): Partial<Snapshot> =>
 const withMode = (mode: NativeSidecarSetting['mode']): Partial<Snapshot> => ({
   nativeSettings: [{ injector: 'istiod', mode }],
 });
+type Mode = NativeSidecarSetting['mode'];
+const withKinds = (from: Mode, to: Mode, kindDependence: WorkloadFacts['kindDependence']): Partial<Snapshot> => ({
+  workloads: [{ ...old, kindDependence }],
+  nativeSettings: [
+    { injector: 'istiod-a-1', revision: 'a-1', mode: from },
+    { injector: 'istiod-b-2', revision: 'b-2', mode: to },
+  ],
+});
 
 const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes: readonly string[]])[] = [
   ['a healthy cluster', {}, []],
   ['no injector', { configurations: [krispr], workloads: [], proxies: [] }, ['injector-missing']],
+  ['a sleep hook before native sidecars', withKinds('never', 'auto', 'hook'), ['sidecar-kind', 'native-sidecars']],
+  ['a sleep hook that has a native sidecar', withKinds('auto', 'auto', 'hook'), []],
+  ['a Job before classic sidecars', withKinds('auto', 'never', 'job'), ['sidecar-kind', 'native-sidecars']],
+  ['a Job that has a classic sidecar', withKinds('never', 'never', 'job'), []],
+  ['rejected pods', { workloads: [{ ...old, hasRejectedPods: true }] }, ['pods-rejected']],
+  ['rejected pods without a sidecar', { workloads: [{ ...old, hasRejectedPods: true, isOutside: true }] }, []],
   ['no Krispr', { configurations: injectors }, ['krispr-missing']],
   [
     'Krispr after an injector',

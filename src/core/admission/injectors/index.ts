@@ -5,6 +5,7 @@ export {
   type Configuration,
   type Injector,
   injectConfigurationName,
+  injectedByFairway,
   injectorsOf,
   isAlias,
   isIstioWebhook,

@@ -19,6 +19,8 @@ export interface NodeFacts {
 /** When an injector uses native sidecars: the setting ENABLE_NATIVE_SIDECARS of istiod. */
 export interface NativeSidecarSetting {
   readonly injector: string;
+  /** Absent for Fairway's injector. */
+  readonly revision?: string;
   readonly mode: 'auto' | 'always' | 'never';
   /** The mode is not just the default of its version. */
   readonly isExplicit?: boolean;
@@ -42,6 +44,10 @@ export function differsFromAuto(
   return mode !== 'auto' && (isExplicit || nodes.every(isStableOn));
 }
 
+export function injectsNative({ mode }: NativeSidecarSetting, nodes: readonly NodeFacts[]): boolean {
+  return mode === 'always' || (mode === 'auto' && nodes.every(isStableOn));
+}
+
 function isStableOn({ minor = 0 }: NodeFacts): boolean {
   return minor >= stableNativeSidecarMinor;
 }
@@ -55,11 +61,8 @@ export function nativeFindings(
 
 /** Pods get the other kind of sidecar when they move from one control plane to another. */
 function changeOfKind(nodes: readonly NodeFacts[], settings: readonly NativeSidecarSetting[]): readonly Problem[] {
-  const isStable = nodes.every(isStableOn);
   const classic = settings.filter(({ mode }) => mode === 'never').map(({ injector }) => injector);
-  const native = settings
-    .filter(({ mode }) => mode === 'always' || (mode === 'auto' && isStable))
-    .map(({ injector }) => injector);
+  const native = settings.filter((each) => injectsNative(each, nodes)).map(({ injector }) => injector);
   if (classic.length === 0 || native.length === 0) return [];
   const message = `pods that move from ${listNames(classic, 3)} to ${listNames(native, 3)} get native sidecars: the proxy then starts before the application and ends after it, and Jobs end`;
   const hint = 'see docs/explanation/pod-lifecycle.md#classic-and-native-sidecars';

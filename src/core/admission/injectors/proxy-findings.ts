@@ -3,7 +3,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { injectKey, type Labels, membershipOf, revisionKey } from '../../workload/index.ts';
 import type { RuleFacts, WorkloadFacts } from './aging.ts';
-import { type Injector, injectConfigurationName } from './configuration.ts';
+import { type Injector, injectedByFairway } from './configuration.ts';
 
 /** The pods of one workload whose proxies have the same revision. */
 export interface RunningProxies {
@@ -48,7 +48,7 @@ function withoutIstiod(
   { workload: path, revision }: RunningProxies,
   injectors: readonly Injector[],
 ): readonly Problem[] {
-  if (!injectors.some(({ configuration }) => configuration === injectConfigurationName(revision))) return [];
+  if (!injectedByFairway(injectors).includes(revision)) return [];
   const message = `running pods need the control plane of ${revision}, but no istiod of it runs in this cluster`;
   const hint = 'start it again, unless it runs in another cluster: without it, certificates expire within 24 h';
   return [{ code: 'proxy-left-behind', severity: 'warning', path, message, hint }];

@@ -96,9 +96,17 @@ function unselected(workload: WorkloadFacts, injection: Injection): readonly Pro
   ];
 }
 
-function isInjected({ namespace, revision, podLabels }: WorkloadFacts, { injectors, labelsOf }: Injection): boolean {
+function isInjected(workload: WorkloadFacts, injection: Injection): boolean {
+  return injectorsFor(workload, injection).length > 0;
+}
+
+/** Those that select a pod with the labels of the template. */
+export function injectorsFor(
+  { namespace, revision, podLabels }: WorkloadFacts,
+  { injectors, labelsOf }: Injection,
+): readonly Injector[] {
   const labels = podLabels ?? (revision === undefined ? {} : { [revisionKey]: revision });
-  return matching(injectors, labelsOf(namespace), labels).length > 0;
+  return matching(injectors, labelsOf(namespace), labels);
 }
 
 /** Whether Krispr gives new pods of the workload a revision that an injector serves. */

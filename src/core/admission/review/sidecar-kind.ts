@@ -1,6 +1,13 @@
 // Keeps the kind of sidecar of a pod that cannot start or end with the other kind. Otherwise Krispr's label could take its workload to zero pods.
 import { type Subject, setMember, textOf } from '../../rollout/mutate/index.ts';
-import { keptSidecarKind, nativeSidecarKey, revisionKey, versionOfRevision } from '../../workload/index.ts';
+import {
+  defaultKindChange,
+  nativeSidecarKey,
+  needsNativeSidecar,
+  revisionKey,
+  sidecarKindDependence,
+  versionOfRevision,
+} from '../../workload/index.ts';
 import type { Rules } from './decide.ts';
 
 const path = ['metadata', 'annotations', nativeSidecarKey];
@@ -15,9 +22,12 @@ export function keepSidecarKind(
   }: { readonly rules: Rules; readonly kubernetesMinor?: number | undefined },
 ) {
   const from = versionOf(textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '');
-  const reason = keptSidecarKind((at) => pod.at('template', at), { from, to: versionOf(revision), kubernetesMinor });
-  if (reason === undefined) return { patch: [], warnings: [] };
+  const { wasNative, isNative } = defaultKindChange({ from, to: versionOf(revision) }, kubernetesMinor);
+  const reason = sidecarKindDependence((at) => pod.at('template', at));
+  // Such a hook can work with a native sidecar, for example if the proxy holds the application. A Job can end a classic proxy in a script.
+  const works = (reason === 'hook' && wasNative) || (reason === 'job' && (!wasNative || isNative));
+  if (reason === undefined || works) return { patch: [], warnings: [] };
   const warnings =
     reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];
-  return { patch: setMember(pod, 'template', path, String(reason === 'native' || reason === 'job')), warnings };
+  return { patch: setMember(pod, 'template', path, String(needsNativeSidecar(reason))), warnings };
 }

@@ -1,0 +1,77 @@
+// Finds pods that work with only one kind of sidecar, native or classic, and do not name it in an annotation.
+import type { Problem } from '../std/errors.ts';
+import { injectionStatusKey } from './labels.ts';
+import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
+import { endsProxy, findContainerPath, ownProxyPath, type Reader } from './own-proxy.ts';
+
+/** By reason: whether pods need a native sidecar, what the template has, and what happens with the other kind. */
+const dependences = {
+  injected: [false, 'its template contains a classic proxy', 'its pods keep the old image and control plane'],
+  hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
+  native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
+  job: [true, 'its pods belong to Jobs', 'the proxy keeps them running, so no Job completes'],
+} as const;
+
+export type KindDependence = keyof typeof dependences;
+
+/** Why the pod depends on a kind of sidecar. Source of all but `job`: Istio's `reapplyOverwrittenContainers`. */
+export function sidecarKindDependence(at: Reader): KindDependence | undefined {
+  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return undefined;
+  return ofOwnProxy(at) ?? (leavesProxyRunning(at) ? 'job' : undefined);
+}
+
+function ofOwnProxy(at: Reader): KindDependence | undefined {
+  const has = (...path: readonly string[]): boolean => at(path) !== undefined;
+  const path = ownProxyPath(at);
+  if (path === undefined) return undefined;
+  if (path[1] === 'initContainers') return 'native';
+  // The only container is a gateway.
+  if (!has('spec', 'containers', '1', 'name')) return undefined;
+  if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
+  return ['sleep', 'httpGet'].some((key) => has(...path, 'lifecycle', 'preStop', key)) ? 'hook' : undefined;
+}
+
+function leavesProxyRunning(at: Reader): boolean {
+  const restarts = at(['spec', 'restartPolicy']);
+  if (restarts !== 'Never' && restarts !== 'OnFailure') return false;
+  const ends = (_: unknown, path: readonly string[]) =>
+    ['command', 'args']
+      .flatMap((key) => at([...path, key]))
+      .some((word) => typeof word === 'string' && endsProxy(word));
+  return findContainerPath(at, ends) === undefined;
+}
+
+export function needsNativeSidecar(dependence: KindDependence): boolean {
+  return dependences[dependence][0];
+}
+
+/** Whether a pod's sidecar was native, and whether it is with its new revision. */
+interface KindChange {
+  readonly wasNative: boolean;
+  readonly isNative: boolean;
+}
+
+/** By the versions of Istio, which may be unknown. An unknown old version counts as classic, an unknown new one as native. */
+export function defaultKindChange(
+  { from, to }: { readonly from: string | undefined; readonly to: string | undefined },
+  kubernetesMinor: number | undefined,
+): KindChange {
+  return {
+    wasNative: from !== undefined && isNativeByDefault(from, kubernetesMinor),
+    isNative: isNativeByDefault(to, kubernetesMinor),
+  };
+}
+
+/** A warning if the pods stop working with `revision`. Pods that had the other kind before work because of a setting that is not known here. */
+export function sidecarKindProblems(
+  dependence: KindDependence | undefined,
+  { wasNative, isNative }: KindChange,
+  revision: string,
+): readonly (Problem & { readonly severity: 'warning' })[] {
+  if (dependence === undefined) return [];
+  const [needsNative, has, result] = dependences[dependence];
+  if (needsNative === isNative || (needsNative !== wasNative && dependence !== 'injected')) return [];
+  const message = `${has}; if ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
+  const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
+  return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
+}
