@@ -42,16 +42,15 @@ export function krisprRoute(options: Options): Route {
 function contextOf({ rules, caches, version }: Options): ReviewContext {
   const { rules: current, fleet } = rules.current();
   const { shutdownGuard: settings } = fleet;
-  const kubernetesMinor = version.minor() ?? fleet.kubernetesMinor;
   return {
     rules: current,
-    kubernetesMinor,
+    kubernetesMinor: version.minor() ?? fleet.kubernetesMinor,
     served: caches.served(),
     holds: caches.holds,
     selectors: caches.selectors,
     ownersOf: caches.ownersOf,
     namespaceLabels: caches.namespaceLabels,
-    guard: settings === undefined ? undefined : { settings, injects: caches.injects, kubernetesMinor },
+    guard: settings === undefined ? undefined : { settings, injects: caches.injects },
   };
 }
 

@@ -7,7 +7,6 @@ import { type ReviewContext, reviewKrispr } from './krispr.ts';
 /** Only b-2 has an injector, which also selects pods with `sidecar.istio.io/inject=true`. */
 const guard: Guard = {
   settings: { seconds: 7, buckets: ['production'] },
-  kubernetesMinor: 36,
   injects: (_, pod) => pod['istio.io/rev'] === 'b-2' || pod['sidecar.istio.io/inject'] === 'true',
 };
 const context: ReviewContext = {
@@ -28,6 +27,7 @@ interface Case {
   readonly labels?: object;
   readonly spec?: object;
   readonly namespace?: string;
+  readonly kubernetesMinor?: number;
   readonly guard?: Partial<Guard> | undefined;
 }
 
@@ -38,7 +38,7 @@ function review({ labels = { 'istio.io/rev': 'b-2' }, spec = {}, namespace = 'sh
   const known = 'guard' in rest ? rest.guard && { ...guard, ...rest.guard } : guard;
   const outcome = reviewKrispr(
     { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request },
-    { ...context, guard: known },
+    { ...context, guard: known, kubernetesMinor: rest.kubernetesMinor },
     0,
   );
   assert.ok(outcome.kind === 'decided');
@@ -86,7 +86,7 @@ for (const [name, options, guarded] of rows)
   test(`guard at admission: ${name}: ${guarded}`, () => assert.equal(review(options).summary.guarded, guarded));
 
 test('an old cluster: skipped, with a warning', () => {
-  const { answer } = review({ guard: { kubernetesMinor: 29 } });
+  const { answer } = review({ kubernetesMinor: 29 });
   assert.deepEqual(answer.patch, []);
   assert.match(answer.warnings.join(), /1\.29 has no sleep action/);
 });

@@ -14,8 +14,6 @@ import type { Rules } from './decide.ts';
 
 export interface Guard {
   readonly settings: FleetShutdownGuard;
-  /** The version of the API server; undefined means that it is new enough. */
-  readonly kubernetesMinor: number | undefined;
   /** Whether an injector selects such a pod; false if that is unknown. */
   readonly injects: (namespace: string, pod: Labels) => boolean;
 }
@@ -28,14 +26,15 @@ export interface Guarded {
 interface Context {
   readonly guard?: Guard | undefined;
   readonly rules: Rules;
+  readonly kubernetesMinor?: number | undefined;
   readonly namespaceLabels: NamespaceLabels;
 }
 
 /** The guard's patch for a pod whose revision label changes to `revision`, or stays if that is undefined. */
 export function guardPod(subject: Subject, revision: string | undefined, context: Context): Guarded {
-  const { guard, rules, namespaceLabels } = context;
+  const { guard, rules, namespaceLabels, kubernetesMinor } = context;
   if (guard === undefined) return nothing;
-  const { settings, kubernetesMinor, injects } = guard;
+  const { settings, injects } = guard;
   const labels = labelsWith(subject, revision);
   const mutator = shutdownGuard({
     ...settings,

@@ -190,7 +190,7 @@ test('the pod of a Job keeps its native sidecar on the way back to Istio 1.26', 
 test('the shutdown guard does not remove the annotation nativeSidecar from a pod without other annotations', () => {
   const spec = { containers: [{ ...app, ports: [{ containerPort: 80 }] }, sleeping] };
   const object = { metadata: { labels: { 'istio.io/rev': 'gone' } }, spec };
-  const guard = { settings: { seconds: 7 }, kubernetesMinor: 33, injects: () => true };
+  const guard = { settings: { seconds: 7 }, injects: () => true };
   const outcome = reviewKrispr(review({ object }), { ...context, guard }, 0);
   const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
   const last = patch.filter((each) => each.op === 'add').findLast(({ path }) => path === '/metadata/annotations');
