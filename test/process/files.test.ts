@@ -55,6 +55,13 @@ test('links in an image are resolved inside the container', () => {
   assert.deepEqual(output, ['127.0.0.1 localhost', 'original']);
 });
 
+test('the command gets variables with names that a shell drops or that the set-up uses', () => {
+  const values = { 'a.b': 'x  y', '-i': '', "c'\\#": '${V0}', pid: 'mine', root: '"' };
+  const env = Object.entries(values).map(([name, value]) => ({ name, value }));
+  const output = outputOf({ before: ':', script: '', container: { command: ['env'], env }, after: ':' });
+  for (const { name, value } of env) assert.ok(output.includes(`${name}=${value}`), `${name} in ${output.join()}`);
+});
+
 test('a volume does not hide one below it that is listed first', () => {
   const volumeMounts = [
     { name: 'config', mountPath: '/srv/data/conf' },

@@ -66,9 +66,9 @@ function writeFiles(
   }
 }
 
-/** Checks or creates a hostPath according to its type. Like the kubelet, it does not check the empty type. */
+/** Checks or creates a hostPath according to its type. With the empty type, containerd creates a missing folder. */
 function hostPath(path: string, type: string): string {
-  if (type === 'DirectoryOrCreate') mkdirSync(path, { recursive: true });
+  if (type === 'DirectoryOrCreate' || (type === '' && !existsSync(path))) mkdirSync(path, { recursive: true });
   if (type === 'FileOrCreate' && !existsSync(path)) writeFileSync(path, '');
   if (type === '') return path;
   const stats = existsSync(path) ? statSync(path) : undefined;

@@ -2,6 +2,7 @@
 // command. All values are quoted.
 import { posix } from 'node:path';
 import type { BindMount } from '../pod-runtime/volumes.ts';
+import { systemPath } from './children.ts';
 import type { LaunchPlan } from './isolation.ts';
 
 /** Includes mounts such as `/mnt/data`, and excludes those that other programs create in their own folders. */
@@ -51,8 +52,6 @@ export function launchScript(plan: LaunchPlan, sandbox: SandboxSettings): string
   const lines = [
     'set -e',
     'read -r pid _ </proc/self/stat; echo "pid $pid" >&3',
-    `own=$PATH; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
-    '(', // a subshell, so that its variables do not replace those of the container's environment
     `root=${quote(root)} folder=${quote(plan.folder)}`,
     resolveFunction,
     overlayFunction,
@@ -63,12 +62,25 @@ export function launchScript(plan: LaunchPlan, sandbox: SandboxSettings): string
     ...hostFiles(plan.folder, sandbox),
     ...plan.mounts.toSorted((a, b) => depthOf(a.target) - depthOf(b.target)).flatMap(bind),
     createFolder(plan.workingDir ?? '/'),
-    ')',
     'echo ready >&3; exec 3>&-',
     `unshare=$(command -v unshare) setpriv=$(command -v setpriv)`,
-    `export PATH="$own"; exec ${execPrefix(plan, root)} "$@"`,
+    `exec env -S ${quote(restoreEnvironment(plan))} ${execPrefix(plan, root)} "$@"`,
   ];
   return lines.join('\n');
+}
+
+/**
+ * The environment of the script. A shell drops variables with names such as `a.b`, so the container's have numbers until the command starts.
+ * As arguments, their values would be visible to other users.
+ */
+export function launchEnvironment({ env }: LaunchPlan): Record<string, string> {
+  return { PATH: systemPath, ...Object.fromEntries(Object.values(env).map((value, index) => [`V${index}`, value])) };
+}
+
+/** The argument of `env -S` that gives the variables their names back. */
+function restoreEnvironment({ env }: LaunchPlan): string {
+  const variables = Object.keys(env).map((name, index) => `'${name.replace(/['\\]/g, '\\$&')}'=\${V${index}}`);
+  return ['-i', '--', ...variables].join(' ');
 }
 
 export function quote(word: string): string {

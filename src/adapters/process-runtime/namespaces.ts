@@ -30,7 +30,7 @@ import type {
   SandboxRequest,
   StartedExec,
 } from './isolation.ts';
-import { launchScript, type SandboxSettings, visibleMounts } from './launch-script.ts';
+import { launchEnvironment, launchScript, type SandboxSettings, visibleMounts } from './launch-script.ts';
 import { connectPod } from './network.ts';
 
 /** PID 1 of the sandbox. The shell's `wait` reaps orphaned processes of the namespace. */
@@ -98,7 +98,7 @@ async function launch(sandbox: number, plan: LaunchPlan, settings: SandboxSettin
   const enter = [toolPath('nsenter'), '-t', String(sandbox), '-p', '-n', '-m', '-u', '-i', '--'];
   const [program, ...args] = [...enter, toolPath('unshare'), '--pid', '--mount', '/bin/sh', '-c', launcherScript];
   const child = spawn(program, [...args, launchScript(plan, settings), ...plan.argv], {
-    env: plan.env,
+    env: launchEnvironment(plan),
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     detached: true,
   });
