@@ -8,9 +8,11 @@ import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
 import { countPassedBytes } from '../node/garbage.ts';
 import { readText } from './read-text.ts';
+import { takeTurns } from './take-turns.ts';
 
 /** @param timeoutMs for opening the connection and the answer together */
 export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
+  const waitForTurn = takeTurns();
   return async (request) => {
     const { PortForward } = await import('@kubernetes/client-node');
     const forwarder = new PortForward(config);
@@ -23,6 +25,11 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
         Promise.reject(new Error(message || 'the connection was closed')),
       );
       socket.addEventListener('close', () => problems.end());
+      // Otherwise long answers of a few pods delay all other work, also the renewal of a Lease.
+      socket.addEventListener('message', () => {
+        if (!socket.isPaused) waitForTurn(namespace, () => socket.resume());
+        socket.pause();
+      });
       try {
         return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]);
       } finally {

@@ -10,14 +10,14 @@ interface Proxies {
   readonly fresh: ReadAdmin;
 }
 
-/** A path on the admin port, and a pattern whose group finds names in its answer. */
+/** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
 type Query = readonly [path: string, names: RegExp];
 
 const counted = (filter: string): Query => [
   `/stats?usedonly&filter=${encodeURIComponent(filter)}`,
   new RegExp(`^(${filter}): [1-9]`, 'gm'),
 ];
-const nameField = /"name": "(.{1,256})",?$/gm;
+const nameField = /^ *"name": "(.{1,256})",?$/gm;
 /** Envoy copies all resources that match, of every type. This omits Istio's clusters (`a|80||b`) and listeners (`0.0.0.0_80`). */
 const others = `&name_regex=${encodeURIComponent('[^|_]*|[^|]*\\D')}`;
 const dumped = (resource: string, mask: string, filter = others): Query => [
@@ -33,11 +33,11 @@ const queries = {
   route: dumped('dynamic_route_configs', 'route_config.name'),
   extension: dumped('ecds_filters', 'ecds_filter.name'),
   secret: dumped('dynamic_active_secrets', 'name'),
-  host: ['/certs', /"dns": "(.{1,256})",?$/gm],
+  host: ['/certs', /^ *"dns": "(.{1,256})",?$/gm],
 } as const satisfies Readonly<Record<string, Query>>;
 
 const [listeners, routes] = ['/config_dump?resource=dynamic_listeners', '/config_dump?resource=dynamic_route_configs'];
-const clusterField = /"(?:name|cluster|cluster_name)": "(.{1,256})",?$/gm;
+const clusterField = /^ *"(?:name|cluster|cluster_name)": "(.{1,256})",?$/gm;
 
 /** Where the configuration names a resource. These answers can be long. Envoy also lists the listeners that it has rejected. */
 const uses = {
@@ -46,7 +46,7 @@ const uses = {
     [routes + others, clusterField],
   ],
   listener: [[listeners, nameField]],
-  route: [[listeners, /"route_config_name": "(.{1,256})",?$/gm]],
+  route: [[listeners, /^ *"route_config_name": "(.{1,256})",?$/gm]],
   extension: [[listeners, nameField]],
 } as const satisfies Readonly<Record<string, readonly Query[]>>;
 
