@@ -59,8 +59,8 @@ export async function readAt<T>(cluster: Cluster, path: string): Promise<T | und
   return await sendTo<T>(cluster, { method: 'GET', path, maxValues });
 }
 
-export async function patchAt(cluster: Cluster, path: string, body: object): Promise<void> {
-  await sendTo(cluster, { method: 'PATCH', path, body, contentType: strategicMerge });
+export async function patchAt<T>(cluster: Cluster, path: string, body: object): Promise<T | undefined> {
+  return await sendTo<T>(cluster, { method: 'PATCH', path, body, contentType: strategicMerge });
 }
 
 /**

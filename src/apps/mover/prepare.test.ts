@@ -38,11 +38,13 @@ interface Wanted {
   readonly tag?: string;
   /** Undefined: the namespace cannot be read. */
   readonly namespaceLabels?: object | undefined;
+  /** The answer to a patch. */
+  readonly patched?: Pod;
   /** The objects of the namespace, by their plural. */
   readonly lists?: Readonly<Record<string, readonly object[]>>;
 }
 
-async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists = {}, ...wanted }: Wanted) {
+async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists = {}, patched, ...wanted }: Wanted) {
   const send = ({ method, path, body }: ClusterRequest) => {
     if (path === '/api/v1/namespaces/shop')
       return Promise.resolve({ status: namespaceLabels ? 200 : 403, body: { metadata: { labels: namespaceLabels } } });
@@ -50,6 +52,7 @@ async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists
       const items = [{ metadata: { labels: { 'istio.io/rev': revision } } }];
       return Promise.resolve({ status: 200, body: { items } });
     }
+    if (method === 'PATCH') return Promise.resolve({ status: 200, body: patched });
     if (method !== 'POST')
       return Promise.resolve({ status: 200, body: { items: lists[path.split('/').at(-1) ?? ''] } });
     if (revision === 'down') return Promise.resolve({ status: 500, body: { message: 'failed calling webhook' } });
@@ -81,6 +84,17 @@ test('a pod can go back although new pods get another revision, with a warning',
       ],
     ],
   );
+});
+
+test('a pod does not move if a policy changes its images at an update', async () => {
+  const withImages = (prefix: string): Pod =>
+    JSON.parse(JSON.stringify(injectedPod('b-2')).replaceAll('"image":"', `$&${prefix}`));
+  const reasonWith = async (patched: Pod) => {
+    const prepared = await prepare(old, 'b-2', { to: 'b-2', isBack: false, patched });
+    return prepared.kind === 'refused' ? prepared.refusal.because : prepared.kind;
+  };
+  assert.match(await reasonWith(withImages('mirror/')), /^an admission policy changes the image of \S+ to mirror\//);
+  assert.equal(await reasonWith(withImages('')), 'moves');
 });
 
 test('a namespace without a label is not named as the source of a revision', async () => {

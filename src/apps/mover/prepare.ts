@@ -4,7 +4,6 @@ import type { Hold } from '../../core/rollout/hold/index.ts';
 import { pinnedProblems, unpinHint, unreachedHint } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
-  bridgeFor,
   bridgeRefusal,
   type Destination,
   destinationOf,
@@ -41,9 +40,9 @@ import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
-import { patchAt } from './pod-client.ts';
 import { held, notServed, ofGateway, retired, withWayOut } from './refusals.ts';
 import { readEntryObstacle } from './service-entries.ts';
+import { tryPatches } from './try-patches.ts';
 
 export type Prepared =
   | {
@@ -144,8 +143,8 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
   const because = incompatibility(pod, injected) ?? caObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
-  const bridge = { spec: { ephemeralContainers: [bridgeFor(pod, injected)] } };
-  await patchAt(cluster, `/api/v1/namespaces/${namespace}/pods/${name}/ephemeralcontainers?dryRun=All`, bridge);
+  const rewritten = await tryPatches(cluster, pod, move);
+  if (rewritten !== undefined) return refused(rewritten);
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned =
     pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
