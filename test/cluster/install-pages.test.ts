@@ -143,21 +143,30 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
   assert.equal(injectors(), `${name}:a.b.c`);
   await runHelm('Helm 3', 'helm rollback fairway 1 --namespace fairway-system');
   assert.equal(injectors(), `${name}:a.b.c`);
-  await rejectsMissingDefault(name);
+  await keepsDefault(name);
   await uninstall('Helm 3', 'helm uninstall fairway --namespace fairway-system');
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
 
-/** Makes the injector look like the default one after a take-over. */
-async function rejectsMissingDefault(name: string): Promise<void> {
+/** Makes the injector look like the only default one. */
+async function keepsDefault(name: string): Promise<void> {
   const rename = [{ op: 'replace', path: '/webhooks/0/name', value: 'namespace.inject.fairway.dev' }];
   kubectl(['patch', 'mutatingwebhookconfiguration', name, '--type=json', '-p', JSON.stringify(rename)]);
-  const annotate = ['annotate', 'mutatingwebhookconfiguration', `istio-sidecar-injector-${revision}`];
-  kubectl([...annotate, 'fairway.dev/selectors-before-take-over={}']);
-  const values = `--set 'inject={${revision},1-27-0},defaultRevision=1-27-0'`;
-  const { stderr } = await run(withHelm('Helm 3', `helm upgrade fairway ${chart} --reuse-values ${values}`));
-  kubectl([...annotate, 'fairway.dev/selectors-before-take-over-']);
-  assert.match(stderr, /defaultRevision 1-27-0 is not installed/);
+  const errorOf = async (values: string): Promise<string> =>
+    (await run(withHelm('Helm 3', `helm upgrade fairway ${chart} --reuse-values --set '${values}'`))).stderr;
+  assert.match(
+    await errorOf(`inject={${revision},1-27-0},defaultRevision=1-27-0`),
+    /defaultRevision 1-27-0 is not installed/,
+  );
+  kubectl(['-n', 'istio-system', 'create', 'configmap', 'istio-sidecar-injector-1-27-0']);
+  assert.match(await errorOf('inject={1-27-0},defaultRevision=1-27-0'), /1-26-0 is still the default revision/);
+  assert.equal(await errorOf(`inject={${revision},1-27-0},defaultRevision=1-27-0`), '');
+  kubectl(['label', 'namespace', 'istio-system', 'istio-injection=enabled']);
+  assert.match(
+    await errorOf('defaultRevision='),
+    /new pods of the namespace istio-system would start without a sidecar/,
+  );
+  kubectl(['label', 'namespace', 'istio-system', 'istio-injection-']);
 }
 
 const sameObjects: readonly (readonly [flags: string, values: string])[] = [

@@ -27,8 +27,16 @@
 {{- if and .Values.everyNamespace (not .Values.defaultRevision) }}
 {{- fail "everyNamespace needs a defaultRevision: name one of the revisions in inject" }}
 {{- end }}
-{{- /* A revision whose istiod no longer injects needs Fairway's injector. `helm template` has no cluster to look at. */}}
-{{- range (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
+{{- /* `helm template` has no cluster to look at. */}}
+{{- $all := (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
+{{- /* A revision whose istiod no longer injects needs Fairway's injector. */}}
+{{- $istiodIsDefault := false }}
+{{- range $all }}
+{{- range .webhooks }}
+{{- if and (eq .name "namespace.sidecar-injector.istio.io") (not (regexMatch "fairway.dev/taken-over|istio.io/deactivated" (toJson .))) }}
+{{- $istiodIsDefault = true }}
+{{- end }}
+{{- end }}
 {{- $revision := dig "labels" "istio.io/rev" "" .metadata }}
 {{- $saved := dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata }}
 {{- /* A revision tag has a copy of the annotations, but is switched off only if it has the name of its revision. */}}
@@ -41,18 +49,31 @@
 {{- range $own.webhooks }}
 {{- $value := get (dict "namespace.inject.fairway.dev" "defaultRevision" "auto.inject.fairway.dev" "everyNamespace") .name }}
 {{- $ofIstiod := replace "inject.fairway.dev" "sidecar-injector.istio.io" .name | quote }}
-{{- $tag := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "istio-revision-tag-default" }}
-{{- $isOnly := and (eq $value "defaultRevision") (or (not $tag) (contains "fairway.dev/taken-over" (toJson $tag.webhooks))) }}
-{{- if and $value (not (get $.Values $value)) (or $isOnly (contains $ofIstiod $saved)) }}
+{{- if and $value (not (get $.Values $value)) (contains $ofIstiod $saved) }}
 {{- fail (printf "without %s, some new pods would start without a sidecar: run `fairway admission give-back %s` first" $value $revision) }}
 {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- /* Helm deletes a webhook configuration at once, but the server moves the webhooks of the default revision only after its roll-out. */}}
+{{- $default := .Values.defaultRevision }}
+{{- range $own := $all }}
+{{- $old := trimPrefix "fairway-2-inject-" .metadata.name }}
+{{- $isOurs := eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name }}
+{{- if and $isOurs (not $istiodIsDefault) (ne $old $default) (contains `"namespace.inject.fairway.dev"` (toJson .webhooks)) }}
 {{- /* As `injectorConfigMaps` in src/core/admission/install/injector-config-maps.ts. */}}
-{{- $default := $.Values.defaultRevision }}
 {{- $configMap := ternary "istio-sidecar-injector" (printf "istio-sidecar-injector-%s" $default) (eq $default "default") }}
-{{- if and (eq $value "defaultRevision") $default (ne $default $revision) (not (lookup "v1" "ConfigMap" "istio-system" $configMap)) }}
+{{- if not $default }}
+{{- range (lookup "v1" "Namespace" "" "").items }}
+{{- if eq (dig "labels" "istio-injection" "" .metadata) "enabled" }}
+{{- fail (printf "without defaultRevision, new pods of the namespace %s would start without a sidecar: run `istioctl tag set default` or `fairway adopt` first" .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- else if not (lookup "v1" "ConfigMap" "istio-system" $configMap) }}
 {{- fail (printf "defaultRevision %s is not installed, so some new pods would start without a sidecar: install its istiod first" $default) }}
-{{- end }}
-{{- end }}
+{{- else if not (has $old $.Values.inject) }}
+{{- fail (printf "%s is still the default revision, so some new pods would start without a sidecar: first change only defaultRevision, and wait for the roll-out" $old) }}
 {{- end }}
 {{- end }}
 {{- end }}
