@@ -104,7 +104,7 @@ test('pods that the API server rejects, now or with their next revision, are fin
   await until('the finding about rejected pods', async () => (await find('pods-rejected')).length === 1);
   assert.match(
     await messages('sidecar-kind'),
-    /^sidecar-kind: .*if b-2 injects native sidecars, the API server rejects its pods$/,
+    /^sidecar-kind: .*if the istiod of b-2 injects native sidecars, the API server rejects its pods$/,
   );
   kubectl(['-n', 'shop', 'delete', 'deployment/hook']);
   kubectl(['-n', 'istio-system', 'delete', 'deployment/istiod-a-1', 'deployment/istiod-b-2']);

@@ -182,12 +182,12 @@ export function sidecarSentences({ nativeSidecars, classicSidecars }: Plan): rea
 
 const toNative = [
   'From Istio 1.27 on, the proxy is a native sidecar: it starts before the application and ends after it, so Jobs complete',
-  'Pods whose own istio-proxy has a preStop hook without exec may be rejected',
+  'Pods whose own istio-proxy has a preStop hook without exec may be rejected; `fairway doctor --config` with this edit lists them',
 ];
 
 const toClassic = [
   'Before Istio 1.27, the proxy is a classic sidecar: Jobs do not complete, init containers cannot use the mesh, and pods whose own istio-proxy is an init container are rejected',
-  'To keep native sidecars, set ENABLE_NATIVE_SIDECARS=true on the older istiod',
+  '`fairway doctor --config` with this edit lists the workloads that must keep native sidecars',
 ];
 
 /** In whole days, as fairway.yml accepts them, or else in hours and minutes. */

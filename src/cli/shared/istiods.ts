@@ -6,11 +6,12 @@ import {
   type NativeSidecarSetting,
   type NodeFacts,
   nativeSidecarMode,
+  sidecarKinds,
 } from '../../core/admission/injectors/index.ts';
 import { revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { ofControlPlanes } from './control-planes.ts';
-import { list, type Named } from './list-objects.ts';
+import { list, type Named, noneIfForbidden } from './list-objects.ts';
 
 interface Node extends Named {
   readonly status?: { readonly nodeInfo?: { readonly kubeletVersion?: string } };
@@ -78,6 +79,13 @@ export function nativeSettings(
       ? [{ injector: 'fairway-admission', mode: 'auto' } as const]
       : [];
   return [...istiods.map(settingOf), ...fairwaySettings];
+}
+
+/** Empty if all istiods make the same choice. The list of nodes is long, so it is not read then. */
+export async function readSidecarKinds(cluster: ApiServer): Promise<ReadonlyMap<string, boolean>> {
+  const settings = (await readIstiods(cluster).catch(noneIfForbidden)).map(settingOf);
+  if (new Set(settings.map(({ mode }) => mode)).size < 2) return new Map();
+  return sidecarKinds(settings, await readNodes(cluster));
 }
 
 /** The choices of the istiods of a revision. */

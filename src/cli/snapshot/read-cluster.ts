@@ -158,6 +158,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
       pinnedImage: workload.pinnedImage,
       hasOutdatedAgent: workload.hasOutdatedAgent,
+      kindDependence: outsideMesh ? undefined : workload.kindDependence,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };

@@ -18,6 +18,7 @@ import { selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
+import { readSidecarKinds } from '../shared/istiods.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { isForbidden } from '../shared/list-objects.ts';
@@ -139,7 +140,14 @@ async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
   // Files have no endpoints.
   const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
   const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  return { ...users, silent, namespaceLabels, lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)) };
+  const sidecarKinds = await readSidecarKinds(cluster);
+  return {
+    ...users,
+    silent,
+    sidecarKinds,
+    namespaceLabels,
+    lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)),
+  };
 }
 
 /** Whether the cluster has neither Krispr's webhook nor its policy. False if the account may not look for the policy. */

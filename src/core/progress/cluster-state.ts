@@ -43,6 +43,8 @@ export interface ClusterState {
   readonly lacksKrispr?: boolean;
   /** Installed revisions whose control plane is down. */
   readonly silent?: readonly string[];
+  /** By revision: whether its istiod injects native sidecars. */
+  readonly sidecarKinds?: ReadonlyMap<string, boolean>;
   /** The active holds, by namespace. Absent: unknown. */
   readonly holds?: ReadonlyMap<string, Hold>;
   /** Absent if no mover has written its state. */

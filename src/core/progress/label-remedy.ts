@@ -13,6 +13,8 @@ import {
   discoveryKind,
   labelGatewaysArguments,
   losingNamespace,
+  nativeSidecarKey,
+  needsNativeSidecar,
   overridingLabelHint,
   relabelCommand,
   reselectHint,
@@ -27,7 +29,7 @@ import type { Counted } from './workloads.ts';
 /** `labelled` is the revision that the label names now. */
 export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
   const losing = cluster.inventory.workloads.filter(
-    ({ lostWith, hasOutdatedAgent }) => (lostWith ?? hasOutdatedAgent) !== undefined,
+    ({ lostWith, hasOutdatedAgent, kindDependence }) => (lostWith ?? hasOutdatedAgent ?? kindDependence) !== undefined,
   );
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
   return ({ remaining: { namespace, to } }, labelled) => {
@@ -40,6 +42,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
       revisionStep(to, cluster) ??
       lostPodsStep(lost, to) ??
       agentStep(workloads, { from: labelled, to }, cluster) ??
+      kindStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
     );
   };
@@ -109,6 +112,22 @@ function agentStep(
   return outdated.length > 0 && startsForwardingHooks({ from: versionOf(from), to: versionOf(to) })
     ? unpinHint(outdated)
     : undefined;
+}
+
+/** Pods with a proxy in their template keep running, so they do not stop the command. */
+function kindStep(
+  workloads: readonly InventoryWorkload[],
+  { from, to }: Readonly<Record<'from' | 'to', string>>,
+  { sidecarKinds }: ClusterState,
+): string | undefined {
+  const wasNative = sidecarKinds?.get(from);
+  if (wasNative === undefined || sidecarKinds?.get(to) !== !wasNative) return undefined;
+  const failing = workloads.filter(
+    ({ kind, kindDependence: reason = 'injected' }) =>
+      kind !== 'Job' && reason !== 'injected' && needsNativeSidecar(reason) === wasNative,
+  );
+  if (failing.length === 0) return undefined;
+  return `first annotate the pod template of ${listNames(failing.map(workloadKey))} with ${nativeSidecarKey}: "${wasNative}"`;
 }
 
 function labelStep(

@@ -207,6 +207,20 @@ test('the label of a namespace does not change to a revision whose control plane
   assert.match(remedyWith([to]), /^first start the control plane of 1-26-0/);
 });
 
+for (const [kindDependence, isNative, expected] of [
+  ['hook', true, /^first annotate .* shop\/.*"false"$/],
+  ['hook', false, /^kubectl label/],
+  ['job', true, /^kubectl label/],
+] as const)
+  test(`the label command from classic to ${isNative ? 'native' : 'classic'} sidecars, with the dependence ${kindDependence}`, () => {
+    const sidecarKinds = new Map(Object.entries({ '1-25-2': false, [to]: isNative }));
+    const workload = { ...arrived, kindDependence };
+    assert.match(
+      progress({ workload, inventory: oldLabel, cluster: { sidecarKinds } }).stragglers[0]?.remedy ?? '',
+      expected,
+    );
+  });
+
 for (const [object, label, hasCommand] of [
   ['shop/AuthorizationPolicy/deny', '1-25-2', false],
   ['cart/VirtualService/route', '1-25-2', false],

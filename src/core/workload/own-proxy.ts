@@ -1,10 +1,11 @@
 // The container istio-proxy that a pod has before its injection.
+import { parseGoBool } from '../std/go-bool.ts';
+import { labelText } from './labels.ts';
 
 /** Reads the values of a pod by their path. */
 export type Reader = (path: readonly string[]) => unknown;
 
 const proxyName = 'istio-proxy';
-const lists = ['containers', 'initContainers'];
 /** Each read by index walks the list of a manifest, so a hostile list would take quadratic time. */
 const mostContainers = 100;
 
@@ -17,6 +18,7 @@ export function ownProxyPath(at: Reader): readonly string[] | undefined {
 export function findContainerPath(
   at: Reader,
   test: (name: unknown, path: readonly string[]) => boolean,
+  lists: readonly string[] = ['containers', 'initContainers'],
 ): readonly string[] | undefined {
   for (const list of lists)
     for (let index = 0; index < mostContainers; index++) {
@@ -31,4 +33,9 @@ export function findContainerPath(
 /** Whether an application with this text in its container ends a classic proxy itself. */
 export function endsProxy(text: string): boolean {
   return /quitquitquit|pilot-agent/.test(text);
+}
+
+/** False if the pod asks the injector not to send its probes and hooks through the agent. */
+export function rewritesHandlers(at: Reader): boolean {
+  return parseGoBool(labelText(at(['metadata', 'annotations', 'sidecar.istio.io/rewriteAppHTTPProbers']))) !== false;
 }

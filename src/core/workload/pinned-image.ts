@@ -1,10 +1,9 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
-import { parseGoBool } from '../std/go-bool.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
 import { startsForwardingHooks, supports } from './agent-version.ts';
-import { injectionStatusKey, labelText } from './labels.ts';
-import { findContainerPath, ownProxyPath, type Reader } from './own-proxy.ts';
+import { injectionStatusKey } from './labels.ts';
+import { findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
 
 /** The annotation in which an injector saves the pod's own containers. */
 export const overridesKey = 'proxy.istio.io/overrides';
@@ -20,9 +19,7 @@ export function pinnedImage(at: Reader): string | undefined {
 /** Whether the pod names a proxy image whose agent exits if istiod sends the pod's HTTP or TCP hooks through it. */
 export function hasOutdatedAgent(at: Reader): boolean {
   const image = pinnedImage(at);
-  if (image === undefined || supports({ image }, 'lifecycleHook', 'istio')) return false;
-  const rewrites = at(['metadata', 'annotations', 'sidecar.istio.io/rewriteAppHTTPProbers']);
-  if (parseGoBool(labelText(rewrites)) === false) return false;
+  if (image === undefined || supports({ image }, 'lifecycleHook', 'istio') || !rewritesHandlers(at)) return false;
   const hasHook = (name: unknown, path: readonly string[]): boolean =>
     name !== 'istio-proxy' && forwardedHooks.some((hook) => at([...path, 'lifecycle', ...hook]) !== undefined);
   return findContainerPath(at, hasHook) !== undefined;

@@ -2,22 +2,23 @@
 import type { Problem } from '../std/errors.ts';
 import { injectionStatusKey } from './labels.ts';
 import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
-import { endsProxy, findContainerPath, ownProxyPath, type Reader } from './own-proxy.ts';
+import { endsProxy, findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
 
 /** By reason: whether pods need a native sidecar, what the template has, and what happens with the other kind. */
 const dependences = {
   injected: [false, 'its template contains a classic proxy', 'its pods keep the old image and control plane'],
   hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
   native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
+  early: [true, 'an init container has a startup probe or postStart hook that needs the proxy', 'its pods never start'],
   job: [true, 'its pods belong to Jobs', 'the proxy keeps them running, so no Job completes'],
 } as const;
 
 export type KindDependence = keyof typeof dependences;
 
-/** Why the pod depends on a kind of sidecar. Source of all but `job`: Istio's `reapplyOverwrittenContainers`. */
+/** Why the pod depends on a kind of sidecar. Source of those about its own proxy: Istio's `reapplyOverwrittenContainers`. */
 export function sidecarKindDependence(at: Reader): KindDependence | undefined {
   if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return undefined;
-  return ofOwnProxy(at) ?? (leavesProxyRunning(at) ? 'job' : undefined);
+  return ofOwnProxy(at) ?? (needsProxyEarly(at) ? 'early' : undefined) ?? (leavesProxyRunning(at) ? 'job' : undefined);
 }
 
 function ofOwnProxy(at: Reader): KindDependence | undefined {
@@ -29,6 +30,18 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
   if (!has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
   return ['sleep', 'httpGet'].some((key) => has(...path, 'lifecycle', 'preStop', key)) ? 'hook' : undefined;
+}
+
+/** istiod sends these through the agent, and the kubelet starts a classic proxy only after they have succeeded. */
+const earlyHandlers = [
+  ...['httpGet', 'tcpSocket', 'grpc'].map((kind) => ['startupProbe', kind]),
+  ...['httpGet', 'tcpSocket'].map((kind) => ['lifecycle', 'postStart', kind]),
+];
+
+function needsProxyEarly(at: Reader): boolean {
+  const hasHandler = (_: unknown, path: readonly string[]) =>
+    earlyHandlers.some((handler) => at([...path, ...handler]) !== undefined);
+  return findContainerPath(at, hasHandler, ['initContainers']) !== undefined && rewritesHandlers(at);
 }
 
 function leavesProxyRunning(at: Reader): boolean {
@@ -71,7 +84,7 @@ export function sidecarKindProblems(
   if (dependence === undefined) return [];
   const [needsNative, has, result] = dependences[dependence];
   if (needsNative === isNative || (needsNative !== wasNative && dependence !== 'injected')) return [];
-  const message = `${has}; if ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
+  const message = `${has}; if the istiod of ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
   const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
   return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
 }

@@ -3,17 +3,10 @@ import type { Problem } from '../../std/errors.ts';
 import { type Labels, selectableLabels } from '../../workload/index.ts';
 import { type AgingFacts, agingFindings, stuckFindings, unlabelledFindings, type WorkloadFacts } from './aging.ts';
 import { assignmentFindings } from './assignment-findings.ts';
-import {
-  type Configuration,
-  type Injector,
-  injectedByFairway,
-  injectorsOf,
-  krisprsOf,
-  revisionBehind,
-} from './configuration.ts';
+import { type Configuration, type Injector, injectorsOf, krisprsOf, revisionBehind } from './configuration.ts';
 import { classFindings, orderFindings, switchedOffFindings } from './findings.ts';
 import { namespaceFindings } from './namespace-findings.ts';
-import { injectsNative, type NativeSidecarSetting, type NodeFacts, nativeFindings } from './native.ts';
+import { type NativeSidecarSetting, type NodeFacts, nativeFindings, sidecarKinds } from './native.ts';
 import { newPodFindings } from './new-pod-findings.ts';
 import { type PolicyFacts, policyFindings } from './policy-findings.ts';
 import { type Probe, probeFindings } from './probe-findings.ts';
@@ -69,7 +62,6 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
   };
   const controlPlanes = { injectors, istiods: snapshot.istiods, isRetired: rules?.isRetired ?? (() => false) };
   const untagged = { ...snapshot, workloads: snapshot.workloads.map((each) => withoutTag(each, injectors)) };
-  const kinds = sidecarKinds(snapshot, injectors);
   const problems = [
     ...[injectors.length === 0 ? injectorMissing : [], hasKrispr ? [] : krisprMissing].flat(),
     ...orderFindings(krisprs, injectors),
@@ -86,7 +78,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ),
     ...assignmentFindings(namespaces, injectors, rules),
     ...snapshot.workloads.flatMap((workload) => templateFindings(workload, injection)),
-    ...snapshot.workloads.flatMap((workload) => newPodFindings(workload, injection, kinds)),
+    ...newPodFindings(snapshot, injection, sidecarKinds(snapshot.nativeSettings, snapshot.nodes)),
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
     ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf, rules),
     ...[snapshot.unfinishedCalls ?? [], snapshot.services ?? []].flat(),
@@ -100,13 +92,6 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
   ];
   const rank = ({ severity }: Problem): number => (severity === 'error' ? 0 : 1);
   return problems.sort((a, b) => rank(a) - rank(b));
-}
-
-/** Whether the sidecars are native, for each revision that istiod injects. */
-function sidecarKinds({ nativeSettings, nodes }: Snapshot, injectors: readonly Injector[]) {
-  const kinds = new Map(nativeSettings.map((each) => [each.revision ?? '', injectsNative(each, nodes)]));
-  for (const revision of injectedByFairway(injectors)) kinds.delete(revision);
-  return kinds;
 }
 
 /** With the revision that its label stands for. */

@@ -18,7 +18,13 @@ export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';
 export { lifecycleFindings } from './lifecycle-findings.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
-export { differsFromAuto, type NativeSidecarSetting, type NodeFacts, nativeSidecarMode } from './native.ts';
+export {
+  differsFromAuto,
+  type NativeSidecarSetting,
+  type NodeFacts,
+  nativeSidecarMode,
+  sidecarKinds,
+} from './native.ts';
 export type { PolicyFacts } from './policy-findings.ts';
 export { failedWebhook, namesInjector, type Probe } from './probe-findings.ts';
 export type { RunningProxies } from './proxy-findings.ts';

@@ -44,7 +44,16 @@ export function differsFromAuto(
   return mode !== 'auto' && (isExplicit || nodes.every(isStableOn));
 }
 
-export function injectsNative({ mode }: NativeSidecarSetting, nodes: readonly NodeFacts[]): boolean {
+/** By revision: whether its istiod injects native sidecars. It also counts after a take-over, because `give-back` must stay safe. */
+export type SidecarKinds = ReadonlyMap<string, boolean>;
+
+export function sidecarKinds(settings: readonly NativeSidecarSetting[], nodes: readonly NodeFacts[]): SidecarKinds {
+  return new Map(
+    settings.flatMap((each) => (each.revision === undefined ? [] : [[each.revision, injectsNative(each, nodes)]])),
+  );
+}
+
+function injectsNative({ mode }: NativeSidecarSetting, nodes: readonly NodeFacts[]): boolean {
   return mode === 'always' || (mode === 'auto' && nodes.every(isStableOn));
 }
 

@@ -1,31 +1,56 @@
-// Findings about workloads whose new pods are rejected, or stop working with the revision that rollouts.yml gives them.
+// Findings about workloads whose new pods are rejected, or stop working with the kind of sidecar that they get.
 import type { Problem } from '../../std/errors.ts';
-import { sidecarKindProblems } from '../../workload/index.ts';
+import { needsNativeSidecar, sidecarKindProblems } from '../../workload/index.ts';
 import type { WorkloadFacts } from './aging.ts';
-import { type Injection, injectorsFor } from './template-findings.ts';
+import { revisionBehind } from './configuration.ts';
+import type { SidecarKinds } from './native.ts';
+import type { RunningProxies } from './proxy-findings.ts';
+import { type Injection, injectorsFor, isLabelledByKrispr } from './template-findings.ts';
 
-/** `isNative` is the kind of sidecar of each revision that istiod injects. */
-export function newPodFindings(
-  workload: WorkloadFacts,
-  injection: Injection,
-  isNative: ReadonlyMap<string, boolean>,
-): readonly Problem[] {
-  const { key, namespace, kindDependence, isOutside, hasRejectedPods } = workload;
-  if (isOutside === true || (kindDependence === undefined && hasRejectedPods !== true)) return [];
-  const current = injectorsFor(workload, injection)[0]?.revision;
-  if (current === undefined) return [];
-  const desired = injection.rules?.revisionOf(namespace) ?? current;
-  const [was, next] = [isNative.get(current), isNative.get(desired)];
-  const ofKind =
-    was === undefined || next === undefined
-      ? []
-      : sidecarKindProblems(kindDependence, { wasNative: was, isNative: next }, desired);
-  return [...(hasRejectedPods === true ? [rejected] : []), ...ofKind].map((problem) => ({ ...problem, path: key }));
+interface Facts {
+  readonly workloads: readonly WorkloadFacts[];
+  readonly proxies: readonly RunningProxies[];
 }
 
-const rejected: Problem = {
-  code: 'pods-rejected',
-  severity: 'warning',
-  message: 'the API server rejects its new pods, which get a sidecar, so pods that end are not replaced',
-  hint: 'its condition ReplicaFailure has the reason: kubectl get -o yaml',
-};
+export function newPodFindings({ workloads, proxies }: Facts, injection: Injection, kinds: SidecarKinds) {
+  const byWorkload = Map.groupBy(proxies, ({ workload }) => workload);
+  return workloads.flatMap((workload): readonly Problem[] => {
+    const { key, namespace, kindDependence, isOutside, hasRejectedPods = false } = workload;
+    if (isOutside === true || (kindDependence === undefined && !hasRejectedPods)) return [];
+    const current = injectorsFor(workload, injection).map(({ revision }) => revision);
+    if (current.length === 0 && !isLabelledByKrispr(workload, injection)) return [];
+    const running = (byWorkload.get(key) ?? []).map(({ revision }) => revision);
+    const desired = injection.rules?.revisionOf(namespace);
+    const revisions = {
+      before: current.length === 0 ? [...kinds.keys()] : [...current, ...running],
+      next: desired === undefined ? current : [revisionBehind(injection.injectors, desired), ...current],
+    };
+    const found = [...(hasRejectedPods ? [rejected(running.length > 0)] : []), ...ofKind(workload, revisions, kinds)];
+    return found.map((problem) => ({ ...problem, path: key }));
+  });
+}
+
+/**
+ * `before` are the revisions that its pods may have had so far. They matter only for Jobs, many of which end a classic proxy in a script.
+ * Other pods that run prove nothing, because the setting of their istiod may have changed since.
+ */
+function ofKind(
+  { kindDependence }: WorkloadFacts,
+  { before, next }: Readonly<Record<'before' | 'next', readonly string[]>>,
+  kinds: SidecarKinds,
+): readonly Problem[] {
+  if (kindDependence === undefined) return [];
+  const needed = needsNativeSidecar(kindDependence);
+  const revision = next.find((each) => kinds.get(each) === !needed);
+  const wasNative = kindDependence === 'job' ? before.some((each) => kinds.get(each)) : needed;
+  return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
+}
+
+function rejected(hasPods: boolean): Problem {
+  return {
+    code: 'pods-rejected',
+    severity: hasPods ? 'warning' : 'error',
+    message: `the API server rejects its new pods, ${hasPods ? 'so pods that end are not replaced' : 'and no pod with a proxy is left'}`,
+    hint: 'its condition ReplicaFailure has the reason: kubectl get -o yaml',
+  };
+}

@@ -83,9 +83,8 @@ function unusable(label: string, workload: WorkloadFacts, injection: Injection):
 
 /** A template that asks for a sidecar without naming a revision, as gateways do, needs the default revision. */
 function unselected(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
-  const { namespace, podLabels = {} } = workload;
-  const isLabelled = injection.rules?.labelsUnlabelled(namespace) === true && isCorrected(workload, injection);
-  if (podLabels[injectKey] !== 'true' || isLabelled || isInjected(workload, injection)) return [];
+  const asks = workload.podLabels?.[injectKey] === 'true';
+  if (!asks || isLabelledByKrispr(workload, injection) || isInjected(workload, injection)) return [];
   return [
     {
       code: 'injection-unserved',
@@ -107,6 +106,14 @@ export function injectorsFor(
 ): readonly Injector[] {
   const labels = podLabels ?? (revision === undefined ? {} : { [revisionKey]: revision });
   return matching(injectors, labelsOf(namespace), labels);
+}
+
+/** For a workload that no injector selects: whether its pods get a sidecar because of Krispr. */
+export function isLabelledByKrispr(workload: WorkloadFacts, injection: Injection): boolean {
+  const { namespace, revision } = workload;
+  if (membershipOf({ namespace: { labels: injection.labelsOf(namespace) } }).kind === 'out') return false;
+  const isInMesh = revision !== undefined || injection.rules?.labelsUnlabelled(namespace) === true;
+  return isInMesh && isCorrected(workload, injection);
 }
 
 /** Whether Krispr gives new pods of the workload a revision that an injector serves. */

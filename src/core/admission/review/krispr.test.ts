@@ -187,6 +187,35 @@ test('the pod of a Job keeps its native sidecar on the way back to Istio 1.26', 
   assert.match(JSON.stringify(reviewKrispr(review({ object }), { ...context, rules }, 0)), /nativeSidecar":"true"/);
 });
 
+for (const [other, isNative] of [
+  ['1-27-0', true],
+  ['1-25-2', false],
+] as const)
+  test(`the pod of a Job without a label gets a ${isNative ? 'native' : 'classic'} sidecar of 1-26-0 while ${other} is installed`, () => {
+    const object = { metadata: {}, spec: { containers: [app], restartPolicy: 'Never' } };
+    const rules = {
+      ...context.rules,
+      assignmentOf: () => assigned('shop', '1-26-0'),
+      unlabelled: () => 'label' as const,
+    };
+    const served = { revisions: new Set(['1-26-0', other]), tags: new Set<string>() };
+    const text = JSON.stringify(reviewKrispr(review({ object }), { ...context, rules, served }, 0));
+    assert.deepEqual([text.includes('label unlabelled'), text.includes('nativeSidecar":"true"')], [true, isNative]);
+  });
+
+for (const [own, isClassic] of [
+  [['1-27-0'], true],
+  [['1-27-0', '1-28-0'], false],
+  [[], false],
+] as const)
+  test(`a pod with a sleep hook gets a ${isClassic ? 'classic' : 'native'} sidecar of 1-28-0 if Fairway injects [${own.join()}]`, () => {
+    const object = { metadata: { labels: { 'istio.io/rev': '1-27-0' } }, spec: { containers: [app, sleeping] } };
+    const rules = { ...context.rules, assignmentOf: () => assigned('shop', '1-28-0'), remutateAfterMs: () => 0 };
+    const served = { revisions: new Set(['1-27-0', '1-28-0']), tags: new Set<string>(), own };
+    const text = JSON.stringify(reviewKrispr(review({ object }), { ...context, rules, served }, 0));
+    assert.deepEqual([text.includes('label forced'), text.includes('nativeSidecar":"false"')], [true, isClassic]);
+  });
+
 test('the shutdown guard does not remove the annotation nativeSidecar from a pod without other annotations', () => {
   const spec = { containers: [{ ...app, ports: [{ containerPort: 80 }] }, sleeping] };
   const object = { metadata: { labels: { 'istio.io/rev': 'gone' } }, spec };

@@ -157,12 +157,12 @@ test('the served revisions are those in the selectors of injectors', () => {
       injector({}, { matchExpressions: [{ key: 'istio.io/rev', operator: 'NotIn', values: ['e'] }] }),
     ].map(servedBy),
   );
-  assert.deepEqual(served, { revisions: new Set(['a', 'b']), tags: new Set(['stable']) });
+  assert.deepEqual(served, { revisions: new Set(['a', 'b']), own: [], tags: new Set(['stable']) });
 });
 
 test('the tag default is a revision if it stands for the revision default', () => {
   const of = (revision: string) =>
     servedBy(injector({ 'istio.io/rev': revision, 'istio.io/tag': 'default' }, asks('default')));
-  assert.deepEqual(of('default'), { revisions: new Set(['default']), tags: new Set() });
-  assert.deepEqual(of('a'), { revisions: new Set(), tags: new Set(['default']) });
+  assert.deepEqual(of('default'), { revisions: new Set(['default']), own: [], tags: new Set() });
+  assert.deepEqual(of('a'), { revisions: new Set(), own: [], tags: new Set(['default']) });
 });

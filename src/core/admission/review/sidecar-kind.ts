@@ -2,6 +2,7 @@
 import { type Subject, setMember, textOf } from '../../rollout/mutate/index.ts';
 import {
   defaultKindChange,
+  type KindDependence,
   nativeSidecarKey,
   needsNativeSidecar,
   revisionKey,
@@ -9,25 +10,39 @@ import {
   versionOfRevision,
 } from '../../workload/index.ts';
 import type { Rules } from './decide.ts';
+import type { Served } from './served.ts';
 
 const path = ['metadata', 'annotations', nativeSidecarKey];
 
+interface Context {
+  readonly rules: Rules;
+  readonly served: Served | undefined;
+  readonly kubernetesMinor?: number | undefined;
+}
+
 /** The patch, and a warning if the pod may have had the other kind. For a pod whose label changes to `revision`. */
-export function keepSidecarKind(
-  pod: Subject,
-  revision: string,
-  {
-    rules: { versionOf = versionOfRevision },
-    kubernetesMinor,
-  }: { readonly rules: Rules; readonly kubernetesMinor?: number | undefined },
-) {
-  const from = versionOf(textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '');
-  const { wasNative, isNative } = defaultKindChange({ from, to: versionOf(revision) }, kubernetesMinor);
+export function keepSidecarKind(pod: Subject, revision: string, context: Context) {
   const reason = sidecarKindDependence((at) => pod.at('template', at));
-  // Such a hook can work with a native sidecar, for example if the proxy holds the application. A Job can end a classic proxy in a script.
-  const works = (reason === 'hook' && wasNative) || (reason === 'job' && (!wasNative || isNative));
-  if (reason === undefined || works) return { patch: [], warnings: [] };
+  const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
+  if (reason === undefined || !mustKeep(reason, { label, revision }, context)) return { patch: [], warnings: [] };
   const warnings =
     reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];
   return { patch: setMember(pod, 'template', path, String(needsNativeSidecar(reason))), warnings };
+}
+
+/** Some of these pods work with the other kind, because of a setting or a script that is not known here. They must not lose that kind. */
+function mustKeep(
+  reason: KindDependence,
+  { label, revision }: Readonly<Record<'label' | 'revision', string>>,
+  { rules: { versionOf = versionOfRevision }, served, kubernetesMinor }: Context,
+): boolean {
+  const changeFrom = (old: string) =>
+    defaultKindChange({ from: versionOf(old), to: versionOf(revision) }, kubernetesMinor);
+  // Fairway's injector accepts such a hook with both kinds.
+  const isOwn = (each: string): boolean => served?.own?.includes(each) === true;
+  if (reason === 'hook') return !changeFrom(label).wasNative || (isOwn(label) && !isOwn(revision));
+  if (reason === 'native' || reason === 'injected') return true;
+  // Without a label, the pod before this one may have had any revision.
+  const before = label === '' ? [...(served?.revisions ?? [])] : [label];
+  return before.map(changeFrom).some(({ wasNative, isNative }) => wasNative && !isNative);
 }

@@ -33,6 +33,7 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
     hasAmbientProxy: _ambient,
     isWaypoint: _waypoint,
     hasOutdatedAgent: _agent,
+    kindDependence: _kind,
     ...rest
   } = lasting;
   return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };

@@ -1,7 +1,7 @@
 // The inventory: namespaces and workloads, from manifests, a snapshot of a cluster, or a list of namespaces.
 
 import { compareCodePoints } from '../../std/order.ts';
-import { requestedByNamespace } from '../../workload/index.ts';
+import { type KindDependence, requestedByNamespace } from '../../workload/index.ts';
 import { workloadKey } from '../../workload/manifests/index.ts';
 import type { Unreached } from '../reach/index.ts';
 import type { Machines } from './machines.ts';
@@ -43,6 +43,8 @@ export interface InventoryWorkload {
   readonly pinnedImage?: string;
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */
   readonly hasOutdatedAgent?: true;
+  /** Why its pods work with only one kind of sidecar. Snapshots do not have this field. */
+  readonly kindDependence?: KindDependence;
   /** By installed revision or tag: the objects (namespace/kind/name) that no longer apply to its pods if these get that label. */
   readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */

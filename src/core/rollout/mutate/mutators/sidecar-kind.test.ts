@@ -10,6 +10,7 @@ const specs = {
   native: { containers: [app], initContainers: [proxy] },
   job: { containers: [app], restartPolicy: 'Never' },
   quits: { containers: [{ ...app, args: ['curl -X POST localhost:15020/quitquitquit'] }], restartPolicy: 'Never' },
+  early: { containers: [app], initContainers: [{ name: 'sql', startupProbe: { httpGet: { port: 1 } } }] },
   server: { containers: [app] },
 };
 
@@ -28,6 +29,8 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['job', '1-27-0', '1-26-0', 'true'],
   ['job', '1-26-0', '1-27-0', undefined],
   ['job', '', '1-26-0', undefined],
+  ['early', '1-27-0', '1-26-0', 'true'],
+  ['early', '1-25-2', '1-26-0', undefined],
   ['server', '1-27-0', '1-26-0', undefined],
 ] as const)
   test(`${spec} from ${from || 'no label'} to ${to} on Kubernetes 1.${kubernetesMinor ?? 33} needs ${annotation ? `nativeSidecar: ${annotation}` : 'no annotation'}`, () => {
