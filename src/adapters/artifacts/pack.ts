@@ -18,15 +18,25 @@ export interface SourceEntry extends ArchiveEntry {
 
 /** All files and links below a folder, sorted. Empty folders are left out, and so is the manifest of an unpacked artifact. */
 export async function listFolder(folder: string): Promise<readonly SourceEntry[]> {
-  const names = await readdir(folder, { recursive: true });
+  const names = await namesBelow(folder, '');
   const entries = await Promise.all(names.toSorted(compareCodePoints).map((name) => entryOf(folder, name)));
   return entries.filter(({ name, type }) => type !== 'directory' && name !== artifactFiles.manifest);
+}
+
+/** The option `recursive` of readdir would follow links. */
+async function namesBelow(folder: string, parent: string): Promise<readonly string[]> {
+  const entries = await readdir(join(folder, parent), { withFileTypes: true });
+  const names = entries.map(async (each) => {
+    const name = join(parent, each.name);
+    return each.isDirectory() ? [name, ...(await namesBelow(folder, name))] : [name];
+  });
+  return (await Promise.all(names)).flat();
 }
 
 async function entryOf(folder: string, name: string): Promise<SourceEntry> {
   const path = join(folder, name);
   const stats = await lstat(path);
-  const linkname = stats.isSymbolicLink() ? await readlink(path) : null;
+  const linkname = stats.isSymbolicLink() ? (await readlink(path)).replace(/^\.\/(?=[^/])/, '') : null;
   return { name, path, type: typeOf(stats), mode: stats.mode & 0o7777, size: stats.size, linkname };
 }
 

@@ -79,14 +79,26 @@ test('every problem of a folder is reported, and nothing is written', async () =
   assert.equal(existsSync(join(folder, 'artifacts')), false);
 });
 
+test('links to folders are packed as links', async () => {
+  const folder = copy();
+  mkdirSync(join(folder, 'files/lib'));
+  symlinkSync('./lib', join(folder, 'files/lib64'));
+  for (const name of ['up', 'again']) symlinkSync('..', join(folder, 'files/lib', name));
+  assert.match(await artifact(buildLine, folder), /\.tar\.zst$/m);
+});
+
 test('a private key or a token in any file is an error', async () => {
   const folder = copy();
   const key = '-----BEGIN EC PRIVATE KEY-----\nMHc\n';
   writeFileSync(join(folder, 'files/key.pem'), key);
   writeFileSync(join(folder, 'files/root-cert.pem'), `-----BEGIN CERTIFICATE-----\n${key}`);
   writeFileSync(join(folder, 'files/istio-token'), 'eyJhbGc.eyJzdWI.c2ln\n');
+  const body = '-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG9w0B\n';
+  writeFileSync(join(folder, 'files/key.json'), JSON.stringify({ body }));
+  writeFileSync(join(folder, 'files/key.yaml'), `key: |\n  ${body.replace('\n', '\n  ')}`);
   const { code, stderr } = await run(buildLine, folder);
   assert.equal(code, 2);
+  assert.match(stderr, /key\.json: error: .*key\.yaml: error: /s);
   assert.match(stderr, /key\.pem: error: the file contains a private key/);
   assert.match(stderr, /root-cert\.pem: error: the file contains a private key/);
   assert.match(stderr, /istio-token: error: the file contains a token/);

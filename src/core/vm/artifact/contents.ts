@@ -44,6 +44,8 @@ export function contentProblems(
 
 const secrets: readonly (readonly [what: string, pattern: RegExp])[] = [
   ['a private key', /^-----BEGIN [A-Z ]*PRIVATE KEY-----/m],
+  // In YAML or JSON. Programs contain the first line too, but no key after it.
+  ['a private key', /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(?:\s|\\[rn])+[A-Za-z\d+/]{16}/],
   ['a token', /^eyJ[\w-]+\.[\w-]+\.[\w-]+\s*$/],
 ];
 
