@@ -43,7 +43,7 @@ export function createMetrics() {
     cut: new Counter({
       registers,
       name: 'fairway_admission_cut_total',
-      help: 'Connections that were closed to keep within the limits for memory, connections, pipelining and input.',
+      help: 'Connections that were closed to keep within the limits for memory, connections, pipelining and input, or for a missing client certificate.',
       labelNames: ['because'],
     }),
     seconds: new Histogram({

@@ -98,6 +98,7 @@ for (const [what, text, cause = 'input'] of [
 
 test('with client roots, only clients with a certificate from them are accepted', async () => {
   const [clients, others] = [await clientAuthority(), await clientAuthority()];
+  const cuts: string[] = [];
   const isAccepted = async (open: Server['open'], certificate?: Certificate): Promise<boolean> => {
     const client = await open({ ...certificate, ca: undefined, rejectUnauthorized: false });
     const accepted = new Promise<boolean>((resolve) => {
@@ -113,8 +114,9 @@ test('with client roots, only clients with a certificate from them are accepted'
       assert.equal(await isAccepted(open, others.client), false);
       assert.equal(await isAccepted(open), false);
     },
-    { clientCa: clients.root },
+    { clientCa: clients.root, onCut: (because) => cuts.push(because) },
   );
+  assert.deepEqual(cuts, ['certificate', 'certificate']);
   await assert.rejects(
     whileListening(() => Promise.resolve(), { clientCa: 'half a file' }),
     /roots of client certificates/,

@@ -33,7 +33,7 @@ export interface ListenOptions {
   readonly certificate: Certificate;
   readonly onRequest: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** Called when a connection closes because of a limit. */
-  readonly onCut?: (because: 'connections' | 'pipelining' | 'input') => void;
+  readonly onCut?: (because: 'connections' | 'pipelining' | 'input' | 'certificate') => void;
   readonly timeLimits?: Partial<typeof defaultTimeLimits>;
 }
 
@@ -67,6 +67,7 @@ export async function listen(options: ListenOptions): Promise<Listener> {
   server.on('connection', (socket: Socket) => void socket.setNoDelay());
   limitConnections(server, maxConnections, () => onCut?.('connections'));
   limitInput(server, () => onCut?.('input'));
+  if (requestCert) server.on('tlsClientError', () => onCut?.('certificate'));
   const unused = trackUnused(server);
   return {
     port: await open(server, address),
