@@ -1,7 +1,7 @@
 // Creates pods by server-side dry run, to find out which label they get and which injector adds a proxy.
 
 import type { Probe } from '../../core/admission/injectors/index.ts';
-import { revisionKey } from '../../core/workload/index.ts';
+import { type Labels, movedProxyKey, revisionKey } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
 
@@ -18,6 +18,9 @@ export async function tryPods({ cluster, namespace, revisions, expectedRevision 
   const probes: Probe[] = [];
   for (const revision of [...revisions, unserved]) {
     const probe = await tryPod(cluster, namespace, revision);
+    // Krispr has sent the pod to another injector, for example because of a hold. It does not review a dry run with this annotation.
+    if (revision !== unserved && probe.kind === 'created' && probe.label !== revision)
+      probes.push(await tryPod(cluster, namespace, revision, { [movedProxyKey]: '{}' }));
     // If one injector serves all pods of the namespace, it rejects them for the same reason.
     if (!probes.some((each) => isSameRejection(each, probe)))
       probes.push(revision === unserved && probe.kind === 'created' ? { ...probe, expected: expectedRevision } : probe);
@@ -30,12 +33,20 @@ export async function tryPods({ cluster, namespace, revisions, expectedRevision 
   );
 }
 
+/** Adds the revisions whose injector no pod has reached, unless a pod was rejected. That has its own finding. */
+export function withUntested(probes: readonly Probe[], all: readonly string[]): readonly Probe[] {
+  const tested = probes.map((each) => (each.kind === 'created' ? (each.injected ?? each.label) : undefined));
+  const revisions = [...new Set(all)].filter((each) => !tested.includes(each));
+  const isComplete = revisions.length === 0 || probes.some(({ kind }) => kind === 'rejected');
+  return isComplete ? probes : [...probes, { kind: 'untested', revisions }];
+}
+
 function isSameRejection(a: Probe, b: Probe): boolean {
   return a.kind === 'rejected' && b.kind === 'rejected' && a.message === b.message;
 }
 
-async function tryPod(cluster: Cluster, namespace: string, revision: string): Promise<Probe> {
+async function tryPod(cluster: Cluster, namespace: string, revision: string, annotations?: Labels): Promise<Probe> {
   const requested = `${revisionKey}=${revision}`;
-  const result = await dryRunPod(cluster, namespace, { [revisionKey]: revision });
+  const result = await dryRunPod(cluster, namespace, { [revisionKey]: revision }, annotations);
   return result.kind === 'created' ? { ...result, namespace, requested } : { ...result, requested };
 }

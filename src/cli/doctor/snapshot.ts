@@ -29,7 +29,7 @@ import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
 import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
 import { readPolicy } from './policy.ts';
-import { tryPods } from './probes.ts';
+import { tryPods, withUntested } from './probes.ts';
 import { readLost } from './selecting.ts';
 import { readForgottenServices } from './services.ts';
 import { readTrust } from './trust.ts';
@@ -120,7 +120,8 @@ async function probesOf(
   namespaces: Snapshot['namespaces'],
   rules: Snapshot['rules'],
 ): Promise<Snapshot['probes']> {
-  const served = namedRevisions(injectorsOf(configurations));
+  const injectors = injectorsOf(configurations);
+  const served = namedRevisions(injectors);
   const usableIn = (name: string): string | undefined =>
     served.find((revision) => revision === rules?.revisionOf(name) && !rules.isRetired(revision));
   const tried = requested === undefined ? namespaceForPods(namespaces, usableIn) : namedIn(namespaces, requested);
@@ -128,7 +129,11 @@ async function probesOf(
   const { name: namespace, labels } = tried;
   // If the namespace decides about the revision, all pods get the same.
   const revisions = overridingLabel(labels) === undefined ? served : served.slice(0, 1);
-  return tryPods({ cluster, namespace, revisions, expectedRevision: usableIn(namespace) });
+  const probes = await tryPods({ cluster, namespace, revisions, expectedRevision: usableIn(namespace) });
+  return withUntested(
+    probes,
+    injectors.map(({ revision }) => revision).filter((each) => rules?.isRetired(each) !== true),
+  );
 }
 
 function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapshot['namespaces'][number] {

@@ -8,7 +8,7 @@ import {
   nativeSidecarMode,
   sidecarKinds,
 } from '../../core/admission/injectors/index.ts';
-import { revisionKey } from '../../core/workload/index.ts';
+import { revisionKey, versionOfImage, versionOfRevision } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { ofControlPlanes } from './control-planes.ts';
 import { list, type Named, noneIfForbidden } from './list-objects.ts';
@@ -111,7 +111,7 @@ function settingOf(istiod: Istiod): NativeSidecarSetting {
   return {
     injector: `${metadata.namespace}/Deployment/${metadata.name}`,
     revision: revisionOf(istiod),
-    mode: nativeSidecarMode(value, imageOf(istiod)),
+    mode: nativeSidecarMode(value, versionOfImage(imageOf(istiod) ?? '') ?? versionOfRevision(revisionOf(istiod))),
     isExplicit: value !== undefined,
   };
 }

@@ -26,10 +26,13 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
   const path = ownProxyPath(at);
   if (path === undefined) return undefined;
   if (path[1] === 'initContainers') return 'native';
-  // The only container is a gateway.
-  if (!has('spec', 'containers', '1', 'name')) return undefined;
+  // Istio's template for gateways never uses a native sidecar.
+  const isGateway = at(['metadata', 'annotations', 'inject.istio.io/templates']) === 'gateway';
+  if (isGateway || !has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
-  return ['sleep', 'httpGet'].some((key) => has(...path, 'lifecycle', 'preStop', key)) ? 'hook' : undefined;
+  return ['sleep', 'httpGet', 'tcpSocket'].some((key) => has(...path, 'lifecycle', 'preStop', key))
+    ? 'hook'
+    : undefined;
 }
 
 /** istiod sends these through the agent, and the kubelet starts a classic proxy only after they have succeeded. */
@@ -61,17 +64,19 @@ export function needsNativeSidecar(dependence: KindDependence): boolean {
 /** Whether a pod's sidecar was native, and whether it is with its new revision. */
 interface KindChange {
   readonly wasNative: boolean;
-  readonly isNative: boolean;
+  /** Undefined: it may be either. */
+  readonly isNative: boolean | undefined;
 }
 
-/** By the versions of Istio, which may be unknown. An unknown old version counts as classic, an unknown new one as native. */
+/** By the versions of Istio, which may be unknown. An unknown old version counts as classic. */
 export function defaultKindChange(
   { from, to }: { readonly from: string | undefined; readonly to: string | undefined },
   kubernetesMinor: number | undefined,
 ): KindChange {
+  const isNative = isNativeByDefault(to, kubernetesMinor);
   return {
     wasNative: from !== undefined && isNativeByDefault(from, kubernetesMinor),
-    isNative: isNativeByDefault(to, kubernetesMinor),
+    isNative: isNative && to === undefined ? undefined : isNative,
   };
 }
 

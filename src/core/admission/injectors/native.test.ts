@@ -2,18 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nativeFindings, nativeSidecarMode } from './native.ts';
 
-const rows: readonly (readonly [setting: string | undefined, image: string | undefined, mode: string])[] = [
-  [undefined, 'docker.io/istio/pilot:1.26.4-distroless', 'never'],
-  [undefined, 'localhost:5000/istio/pilot:1.27.0', 'auto'],
-  [undefined, 'istio/pilot@sha256:0a', 'auto'],
+const rows: readonly (readonly [setting: string | undefined, version: string | undefined, mode: string])[] = [
+  [undefined, '1.26.4', 'never'],
+  [undefined, '1.27.0', 'auto'],
   [undefined, undefined, 'auto'],
-  ['true', 'istio/pilot:1.24.5', 'always'],
-  ['auto', 'istio/pilot:1.24.5', 'never'],
-  ['false', 'istio/pilot:1.28.0', 'never'],
+  ['true', '1.24.5', 'always'],
+  ['auto', '1.24.5', 'never'],
+  ['false', '1.28.0', 'never'],
 ];
-for (const [setting, image, mode] of rows)
-  test(`native sidecars of ${image} with ENABLE_NATIVE_SIDECARS=${setting}: ${mode}`, () =>
-    assert.equal(nativeSidecarMode(setting, image), mode));
+for (const [setting, version, mode] of rows)
+  test(`native sidecars of ${version} with ENABLE_NATIVE_SIDECARS=${setting}: ${mode}`, () =>
+    assert.equal(nativeSidecarMode(setting, version), mode));
 
 test('pods that move to another control plane get another kind of sidecar', () => {
   const settings = [

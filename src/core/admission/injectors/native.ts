@@ -3,12 +3,7 @@
 // all new pods.
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
-import {
-  firstNativeSidecarMinor,
-  isNativeByDefault,
-  stableNativeSidecarMinor,
-  versionOfImage,
-} from '../../workload/index.ts';
+import { firstNativeSidecarMinor, isNativeByDefault, stableNativeSidecarMinor } from '../../workload/index.ts';
 
 export interface NodeFacts {
   readonly name: string;
@@ -26,14 +21,14 @@ export interface NativeSidecarSetting {
   readonly isExplicit?: boolean;
 }
 
-/** The mode of an istiod by its setting and its image. */
+/** The mode of an istiod by its setting and its version. */
 export function nativeSidecarMode(
   setting: string | undefined,
-  image: string | undefined,
+  version: string | undefined,
 ): NativeSidecarSetting['mode'] {
   if (setting === 'true') return 'always';
   // Older versions do not know the value `auto`.
-  return (setting ?? 'auto') === 'auto' && isNativeByDefault(versionOfImage(image ?? '')) ? 'auto' : 'never';
+  return (setting ?? 'auto') === 'auto' && isNativeByDefault(version) ? 'auto' : 'never';
 }
 
 /** Whether an injector that decides by the nodes would inject another kind of sidecar, or ignore a choice of the user. */

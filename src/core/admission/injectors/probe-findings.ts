@@ -1,5 +1,6 @@
 // Findings from pods that were created by server-side dry run.
 import type { Problem } from '../../std/errors.ts';
+import { listNames } from '../../std/list-names.ts';
 import { revisionKey } from '../../workload/index.ts';
 import { type Injector, isIstioWebhook, matching } from './configuration.ts';
 import type { Injection } from './template-findings.ts';
@@ -16,6 +17,8 @@ export type Probe =
       readonly expected?: string | undefined;
     }
   | { readonly kind: 'rejected'; readonly requested: string; readonly message: string }
+  /** No pod has reached the injectors of these revisions. */
+  | { readonly kind: 'untested'; readonly revisions: readonly string[] }
   /**
    * Krispr did not replace a label that no injector serves. `expected` is the revision that it should have set, if
    * known.
@@ -24,6 +27,7 @@ export type Probe =
 
 export function probeFindings(probe: Probe, { injectors, labelsOf, hasKrispr }: Injection): readonly Problem[] {
   if (probe.kind === 'uncorrected') return hasKrispr && probe.expected !== undefined ? [uncorrected(probe)] : [];
+  if (probe.kind === 'untested') return [untested(probe.revisions)];
   if (probe.kind === 'rejected') return [rejected(probe, injectors)];
   const { namespace, requested, label, injected } = probe;
   if (label === undefined || injected === label) return hasKrispr ? stale(probe) : [];
@@ -91,5 +95,14 @@ function uncorrected({ namespace, expected }: Extract<Probe, { kind: 'uncorrecte
     path: namespace,
     message: `a dry-run pod kept a label that no injector serves; Krispr should have set ${expected}`,
     hint: 'API servers cannot reach Krispr, or it uses other files than --config: check its log and its caBundle',
+  };
+}
+
+function untested(revisions: readonly string[]): Problem {
+  return {
+    code: 'injector-untested',
+    severity: 'warning',
+    message: `no dry-run pod reached the injector of ${listNames(revisions)}, so it is not known whether it works`,
+    hint: 'with --namespace, name a namespace without labels of the mesh, or one whose new pods get that revision',
   };
 }

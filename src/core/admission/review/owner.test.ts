@@ -164,5 +164,5 @@ test('the tag default is a revision if it stands for the revision default', () =
   const of = (revision: string) =>
     servedBy(injector({ 'istio.io/rev': revision, 'istio.io/tag': 'default' }, asks('default')));
   assert.deepEqual(of('default'), { revisions: new Set(['default']), own: [], tags: new Set() });
-  assert.deepEqual(of('a'), { revisions: new Set(), own: [], tags: new Set(['default']) });
+  assert.deepEqual(of('a'), { revisions: new Set(), tags: new Set(['default']) });
 });

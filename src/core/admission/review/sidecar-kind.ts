@@ -44,5 +44,5 @@ function mustKeep(
   if (reason === 'native' || reason === 'injected') return true;
   // Without a label, the pod before this one may have had any revision.
   const before = label === '' ? [...(served?.revisions ?? [])] : [label];
-  return before.map(changeFrom).some(({ wasNative, isNative }) => wasNative && !isNative);
+  return before.map(changeFrom).some(({ wasNative, isNative }) => wasNative && isNative !== true);
 }

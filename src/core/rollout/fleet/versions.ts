@@ -19,7 +19,8 @@ export function proxyVersions(
   // Each patch asks for a version, and the owner of a pod can write an image of any length.
   const known = new Map<string, string | undefined>();
   const find = (revision: string): string | undefined =>
-    versionOfImage(images.get(revision) ?? fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
+    versionOfImage(images.get(revision) ?? '') ??
+    versionOfImage(fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
     versionOfRevision(revision);
   return {
     versionOf: (revision) => (known.has(revision) ? known : known.set(revision, find(revision))).get(revision),

@@ -9,7 +9,7 @@ interface Changes {
   readonly buckets: readonly BucketChange[];
 }
 
-/** Whether some pods get the other kind. False if a version is unknown, or if the nodes of the fleet are too old. */
+/** Whether some pods get the other kind. A target with an unknown version may be classic. False if the nodes of the fleet are too old. */
 export function changesToSidecars(kind: 'native' | 'classic', { moves, buckets }: Changes, fleet: Fleet): boolean {
   const wanted = kind === 'native';
   const { versionOf } = proxyVersions(fleet);
@@ -20,6 +20,7 @@ export function changesToSidecars(kind: 'native' | 'classic', { moves, buckets }
   const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
   return [...Map.groupBy(changes, ({ to }) => to)].some(
     ([to, some]) =>
-      isNative(to) === wanted && [...new Set(some.map(({ from }) => from))].some((from) => isNative(from) === !wanted),
+      (isNative(to) ?? false) === wanted &&
+      [...new Set(some.map(({ from }) => from))].some((from) => isNative(from) === !wanted),
   );
 }

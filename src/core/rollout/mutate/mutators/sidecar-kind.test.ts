@@ -31,6 +31,9 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['job', '', '1-26-0', undefined],
   ['early', '1-27-0', '1-26-0', 'true'],
   ['early', '1-25-2', '1-26-0', undefined],
+  ['job', '1-27-0', 'default', 'true'],
+  ['hook', '1-26-0', 'canary', 'false'],
+  ['hook', '1-26-0', 'canary', undefined, 32],
   ['server', '1-27-0', '1-26-0', undefined],
 ] as const)
   test(`${spec} from ${from || 'no label'} to ${to} on Kubernetes 1.${kubernetesMinor ?? 33} needs ${annotation ? `nativeSidecar: ${annotation}` : 'no annotation'}`, () => {
