@@ -62,6 +62,22 @@ test('the command gets variables with names that a shell drops or that the set-u
   for (const { name, value } of env) assert.ok(output.includes(`${name}=${value}`), `${name} in ${output.join()}`);
 });
 
+test('a container that is not root can open its output, write to a subPath, and has its groups in hooks', () => {
+  const container = {
+    securityContext: { runAsUser: 1000 },
+    volumeMounts: [{ name: 'empty', mountPath: '/srv/data', subPath: 'd' }],
+    lifecycle: {
+      postStart: {
+        exec: { command: ['sh', '-ec', 'echo >/dev/stderr; id -G >/srv/data/new; mv /srv/data/new /srv/data/ids'] },
+      },
+    },
+  };
+  const script = 'until [ -f /srv/data/ids ]; do sleep 0.1; done; cat /srv/data/ids >/dev/stdout';
+  assert.deepEqual(outputOf({ script, container, spec: { securityContext: { supplementalGroups: [2000] } } }), [
+    '0 2000',
+  ]);
+});
+
 test('a volume does not hide one below it that is listed first', () => {
   const volumeMounts = [
     { name: 'config', mountPath: '/srv/data/conf' },
@@ -75,17 +91,18 @@ interface Scenario {
   readonly before?: string;
   readonly script: string;
   readonly container?: object;
+  readonly spec?: object;
   readonly after?: string;
 }
 
-function outputOf({ before = '', script, container, after = '' }: Scenario): readonly string[] {
+function outputOf({ before = '', script, container, spec, after = '' }: Scenario): readonly string[] {
   const config = { kind: 'ConfigMap', metadata: { name: 'config' }, data: { key: 'value\n' } };
   const volumes = [
     { name: 'config', configMap: { name: 'config' } },
     { name: 'empty', emptyDir: {} },
   ];
   const containers = [{ name: 'main', command: ['sh', '-c', script], ...container }];
-  const pod = { kind: 'Pod', metadata: { name: 'p' }, spec: { restartPolicy: 'Never', volumes, containers } };
+  const pod = { kind: 'Pod', metadata: { name: 'p' }, spec: { restartPolicy: 'Never', volumes, containers, ...spec } };
   const commands = `mount -t tmpfs tmpfs /srv; cd /srv; mkdir image; cat >pods.yaml
     ${before}
     timeout 60 "$@" pod run pods.yaml -q --network host --timing ideal --image shell=/srv/image

@@ -26,7 +26,7 @@ export function writeVolumes({ state, memory }: Folders, pod: Pick<PodOnNode, 'v
   );
 }
 
-/** The bind mounts of a container. A missing subPath is created as a directory. */
+/** The bind mounts of a container. A missing subPath is created as a directory with the mode of its volume. */
 export function bindMounts(volumes: Volumes, mounts: readonly VolumeMount[]): readonly BindMount[] {
   return mounts.map(({ volume, mountPath, subPath, readOnly }) => {
     const path = volumes.get(volume) ?? '';
@@ -83,7 +83,10 @@ function subPathIn(volume: string, subPath: string): string {
   let path = realpathSync(volume);
   for (const name of subPath.split('/').filter((part) => part !== '' && part !== '.')) {
     const next = join(path, name);
-    if (!existsSync(next)) mkdirSync(next);
+    if (!existsSync(next)) {
+      mkdirSync(next);
+      chmodSync(next, statSync(volume).mode);
+    }
     path = realpathSync(next);
     if (!`${path}/`.startsWith(`${realpathSync(volume)}/`)) throw new Error(`subPath ${subPath} leaves its volume`);
   }

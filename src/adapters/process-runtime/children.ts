@@ -1,12 +1,10 @@
 // Starts, signals and waits for child processes. Each child has its own process group: Ctrl-C in the terminal then
 // reaches only fairway, and a signal to the group reaches all descendants of the child.
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import type { Readable, Writable } from 'node:stream';
-import type { StartedExec } from './isolation.ts';
+import type { Readable } from 'node:stream';
 
 /** The PATH for setpriv, unshare, nsenter, mount and ip. */
 export const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -52,42 +50,6 @@ export async function runTool(argv: readonly string[], input = ''): Promise<void
   child.stdin.end(input);
   const [code, message] = await Promise.all([exitCodeOf(child), textOf(child.stderr)]);
   if (code !== 0) throw new Error(`${program}: ${message === '' ? `exit status ${code}` : message}`);
-}
-
-interface ExecPlan {
-  readonly argv: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-  readonly cwd?: string | undefined;
-  readonly stdin: Readable | undefined;
-  readonly stdout: Writable;
-  readonly stderr: Writable;
-}
-
-/** Starts a command and connects its streams. `kill` ends its process group. */
-export function startExec(plan: ExecPlan): StartedExec {
-  const [program = '', ...args] = plan.argv;
-  const child = spawn(program, args, { env: plan.env, cwd: plan.cwd, stdio: 'pipe', detached: true });
-  child.stdin.on('error', () => undefined); // the command may end without reading its input
-  if (plan.stdin === undefined) child.stdin.end();
-  else plan.stdin.pipe(child.stdin);
-  child.stdout.pipe(plan.stdout, { end: false });
-  child.stderr.pipe(plan.stderr, { end: false });
-  return {
-    pid: child.pid,
-    exited: exitAndOutput(child),
-    kill: () => signalGroup(child.pid, constants.signals.SIGKILL),
-  };
-}
-
-/**
- * Resolves after the exit and the end of the output. It waits at most 200 ms for the output, which a descendant may
- * hold open.
- */
-export async function exitAndOutput(child: ChildProcess): Promise<number> {
-  const closed = once(child, 'close').catch(() => undefined);
-  const code = await exitCodeOf(child);
-  await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, 200).unref())]);
-  return code;
 }
 
 /** The process ids of a process's children. */

@@ -6,8 +6,10 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
-import { exitAndOutput, signalGroup, startExec, systemPath } from './children.ts';
+import { signalGroup, systemPath } from './children.ts';
 import type { Isolation, LaunchPlan, LaunchResult, SandboxHandle } from './isolation.ts';
+import { spawnWithPipes } from './pipes.ts';
+import { startExec } from './start-exec.ts';
 
 const markVariable = 'FAIRWAY_POD_RUN';
 /** Waits until fairway closes the pipe, then kills all processes with the variable; ten rounds at most. */
@@ -57,16 +59,15 @@ function groupSandbox(mark: Readonly<Record<string, string>>): SandboxHandle {
 async function launch(plan: LaunchPlan, running: Set<number>): Promise<LaunchResult> {
   const problem = problemOf(plan);
   if (problem !== undefined) return { kind: 'refused', message: problem };
-  const [program = '', ...args] = plan.argv;
   const cwd = plan.workingDir ?? '/';
-  const child = spawn(program, args, { cwd, env: plan.env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  const { child, ...started } = spawnWithPipes(plan.argv, { cwd, env: plan.env });
   const { pid } = child;
   if (pid === undefined) {
     const [error] = (await new Promise((resolve) => child.once('error', (cause) => resolve([cause])))) as [Error];
-    return { kind: 'failed', message: `exec: "${program}": ${error.message}` };
+    return { kind: 'failed', message: `exec: "${plan.argv[0]}": ${error.message}` };
   }
   running.add(pid);
-  const exited = exitAndOutput(child).finally(() => {
+  const exited = started.exited.finally(() => {
     signalGroup(pid, constants.signals.SIGKILL); // a container ends with its main process
     running.delete(pid);
   });
@@ -74,7 +75,7 @@ async function launch(plan: LaunchPlan, running: Set<number>): Promise<LaunchRes
     if (running.has(pid)) signalGroup(pid, number);
   };
   const exec: RunningExec = ({ argv, ...streams }) => startExec({ argv, env: plan.env, cwd, ...streams });
-  return { kind: 'running', process: { pid, stdout: child.stdout, stderr: child.stderr, exited, signal, exec } };
+  return { kind: 'running', process: { ...started, pid, exited, signal, exec } };
 }
 
 type RunningExec = Extract<LaunchResult, { kind: 'running' }>['process']['exec'];

@@ -182,11 +182,14 @@ function bind({ source, target, readOnly }: BindMount): readonly string[] {
   ];
 }
 
-/** The groups are set before the root is changed, because unshare can only clear them. */
 function execPrefix(plan: LaunchPlan, root: string): string {
-  const { uid, gid, groups } = plan.user;
-  const set = groups.length > 0 ? `--groups=${groups.join(',')}` : '--clear-groups';
-  const user = `"$setpriv" --regid=${gid ?? 0} ${set} --`;
+  const { uid } = plan.user;
+  const user = `"$setpriv" ${groupFlags(plan).join(' ')} --`;
   const enter = `"$unshare" ${quote(`--root=${root}`)} ${quote(`--wd=${plan.workingDir ?? '/'}`)}`;
   return `${user} ${enter}${uid === undefined ? '' : ` --setuid=${uid}`} --`;
+}
+
+/** For setpriv, which sets the groups before the root is changed, because unshare and nsenter can only clear them. */
+export function groupFlags({ user: { gid = 0, groups } }: LaunchPlan): readonly string[] {
+  return [`--regid=${gid}`, groups.length > 0 ? `--groups=${groups.join(',')}` : '--clear-groups'];
 }

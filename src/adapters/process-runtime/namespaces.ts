@@ -11,16 +11,7 @@ import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  childrenOf,
-  exitAndOutput,
-  exitCodeOf,
-  signalProcess,
-  startExec,
-  systemPath,
-  textOf,
-  toolPath,
-} from './children.ts';
+import { childrenOf, exitCodeOf, signalProcess, systemPath, textOf, toolPath } from './children.ts';
 import type {
   Isolation,
   LaunchPlan,
@@ -30,8 +21,10 @@ import type {
   SandboxRequest,
   StartedExec,
 } from './isolation.ts';
-import { launchEnvironment, launchScript, type SandboxSettings, visibleMounts } from './launch-script.ts';
+import { groupFlags, launchEnvironment, launchScript, type SandboxSettings, visibleMounts } from './launch-script.ts';
 import { connectPod } from './network.ts';
+import { spawnWithPipes } from './pipes.ts';
+import { startExec } from './start-exec.ts';
 
 /** PID 1 of the sandbox. The shell's `wait` reaps orphaned processes of the namespace. */
 const initScript =
@@ -96,16 +89,12 @@ async function createSandbox(request: SandboxRequest): Promise<SandboxHandle> {
 
 async function launch(sandbox: number, plan: LaunchPlan, settings: SandboxSettings): Promise<LaunchResult> {
   const enter = [toolPath('nsenter'), '-t', String(sandbox), '-p', '-n', '-m', '-u', '-i', '--'];
-  const [program, ...args] = [...enter, toolPath('unshare'), '--pid', '--mount', '/bin/sh', '-c', launcherScript];
-  const child = spawn(program, [...args, launchScript(plan, settings), ...plan.argv], {
-    env: launchEnvironment(plan),
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-    detached: true,
-  });
-  const exited = exitAndOutput(child);
+  const launcher = [...enter, toolPath('unshare'), '--pid', '--mount', '/bin/sh', '-c', launcherScript];
+  const argv = [...launcher, launchScript(plan, settings), ...plan.argv];
+  const { child, exited, ...output } = spawnWithPipes(argv, { env: launchEnvironment(plan), report: 'pipe' });
   // Both streams are read from the start, so that the error message is complete when a failed command exits.
-  const stdout = (child.stdio[1] as Readable).pipe(new PassThrough());
-  const stderr = (child.stdio[2] as Readable).pipe(new PassThrough());
+  const stdout = output.stdout.pipe(new PassThrough());
+  const stderr = output.stderr.pipe(new PassThrough());
   const pid = await launchedPid(child.stdio[3] as Readable);
   if (pid === undefined) return { kind: 'refused', message: await textOf(stderr) };
   const failure = await startFailure(pid, plan, { exited, stderr });
@@ -156,9 +145,20 @@ function runningProcess(
 ): RunningProcess {
   let hasEnded = false;
   void parts.exited.then(() => (hasEnded = true));
-  const { uid, gid } = plan.user;
-  const user = [...(uid === undefined ? [] : ['-S', String(uid)]), ...(gid === undefined ? [] : ['-G', String(gid)])];
-  const enter = [toolPath('nsenter'), '-t', String(pid), '-m', '-u', '-i', '-n', '-p', '-r', '-w', ...user, '--'];
+  const { uid } = plan.user;
+  const target = [
+    '-t',
+    String(pid),
+    '-m',
+    '-u',
+    '-i',
+    '-n',
+    '-p',
+    '-r',
+    '-w',
+    ...(uid === undefined ? [] : ['-S', String(uid)]),
+  ];
+  const enter = [toolPath('setpriv'), ...groupFlags(plan), '--', toolPath('nsenter'), ...target, '--'];
   return {
     ...parts,
     pid,

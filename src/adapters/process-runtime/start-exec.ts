@@ -1,0 +1,21 @@
+// Starts the command of a probe, a hook or `pod exec`.
+import { constants } from 'node:os';
+import { signalGroup } from './children.ts';
+import type { ProcessExec, StartedExec } from './isolation.ts';
+import { spawnWithPipes } from './pipes.ts';
+
+interface ExecPlan extends ProcessExec {
+  readonly env: Readonly<Record<string, string>>;
+  readonly cwd?: string | undefined;
+}
+
+/** Connects its streams. `kill` ends its process group. */
+export function startExec(plan: ExecPlan): StartedExec {
+  const { child, stdout, stderr, exited } = spawnWithPipes(plan.argv, { env: plan.env, cwd: plan.cwd, stdin: 'pipe' });
+  child.stdin?.on('error', () => undefined); // the command may end without reading its input
+  if (plan.stdin === undefined || child.stdin === null) child.stdin?.end();
+  else plan.stdin.pipe(child.stdin);
+  stdout.pipe(plan.stdout, { end: false });
+  stderr.pipe(plan.stderr, { end: false });
+  return { pid: child.pid, exited, kill: () => signalGroup(child.pid, constants.signals.SIGKILL) };
+}
