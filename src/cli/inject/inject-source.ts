@@ -204,7 +204,7 @@ function requestFor(object: JsonObject, state: InjectState): WorkloadRequest {
     object,
     kinds,
     namespace: flags.namespace ?? '',
-    nativeSidecars: isNative(flags, fleet),
+    nativeSidecars: isNative(flags, fleet, revision),
     compat: flags.compat ?? 'fairway',
     lifecycle: lifecycleOf(fleet),
     proxyConfigs,

@@ -1,12 +1,14 @@
 // How the proxies of `fairway inject` start and stop, from the flags and fairway.yml.
-import type { Fleet } from '../../core/rollout/fleet/index.ts';
+import { type Fleet, proxyVersions } from '../../core/rollout/fleet/index.ts';
 import type { ProxyLifecycle } from '../../core/sidecar/inject/index.ts';
-import { stableNativeSidecarMinor } from '../../core/workload/index.ts';
+import { isNativeByDefault } from '../../core/workload/index.ts';
 import type { InjectFlags } from './flags.ts';
 
-export function isNative({ nativeSidecars }: InjectFlags, fleet: Fleet | undefined): boolean {
+export function isNative({ nativeSidecars, compat }: InjectFlags, fleet: Fleet | undefined, revision: string): boolean {
   if (nativeSidecars !== undefined) return nativeSidecars === 'true';
-  return (fleet?.kubernetesMinor ?? stableNativeSidecarMinor) >= stableNativeSidecarMinor;
+  // Fairway's injector decides only by Kubernetes.
+  const version = compat === 'istio' ? proxyVersions(fleet).versionOf(revision) : undefined;
+  return isNativeByDefault(version, fleet?.kubernetesMinor);
 }
 
 export function lifecycleOf(fleet: Fleet | undefined): ProxyLifecycle {
