@@ -110,6 +110,36 @@ test('pods that the API server rejects, now or with their next revision, are fin
   kubectl(['-n', 'istio-system', 'delete', 'deployment/istiod-a-1', 'deployment/istiod-b-2']);
 });
 
+test('a revision whose pods are rejected only in a namespace with Pod Security is an error', async () => {
+  await newNamespace('strict');
+  kubectl(['label', 'namespace', 'strict', 'pod-security.kubernetes.io/enforce=baseline']);
+  const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }];
+  const matchConstraints = {
+    resourceRules,
+    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'strict' } },
+    objectSelector: { matchLabels: { 'istio.io/rev': 'a-1' } },
+  };
+  const [apiVersion, metadata] = ['admissionregistration.k8s.io/v1', { name: 'no-a-1' }];
+  apply({
+    apiVersion,
+    kind: 'ValidatingAdmissionPolicy',
+    metadata,
+    spec: { matchConstraints, validations: [{ expression: 'false' }] },
+  });
+  apply({
+    apiVersion,
+    kind: 'ValidatingAdmissionPolicyBinding',
+    metadata,
+    spec: { policyName: 'no-a-1', validationActions: ['Deny'] },
+  });
+  await until('the finding about a-1', async () =>
+    (await doctorFinds({ folder }, ['order-broken'])).some(
+      ({ path, severity }) => path === 'strict' && severity === 'error',
+    ),
+  );
+  kubectl(['delete', 'validatingadmissionpolicybinding', 'no-a-1']);
+});
+
 test('workloads that the age rule does not reach, and workloads without a label, are findings', async () => {
   await createPod(connection, 'shop', { name: 'bare', labels: { 'istio.io/rev': 'b-2' } });
   const plain = { name: 'plain', namespace: 'shop' };

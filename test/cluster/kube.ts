@@ -101,6 +101,7 @@ export async function fairway(
 
 export interface Finding {
   readonly code: string;
+  readonly severity: string;
   readonly path?: string;
   readonly message: string;
 }
@@ -109,10 +110,11 @@ export interface Finding {
  * Runs `fairway doctor` and returns its findings with these codes. `namespace` is where it creates its dry-run pods.
  */
 export async function doctorFinds(
-  { folder, namespace }: { readonly folder: string; readonly namespace: string },
+  { folder, namespace }: { readonly folder: string; readonly namespace?: string },
   codes: readonly string[],
 ): Promise<readonly Finding[]> {
-  const { stdout, stderr } = await fairway('doctor', '--config', folder, '-n', namespace, '--output', 'json');
+  const flags = namespace === undefined ? [] : ['-n', namespace];
+  const { stdout, stderr } = await fairway('doctor', '--config', folder, ...flags, '--output', 'json');
   if (stdout === '') throw new Error(`doctor failed: ${stderr}`);
   return (JSON.parse(stdout) as readonly Finding[]).filter(({ code }) => codes.includes(code));
 }

@@ -23,7 +23,7 @@ function probe(isExempt: (pod: Pod) => boolean) {
 test('an injector is tested although Krispr gives all pods another revision', async () => {
   const probes = await probe(({ metadata }) => movedProxyKey in metadata.annotations);
   const others = withUntested(probes, ['a-1', 'b-2']).filter(({ kind }) => kind !== 'created');
-  assert.deepEqual(others, [{ kind: 'rejected', requested: 'istio.io/rev=b-2', message: 'invalid' }]);
+  assert.deepEqual(others, [{ kind: 'rejected', requested: 'istio.io/rev=b-2', message: 'invalid', onlyIn: 'shop' }]);
 });
 
 test('an injector that no pod reaches is reported', async () => {

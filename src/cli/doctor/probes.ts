@@ -25,12 +25,13 @@ export async function tryPods({ cluster, namespace, revisions, expectedRevision 
     if (!probes.some((each) => isSameRejection(each, probe)))
       probes.push(revision === unserved && probe.kind === 'created' ? { ...probe, expected: expectedRevision } : probe);
   }
-  // If Krispr does not answer, the pod keeps the label that no injector serves.
-  return probes.map((each) =>
-    each.kind === 'created' && each.label === unserved
-      ? { kind: 'uncorrected', namespace, expected: expectedRevision }
-      : each,
-  );
+  const hasAccepted = probes.some((each) => each.kind === 'created' && each.injected !== undefined);
+  return probes.map((each) => {
+    if (each.kind === 'rejected') return hasAccepted ? { ...each, onlyIn: namespace } : each;
+    // If Krispr does not answer, the pod keeps the label that no injector serves.
+    const isUncorrected = each.kind === 'created' && each.label === unserved;
+    return isUncorrected ? { kind: 'uncorrected', namespace, expected: expectedRevision } : each;
+  });
 }
 
 /** Adds the revisions whose injector no pod has reached, unless a pod was rejected. That has its own finding. */

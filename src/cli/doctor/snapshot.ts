@@ -1,20 +1,12 @@
 // Reads everything that `fairway doctor` checks from a cluster.
 import { X509Certificate } from 'node:crypto';
 import { readEndpoints } from '../../apps/shared/service-endpoints.ts';
-import {
-  type Configuration,
-  injectorsOf,
-  krisprsOf,
-  namedRevisions,
-  type Snapshot,
-  validatorsOf,
-} from '../../core/admission/injectors/index.ts';
+import { type Configuration, krisprsOf, type Snapshot, validatorsOf } from '../../core/admission/injectors/index.ts';
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import { type ReadRules, servedBy, servedByAll } from '../../core/admission/review/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { activeHolds, holdFindings } from '../../core/rollout/hold/index.ts';
-import { UsageError } from '../../core/std/errors.ts';
-import { membershipOf, overridingLabel, type ProxyVersions } from '../../core/workload/index.ts';
+import { type ProxyVersions } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import {
   configurationsOf,
@@ -29,7 +21,7 @@ import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
 import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
 import { readPolicy } from './policy.ts';
-import { tryPods, withUntested } from './probes.ts';
+import { probesOf } from './probe-namespaces.ts';
 import { readLost } from './selecting.ts';
 import { readForgottenServices } from './services.ts';
 import { readTrust } from './trust.ts';
@@ -112,55 +104,6 @@ function clusterFacts(
     namespaces: namespaces.map(({ name, labels }) => [name, labels] as const),
     selecting: records.filter(({ selectsRevision }) => selectsRevision === true),
   };
-}
-
-async function probesOf(
-  { cluster, namespace: requested }: DoctorOptions,
-  configurations: readonly Configuration[],
-  namespaces: Snapshot['namespaces'],
-  rules: Snapshot['rules'],
-): Promise<Snapshot['probes']> {
-  const injectors = injectorsOf(configurations);
-  const served = namedRevisions(injectors);
-  const usableIn = (name: string): string | undefined =>
-    served.find((revision) => revision === rules?.revisionOf(name) && !rules.isRetired(revision));
-  const tried = requested === undefined ? namespaceForPods(namespaces, usableIn) : namedIn(namespaces, requested);
-  if (tried === undefined) return [];
-  const { name: namespace, labels } = tried;
-  // If the namespace decides about the revision, all pods get the same.
-  const revisions = overridingLabel(labels) === undefined ? served : served.slice(0, 1);
-  const probes = await tryPods({ cluster, namespace, revisions, expectedRevision: usableIn(namespace) });
-  return withUntested(
-    probes,
-    injectors.map(({ revision }) => revision).filter((each) => rules?.isRetired(each) !== true),
-  );
-}
-
-function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapshot['namespaces'][number] {
-  const found = namespaces.find(({ name }) => name === requested);
-  if (found !== undefined) return found;
-  throw new UsageError(`there is no namespace ${requested} in the cluster`, {
-    hint: 'name one of the cluster with -n',
-  });
-}
-
-/**
- * The first that is neither terminating nor a system namespace, preferably one whose labels do not decide about its pods.
- * Only a namespace with a usable revision shows whether Krispr works.
- */
-function namespaceForPods(
-  namespaces: Snapshot['namespaces'],
-  usableIn: (name: string) => string | undefined,
-): Snapshot['namespaces'][number] | undefined {
-  const ordinary = namespaces.filter(
-    ({ name, labels, isDeleted }) =>
-      isDeleted !== true &&
-      !/^kube-|^istio-|-system$/.test(name) &&
-      membershipOf({ namespace: { name, labels } }).kind !== 'out',
-  );
-  const assigned = ordinary.filter(({ name }) => usableIn(name) !== undefined);
-  const plain = [...assigned, ...ordinary].filter(({ labels }) => overridingLabel(labels) === undefined);
-  return plain[0] ?? assigned[0] ?? ordinary[0];
 }
 
 /** When the last root certificate expires. */

@@ -32,7 +32,8 @@ export function findContainerPath(
 
 /** Whether an application with this text in its container ends a classic proxy itself. */
 export function endsProxy(text: string): boolean {
-  return /quitquitquit|pilot-agent/.test(text);
+  // Other sidecars, such as the proxy of Cloud SQL, have a flag and a path with that name.
+  return /(?<!--|:(?!150[02]0)\d{1,5}\/)quitquitquit|pilot-agent/.test(text);
 }
 
 /** False if the pod asks the injector not to send its probes and hooks through the agent. */

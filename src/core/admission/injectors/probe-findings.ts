@@ -16,7 +16,13 @@ export type Probe =
       /** The label that Krispr should have set, if it had to set one and the rules are known. */
       readonly expected?: string | undefined;
     }
-  | { readonly kind: 'rejected'; readonly requested: string; readonly message: string }
+  | {
+      readonly kind: 'rejected';
+      readonly requested: string;
+      readonly message: string;
+      /** The namespace, if it accepts a pod with the sidecar of another revision. */
+      readonly onlyIn?: string;
+    }
   /** No pod has reached the injectors of these revisions. */
   | { readonly kind: 'untested'; readonly revisions: readonly string[] }
   /**
@@ -46,7 +52,7 @@ export function probeFindings(probe: Probe, { injectors, labelsOf, hasKrispr }: 
  * Either an injector denies the pod or does not answer, or something outside the mesh, such as a quota, forbids the pod.
  */
 function rejected(
-  { requested, message: reason }: Extract<Probe, { kind: 'rejected' }>,
+  { requested, message: reason, onlyIn }: Extract<Probe, { kind: 'rejected' }>,
   injectors: readonly Injector[],
 ): Problem {
   const webhook = failedWebhook(reason, injectors);
@@ -59,6 +65,11 @@ function rejected(
       message,
       hint: "correct the injector's template and values, or `lifecycle` in fairway.yml",
     };
+  if (webhook === undefined && onlyIn !== undefined) {
+    const hint =
+      "the namespace accepts pods of another revision, so compare the injectors' values, such as pilot.cni.enabled";
+    return { code: 'order-broken', severity: 'error', path: onlyIn, message, hint };
+  }
   if (webhook === undefined)
     return { code: 'order-broken', severity: 'warning', message, hint: 'choose another namespace with --namespace' };
   const hint =

@@ -11,6 +11,10 @@ const specs = {
   job: { containers: [app], restartPolicy: 'Never' },
   quits: { containers: [{ ...app, args: ['curl -X POST localhost:15020/quitquitquit'] }], restartPolicy: 'Never' },
   early: { containers: [app], initContainers: [{ name: 'sql', startupProbe: { httpGet: { port: 1 } } }] },
+  sql: {
+    containers: [{ ...app, args: ['--quitquitquit', 'curl localhost:9091/quitquitquit'] }],
+    restartPolicy: 'Never',
+  },
   server: { containers: [app] },
 };
 
@@ -34,6 +38,7 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['job', '1-27-0', 'default', 'true'],
   ['hook', '1-26-0', 'canary', 'false'],
   ['hook', '1-26-0', 'canary', undefined, 32],
+  ['sql', '1-27-0', '1-26-0', 'true'],
   ['server', '1-27-0', '1-26-0', undefined],
 ] as const)
   test(`${spec} from ${from || 'no label'} to ${to} on Kubernetes 1.${kubernetesMinor ?? 33} needs ${annotation ? `nativeSidecar: ${annotation}` : 'no annotation'}`, () => {

@@ -1,0 +1,75 @@
+// Chooses the namespaces and revisions for the dry-run pods of `fairway doctor`.
+import {
+  type Configuration,
+  injectorsOf,
+  namedRevisions,
+  type Snapshot,
+} from '../../core/admission/injectors/index.ts';
+import { UsageError } from '../../core/std/errors.ts';
+import { membershipOf, overridingLabel } from '../../core/workload/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { tryPods, withUntested } from './probes.ts';
+
+export async function probesOf(
+  { cluster, namespace: requested }: { readonly cluster: Cluster; readonly namespace: string | undefined },
+  configurations: readonly Configuration[],
+  namespaces: Snapshot['namespaces'],
+  rules: Snapshot['rules'],
+): Promise<Snapshot['probes']> {
+  const injectors = injectorsOf(configurations);
+  const served = namedRevisions(injectors);
+  const usableIn = (name: string): string | undefined =>
+    served.find((revision) => revision === rules?.revisionOf(name) && !rules.isRetired(revision));
+  const [tried, ...others] =
+    requested === undefined ? namespacesForPods(namespaces, usableIn) : [namedIn(namespaces, requested)];
+  if (tried === undefined) return [];
+  const { name: namespace, labels } = tried;
+  // If the namespace decides about the revision, all pods get the same.
+  const revisions = overridingLabel(labels) === undefined ? served : served.slice(0, 1);
+  const probes = await tryPods({ cluster, namespace, revisions, expectedRevision: usableIn(namespace) });
+  const isRejected = probes.some(({ kind }) => kind === 'rejected');
+  const strict = isRejected || isStrict(tried) ? undefined : others.find(isStrict);
+  return withUntested(
+    [...probes, ...(strict === undefined ? [] : await rejectedIn(strict.name, cluster, served))],
+    injectors.map(({ revision }) => revision).filter((each) => rules?.isRetired(each) !== true),
+  );
+}
+
+/** Pod Security rejects the sidecars of a revision that is installed without Istio's CNI plugin. */
+function isStrict({ labels }: Snapshot['namespaces'][number]): boolean {
+  const level = labels['pod-security.kubernetes.io/enforce'] ?? 'privileged';
+  return level !== 'privileged' && overridingLabel(labels) === undefined;
+}
+
+/** A namespace that rejects all sidecars shows nothing about a revision. */
+async function rejectedIn(namespace: string, cluster: Cluster, revisions: readonly string[]) {
+  const probes = await tryPods({ cluster, namespace, revisions, expectedRevision: undefined });
+  return probes.filter((each) => each.kind === 'rejected' && each.onlyIn !== undefined);
+}
+
+function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapshot['namespaces'][number] {
+  const found = namespaces.find(({ name }) => name === requested);
+  if (found !== undefined) return found;
+  throw new UsageError(`there is no namespace ${requested} in the cluster`, {
+    hint: 'name one of the cluster with -n',
+  });
+}
+
+/**
+ * Those that are neither terminating nor system namespaces; first those whose labels do not decide about their pods.
+ * Only a namespace with a usable revision shows whether Krispr works.
+ */
+function namespacesForPods(
+  namespaces: Snapshot['namespaces'],
+  usableIn: (name: string) => string | undefined,
+): Snapshot['namespaces'] {
+  const ordinary = namespaces.filter(
+    ({ name, labels, isDeleted }) =>
+      isDeleted !== true &&
+      !/^kube-|^istio-|-system$/.test(name) &&
+      membershipOf({ namespace: { name, labels } }).kind !== 'out',
+  );
+  const assigned = ordinary.filter(({ name }) => usableIn(name) !== undefined);
+  const plain = [...assigned, ...ordinary].filter(({ labels }) => overridingLabel(labels) === undefined);
+  return [...plain, ...assigned, ...ordinary];
+}
