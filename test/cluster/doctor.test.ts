@@ -134,7 +134,7 @@ test('a revision whose pods are rejected only in a namespace with Pod Security i
   });
   await until('the finding about a-1', async () =>
     (await doctorFinds({ folder }, ['order-broken'])).some(
-      ({ path, severity }) => path === 'strict' && severity === 'error',
+      (each) => each.path === 'strict' && each.severity === 'error',
     ),
   );
   kubectl(['delete', 'validatingadmissionpolicybinding', 'no-a-1']);

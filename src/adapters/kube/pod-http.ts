@@ -3,7 +3,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Duplex, PassThrough, type Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import type { KubeConfig } from '@kubernetes/client-node';
+import type { KubeConfig, PortForward } from '@kubernetes/client-node';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
 import { countPassedBytes } from '../node/garbage.ts';
@@ -14,22 +14,16 @@ import { takeTurns } from './take-turns.ts';
 export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
   const waitForTurn = takeTurns();
   return async (request) => {
-    const { PortForward } = await import('@kubernetes/client-node');
-    const forwarder = new PortForward(config);
+    const client = await import('@kubernetes/client-node');
     const [fromPod, toPod, problems] = [new PassThrough(), new PassThrough(), new PassThrough()];
     const signal = AbortSignal.timeout(timeoutMs);
     const { namespace, pod, port } = request;
     try {
-      const socket = await within(signal, forwarder.portForward(namespace, pod, [port], fromPod, problems, toPod));
-      const failed = text(problems).then((message) =>
-        Promise.reject(new Error(message || 'the connection was closed')),
-      );
+      const opening = new client.PortForward(config).portForward(namespace, pod, [port], fromPod, problems, toPod);
+      const socket = await within(signal, opening);
+      const failed = failureIn(problems);
       socket.addEventListener('close', () => problems.end());
-      // Otherwise long answers of a few pods delay all other work, also the renewal of a Lease.
-      socket.addEventListener('message', () => {
-        if (!socket.isPaused) waitForTurn(namespace, () => socket.resume());
-        socket.pause();
-      });
+      readInTurns(socket, (resume) => waitForTurn(namespace, resume));
       try {
         return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]);
       } finally {
@@ -40,6 +34,20 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
       throw new TransientError(`${namespace}/${pod}:${port}${request.path}: ${reasonOf(cause)}`, { cause });
     }
   };
+}
+
+async function failureIn(problems: Readable): Promise<never> {
+  throw new Error((await text(problems)) || 'the connection was closed');
+}
+
+type Forwarded = Awaited<ReturnType<PortForward['portForward']>>;
+
+/** Otherwise long answers of a few pods delay all other work, also the renewal of a Lease. */
+function readInTurns(socket: Forwarded, waitForTurn: (resume: () => void) => void): void {
+  socket.addEventListener('message', () => {
+    if (!socket.isPaused) waitForTurn(() => socket.resume());
+    socket.pause();
+  });
 }
 
 /** Closes a connection that opens too late. */

@@ -145,20 +145,7 @@ function runningProcess(
 ): RunningProcess {
   let hasEnded = false;
   void parts.exited.then(() => (hasEnded = true));
-  const { uid } = plan.user;
-  const target = [
-    '-t',
-    String(pid),
-    '-m',
-    '-u',
-    '-i',
-    '-n',
-    '-p',
-    '-r',
-    '-w',
-    ...(uid === undefined ? [] : ['-S', String(uid)]),
-  ];
-  const enter = [toolPath('setpriv'), ...groupFlags(plan), '--', toolPath('nsenter'), ...target, '--'];
+  const enter = enterCommand(pid, plan);
   return {
     ...parts,
     pid,
@@ -167,6 +154,13 @@ function runningProcess(
     },
     exec: ({ argv, ...streams }) => withInnerKill(startExec({ argv: [...enter, ...argv], env: plan.env, ...streams })),
   };
+}
+
+/** Runs the command that follows it in the container, as its user. */
+function enterCommand(pid: number, plan: LaunchPlan): readonly string[] {
+  const user = plan.user.uid === undefined ? [] : ['-S', String(plan.user.uid)];
+  const enter = [toolPath('nsenter'), '-t', String(pid), '-m', '-u', '-i', '-n', '-p', '-r', '-w', ...user, '--'];
+  return [toolPath('setpriv'), ...groupFlags(plan), '--', ...enter];
 }
 
 /**

@@ -56,10 +56,9 @@ export async function listen(options: ListenOptions): Promise<Listener> {
   const { address, certificate, onRequest, onCut, timeLimits } = options;
   requireValid(certificate);
   const requestCert = certificate.clientCa !== undefined;
-  const answer = (request: IncomingMessage, response: ServerResponse): void => void onRequest(request, response);
   const server = createServer(
     { ...tlsOptions(certificate), ...defaultTimeLimits, ...timeLimits, requestCert, requireHostHeader: false },
-    limitPipelining(answer, () => onCut?.('pipelining')),
+    limitPipelining(answerWith(onRequest), () => onCut?.('pipelining')),
   );
   // Node would answer requests without a host or with an unknown expectation by itself, so that no limit would count them.
   server.on('checkExpectation', (request, response) => server.emit('request', request, response));
@@ -77,6 +76,10 @@ export async function listen(options: ListenOptions): Promise<Listener> {
     },
     close: (deadlineMs) => close(server, unused, deadlineMs),
   };
+}
+
+function answerWith(onRequest: ListenOptions['onRequest']) {
+  return (request: IncomingMessage, response: ServerResponse): void => void onRequest(request, response);
 }
 
 async function open(server: Server, address: Address): Promise<number> {

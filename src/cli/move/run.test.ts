@@ -55,7 +55,7 @@ test('an error in the only namespace ends the command', async (t) => {
 });
 
 test('failed pods do not stop the way back of other namespaces', async (t) => {
-  const { code, stdout, stderr } = await moveBack(t, /pods\/[^/]+$/, '-A');
+  const { code, stdout, stderr } = await moveBack(t, /pods\/[^/?]+$/, '-A');
   assert.deepEqual([code, stdout.match(/has not finished its move/g)?.length], [1, 4], stdout + stderr);
 });
 

@@ -103,7 +103,7 @@ async function builtInMutators(source: Source, setting: Setting, labelsOf: Names
   const isRetired = (revision: string) => fleet?.revisions?.get(revision)?.retired === true;
   const unlabelled = await unlabelledIn(fleet);
   const versionOf = fleet === undefined ? versionOfRevision : (await versionsIn(fleet)).versionOf;
-  const kubernetesMinor = fleet?.kubernetesMinor;
+  const kubernetesMinor = fleet && (await import('../../core/rollout/fleet/index.ts')).commonKubernetesMinor(fleet);
   const label = revisionLabel({
     revisionOf,
     labelsOf,

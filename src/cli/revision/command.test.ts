@@ -6,7 +6,7 @@ import { PassThrough } from 'node:stream';
 import { after, test } from 'node:test';
 import { readClusterStates } from '../status/read-clusters.ts';
 import { capture } from '../testing/capture.ts';
-import { deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { automaticInjector, deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
 import { readGatewayObjects } from './gateway-objects.ts';
 import { markRetired } from './mark-retired.ts';
 import { reportUses } from './run.ts';
@@ -45,6 +45,13 @@ shop/Job/moved        1 moved pod with certificates from it            deploy it
   );
   const share = await check('1-26-0', ...injectors, namespace('shop'), pod('shop/a', 'Job/a', '1-25-2'));
   assert.match(share.stdout, /^rollouts\.yml: production +gives it 100 % +give its share to another revision$/m);
+});
+
+test('revision check: the default tag keeps injecting namespaces without labels', async () => {
+  const others = [automaticInjector, namespace('shop'), pod('shop/a', 'Job/a', '1-25-2')];
+  const command = /istioctl tag set default --revision REVISION --overwrite --auto-inject-namespaces$/m;
+  assert.match((await check('1-25-2', ...injectors, ...others)).stdout, command);
+  assert.match((await check('1-25-2', ...others)).stdout, command);
 });
 
 test('revision check: nothing uses the revision', async () => {

@@ -1,5 +1,5 @@
 // Shows what still uses a revision.
-import { ownDefaultRevision } from '../../core/admission/injectors/index.ts';
+import { automaticRevision, injectorsOf, ownDefaultRevision } from '../../core/admission/injectors/index.ts';
 import { type ClusterState, type Use, usesOf } from '../../core/progress/index.ts';
 import { resolveTag } from '../../core/rollout/inventory/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -122,7 +122,7 @@ export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStat
 
 async function readWebhooks(
   cluster: ApiServer,
-): Promise<Pick<ClusterState, 'webhooks' | 'configurations' | 'ownDefault' | 'deployedRevisions'>> {
+): Promise<Pick<ClusterState, 'webhooks' | 'configurations' | 'ownDefault' | 'automatic' | 'deployedRevisions'>> {
   const [mutating, validating] = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
   const calls = [...mutating, ...validating].flatMap(({ metadata, webhooks = [] }) =>
     webhooks.flatMap(({ clientConfig }) => {
@@ -134,6 +134,7 @@ async function readWebhooks(
     webhooks: calls,
     configurations: mutating.map(({ metadata }) => metadata),
     ownDefault: ownDefaultRevision(mutating),
+    automatic: automaticRevision(injectorsOf(mutating)),
     deployedRevisions: await readDeployedRevisions(cluster, mutating),
   };
 }

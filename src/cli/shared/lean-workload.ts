@@ -66,10 +66,7 @@ export function leanWorkload(
     kind: type.kind,
     metadata: leanMetadata(objectAt(object, 'metadata'), templateCounters),
     spec: leanSpec(spec, template),
-    status: {
-      ...smallFields(status, ['desiredNumberScheduled', 'currentRevision', 'updateRevision', 'phase']),
-      conditions: leanConditions(status),
-    },
+    status: leanStatus(status),
     ...pinnedOf(template),
     templateProxy: proxy && limitName(proxy),
     mayKeepProxy: ofJob !== undefined || kindDependence === 'injected' || undefined,
@@ -102,6 +99,13 @@ function leanSpec(spec: JsonObject, template: JsonObject): object {
     ...leanSelector(spec),
     workloadRef: spec['workloadRef'] === undefined ? undefined : true,
     template: leanTemplate(template),
+  };
+}
+
+function leanStatus(status: JsonObject): object {
+  return {
+    ...smallFields(status, ['desiredNumberScheduled', 'currentRevision', 'updateRevision', 'phase']),
+    conditions: leanConditions(status),
   };
 }
 

@@ -124,14 +124,15 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     isIndirect: object.spec?.workloadRef !== undefined || ownerOf(object) !== undefined,
     templateProxy,
     podLabels: pod.labels,
-    pinnedImage: object.pinnedImage,
-    hasOutdatedAgent: object.hasOutdatedAgent,
-    kindDependence: object.kindDependence,
-    hasRejectedPods: object.status?.conditions?.some(
-      ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
-    ),
+    ...newPodsOf(object),
     unreached: unreachedBecause({ ...subjectOf(object), hasOwnProxy, selectsRevision, isUnevictable, annotations }),
   };
+}
+
+/** What can keep its new pods from starting. */
+function newPodsOf({ pinnedImage, hasOutdatedAgent, kindDependence, status: { conditions = [] } = {} }: Workload) {
+  const hasRejectedPods = conditions.some(({ type, status }) => type === 'ReplicaFailure' && status === 'True');
+  return { pinnedImage, hasOutdatedAgent, kindDependence, hasRejectedPods };
 }
 
 function timesOf({ metadata, record, spec }: Workload): Pick<WorkloadFacts, 'createdMs' | 'stampMs' | 'restartedMs'> {

@@ -18,6 +18,9 @@ export const injectors: readonly object[] = [
   webhooks('istio-revision-tag-default', { 'istio.io/tag': 'default' }, [{ namespaceSelector: enabled }]),
 ];
 
+/** The webhook of `enableNamespacesByDefault`. */
+export const automaticInjector = webhooks('auto', {}, [{ namespaceSelector: unlabelled }]);
+
 /** The first of `injectors`, for another revision. */
 export function injectorOf(revision: string): object {
   return JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', revision)) as object;

@@ -1,18 +1,30 @@
 // What gives a revision to new pods that do not name it.
+import { setTagCommand } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
 
-export function admissionUses(revision: string, { inventory, ownDefault, deployedRevisions = [] }: ClusterState) {
-  const tags = (inventory.revisions.get(revision)?.tags ?? []).map((tag) => ({
+export function admissionUses(
+  revision: string,
+  { inventory, ownDefault, automatic, deployedRevisions = [] }: ClusterState,
+) {
+  const names = inventory.revisions.get(revision)?.tags ?? [];
+  const tags = names.map((tag) => ({
     by: `revision tag ${tag}`,
     how: 'stands for it',
-    remedy: `istioctl tag set ${tag} --revision REVISION --overwrite`,
+    remedy: setTagCommand(tag, automatic !== undefined),
   }));
   return [
     ...tags,
+    ...(automatic === revision && !names.includes('default') ? [automaticUse] : []),
     ...(ownDefault === revision ? [ownDefaultUse] : []),
     ...(deployedRevisions.includes(revision) ? [krisprUse] : []),
   ];
 }
+
+const automaticUse = {
+  by: 'namespaces without labels',
+  how: 'its injector selects their pods',
+  remedy: setTagCommand('default', true),
+};
 
 const ownDefaultUse = {
   by: "Fairway's injector",

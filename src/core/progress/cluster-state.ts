@@ -28,6 +28,8 @@ export interface ClusterState {
   readonly configurations?: readonly { readonly labels?: Labels; readonly annotations?: Labels }[];
   /** The `--default-revision` of Fairway's injector. */
   readonly ownDefault?: string | undefined;
+  /** The revision that istiod gives to pods of namespaces without labels. */
+  readonly automatic?: string | undefined;
   /** The revisions that Krispr gives to new pods, by the rules or the policy's tables in the cluster. */
   readonly deployedRevisions?: readonly string[];
   /** The value `revisionTags` of each Helm release of istiod that records its values. */

@@ -61,6 +61,7 @@ export {
   relabelHint,
   requestedByNamespace,
   selectableLabels,
+  setTagCommand,
   withoutOverriding,
 } from './namespace-label.ts';
 export { losingNamespace, type NamespaceSelection, namespaceSelections, reselectHint } from './namespace-selectors.ts';

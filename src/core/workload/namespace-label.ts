@@ -54,3 +54,9 @@ export function relabelHint(namespace: string, revision: string, labels: Labels 
   const condition = 'unless discoverySelectors, policies, Gateways or objects of Istio use the old revision';
   return `run: ${relabelCommand(namespace, revision, labels)} # ${condition}`;
 }
+
+/** `isAutomatic`: the mesh injects namespaces without labels. `istioctl tag set default` ends that unless it has the flag. */
+export function setTagCommand(tag: string, isAutomatic: boolean): string {
+  const flag = isAutomatic && tag === 'default' ? ' --auto-inject-namespaces' : '';
+  return `istioctl tag set ${tag} --revision REVISION --overwrite${flag}`;
+}

@@ -17,6 +17,7 @@ async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults
   const send = async (request: ClusterRequest) => {
     if (request.method === 'PATCH' && !rights.mayPatch) return { status: 403, body: { message: 'denied' } };
     if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
+    if (request.method === 'PATCH') return { status: 200, body: {} };
     const revision = (request.body as Partial<Pod>).metadata?.labels?.[revisionKey] ?? 'old';
     return { status: 200, body: injectedPod(revision === 'missing' ? 'old' : revision) };
   };

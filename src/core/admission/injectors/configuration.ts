@@ -9,6 +9,7 @@ import {
   revisionKey,
   revisionTagKey,
   type Selector,
+  selectableLabels,
   selects,
 } from '../../workload/index.ts';
 import { isDeactivated, isSwitchedOff } from './switched-off.ts';
@@ -152,4 +153,10 @@ export function injectConfigurationName(revision: string): string {
 export function injectedByFairway(injectors: readonly Injector[]): readonly string[] {
   const own = injectors.filter(({ configuration, revision }) => configuration === injectConfigurationName(revision));
   return [...new Set(own.map(({ revision }) => revision))];
+}
+
+/** The revision that istiod gives to pods if neither they nor their namespace have a label (`enableNamespacesByDefault`). */
+export function automaticRevision(injectors: readonly Injector[]): string | undefined {
+  const selecting = matching(injectors, selectableLabels({ name: 'any', labels: {} }), {});
+  return selecting.find(({ configuration, revision }) => configuration !== injectConfigurationName(revision))?.revision;
 }

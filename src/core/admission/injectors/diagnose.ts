@@ -74,7 +74,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...probes.flatMap((probe) => probeFindings(probe, injection)),
     ...configurations.flatMap((configuration) => bundleFindings(configuration, snapshot)),
     ...trustFindings(snapshot.trust, configurations),
-    ...validatorFindings(snapshot.validators, controlPlanes.isRetired),
+    ...validatorFindings(snapshot.validators, controlPlanes),
     ...(policy === undefined ? [] : policyFindings(policy)),
     ...classFindings(injectors),
     ...switchedOffFindings(configurations),

@@ -2,6 +2,7 @@
 export type { RuleFacts, WorkloadFacts } from './aging.ts';
 export { findUncovered } from './classes.ts';
 export {
+  automaticRevision,
   type Configuration,
   type Injector,
   injectConfigurationName,

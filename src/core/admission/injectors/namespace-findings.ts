@@ -8,8 +8,9 @@ import {
   requestedByNamespace,
   revisionKey,
   selectableLabels,
+  setTagCommand,
 } from '../../workload/index.ts';
-import { type Injector, matching } from './configuration.ts';
+import { automaticRevision, type Injector, matching } from './configuration.ts';
 
 export interface LabelledNamespace {
   /** It accepts no new pods. */
@@ -28,7 +29,7 @@ export function namespaceFindings(
   const effective = matching(injectors, selectableLabels({ name, labels }), {})[0]?.revision;
   const isOutdated = effective !== undefined && isRetired(effective);
   const problems = labelFindings(labels, effective, nextStep).map((problem) =>
-    isOutdated && problem.code === 'label-shadowed' ? retired(labels, effective) : problem,
+    isOutdated && problem.code === 'label-shadowed' ? retired(labels, effective, injectors) : problem,
   );
   if (labels[injectionKey] === 'enabled' && effective === undefined)
     problems.push({
@@ -40,7 +41,7 @@ export function namespaceFindings(
   return { effective, problems: problems.map((problem) => ({ ...problem, path: name })) };
 }
 
-function retired(labels: Labels, revision: string): Problem {
+function retired(labels: Labels, revision: string, injectors: readonly Injector[]): Problem {
   const label = requestedByNamespace(labels);
   const isTag = label !== undefined && label !== revision;
   return {
@@ -48,7 +49,7 @@ function retired(labels: Labels, revision: string): Problem {
     severity: 'warning',
     message: `the labels of the namespace give new pods ${revision}, which is retired, so restarting them does not help`,
     hint: isTag
-      ? `let the tag lead to a newer revision: istioctl tag set ${label} --revision REVISION --overwrite`
+      ? `let the tag lead to a newer revision: ${setTagCommand(label, automaticRevision(injectors) !== undefined)}`
       : `change the label ${revisionKey} of the namespace first`,
   };
 }

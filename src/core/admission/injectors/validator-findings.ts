@@ -1,7 +1,10 @@
 // Findings about the webhooks with which Istio validates its own resources. If their control plane is gone, API servers reject every change of a
 // VirtualService or an AuthorizationPolicy.
 import type { Problem } from '../../std/errors.ts';
+import { setTagCommand } from '../../workload/index.ts';
 import type { Configuration } from './configuration.ts';
+import { automaticRevision } from './configuration.ts';
+import type { ControlPlanes } from './proxy-findings.ts';
 
 /** The Service that validates Istio's resources for one webhook configuration. */
 export interface Validator {
@@ -33,7 +36,7 @@ function isIstioGroup(group: string): boolean {
 
 export function validatorFindings(
   validators: readonly CheckedValidator[],
-  isRetired: (revision: string) => boolean,
+  { isRetired, injectors }: ControlPlanes,
 ): readonly Problem[] {
   return validators.flatMap(({ configuration: path, service: { namespace, name }, isSilent }): readonly Problem[] => {
     const code = 'validator-silent';
@@ -45,7 +48,7 @@ export function validatorFindings(
     const revision = /^istiod-(.+)$/.exec(name)?.[1] ?? 'default';
     if (!isRetired(revision)) return [];
     const message = `istiod of ${revision}, which is retired, validates Istio's resources: without it, API servers reject their changes`;
-    const hint = 'before you remove it: istioctl tag set default --revision REVISION --overwrite';
+    const hint = `before you remove it: ${setTagCommand('default', automaticRevision(injectors) !== undefined)}`;
     return [{ code, severity: 'warning', path, message, hint }];
   });
 }

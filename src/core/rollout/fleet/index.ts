@@ -32,5 +32,5 @@ export {
   remutateAfterMs,
   unlabelledAction,
 } from './settings.ts';
-export { proxyVersions } from './versions.ts';
+export { commonKubernetesMinor, proxyVersions } from './versions.ts';
 export { afterOpenMs, isTimeZone, mayBeginUpdates } from './windows.ts';

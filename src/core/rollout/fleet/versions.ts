@@ -41,3 +41,8 @@ function limitedMatcher(): ProxyVersions['matches'] {
     return found;
   };
 }
+
+/** The version of Kubernetes of all clusters. Undefined if there are several, because `kubernetes` names only the oldest. */
+export function commonKubernetesMinor({ kubernetesMinor, clusters }: Fleet): number | undefined {
+  return (clusters?.size ?? 0) > 1 ? undefined : kubernetesMinor;
+}

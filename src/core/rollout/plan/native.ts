@@ -1,6 +1,6 @@
 // Whether an upgrade changes the kind of sidecar, and so how pods start and end.
 import { isNativeByDefault } from '../../workload/index.ts';
-import { type Fleet, proxyVersions } from '../fleet/index.ts';
+import { commonKubernetesMinor, type Fleet, proxyVersions } from '../fleet/index.ts';
 import type { BucketChange } from './buckets.ts';
 import type { Move } from './moves.ts';
 
@@ -15,7 +15,7 @@ export function changesToSidecars(kind: 'native' | 'classic', { moves, buckets }
   const { versionOf } = proxyVersions(fleet);
   const isNative = (revision = ''): boolean | undefined => {
     const version = versionOf(revision);
-    return version === undefined ? undefined : isNativeByDefault(version, fleet.kubernetesMinor);
+    return version === undefined ? undefined : isNativeByDefault(version, commonKubernetesMinor(fleet));
   };
   const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
   return [...Map.groupBy(changes, ({ to }) => to)].some(

@@ -418,6 +418,7 @@ test('plan: an upgrade to Istio 1.27 changes the kind of sidecar', () => {
     [true, false, false, false],
   );
   assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\n'), false);
+  assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\nclusters: {eu: {}, us: {}}\n'), true);
   const back = planOf(side('production: {1-27-0: 100}\n'), side('production: {1-26-0: 100}\n'));
   assert.deepEqual([back.nativeSidecars, back.classicSidecars], [false, true]);
 });
