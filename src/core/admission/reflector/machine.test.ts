@@ -123,6 +123,17 @@ test('a check lists exactly the version of the watch, and reports and corrects m
   ]);
 });
 
+test('a silent watch leads to a check, and a version in the future to a new list', () => {
+  const { effects } = run([
+    [0, start],
+    [1, page('9', [])],
+    [300_000, { kind: 'closed' }],
+    [303_000, { kind: 'failed', status: 504 }],
+    [305_000, due],
+  ]);
+  assert.deepEqual(effects.slice(-3), ['watch 9', 'list 500 at 9', 'list 500']);
+});
+
 test('after a failed check the watch continues', () => {
   for (const failed of [expired, { kind: 'failed', status: 500 }] as const) {
     const { effects } = run([...watched, [120_010, failed], [125_000, due]], early);

@@ -11,6 +11,7 @@
 //
 // Now and then, a check follows the end of a watch: a list of exactly the version that the watch has reached. Each
 // difference is an event that the server did not send. If the check fails, the next watch starts as usual.
+// After a restore of etcd the version can be in the future. Then watches are silent, so a check follows, and its 504 leads to a new list.
 //
 // A page that is too long is requested again at once with fewer objects. Later pages grow again.
 //
@@ -193,6 +194,7 @@ function whileListing(state: State, input: Input, context: Context): Step {
   if (input.kind === 'page') return takePage(state, input, context);
   if (input.kind === 'failed') {
     const { page } = state;
+    if (input.status === 504) return fail({ ...state, version: undefined }, input, context);
     if (input.isTooLong !== true || page === undefined || page.limit === 1) return fail(state, input, context);
     // A list that began again would grow its pages, and fail at the same objects.
     return list(state, context, { ...page, limit: shrunkLimit(page.limit) });
@@ -282,6 +284,8 @@ function endWatch(state: State, input: Extract<Input, { kind: 'closed' | 'failed
   const next: State = isHealthy ? { ...state, failures: 0 } : state;
   if (input.kind === 'failed')
     return fail(input.status === 410 ? { ...next, version: undefined } : next, input, context);
+  const wasSilent = state.lastMessageMs <= state.sentMs && context.nowMs - state.sentMs >= context.policy.silenceMs;
+  if (wasSilent) return request({ ...next, checkAtMs: context.nowMs }, context);
   return isHealthy ? request(next, context) : fail(next, { kind: 'failed' }, context);
 }
 
