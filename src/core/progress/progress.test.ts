@@ -207,6 +207,13 @@ test('the label of a namespace does not change to a revision whose control plane
   assert.match(remedyWith([to]), /^first start the control plane of 1-26-0/);
 });
 
+test('pods that keep the classic proxy of their template have not moved', () => {
+  const workload = { ...arrived, kindDependence: 'injected', templateProxy: '1-25-2', injected: to } as const;
+  const stragglersWith = (isNative: boolean) =>
+    progress({ workload, cluster: { sidecarKinds: new Map([[to, isNative]]) } }).stragglers;
+  assert.deepEqual([stragglersWith(true).map(({ because }) => because), stragglersWith(false)], [['own-proxy'], []]);
+});
+
 for (const [kindDependence, isNative, expected] of [
   ['hook', true, /^first annotate .* shop\/.*"false"$/],
   ['hook', false, /^kubectl label/],

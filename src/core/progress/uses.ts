@@ -157,7 +157,9 @@ function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, '
   if (workload.templateProxy === revision)
     return {
       how: 'its template contains the proxy',
-      remedy: outsideMesh ? remedyFor(workload, revision) : 'inject it again with another revision, and deploy it',
+      remedy: outsideMesh
+        ? remedyFor(workload, revision)
+        : 'inject it again with another revision, and replace all its pods',
     };
   if (workload.hasAmbientProxy === true && workload.revision === revision)
     return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };

@@ -37,7 +37,8 @@ export interface Counted {
 }
 
 /** Workloads whose namespace has no revision are left out. */
-export function countWorkloads({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Counted[] {
+export function countWorkloads(cluster: ClusterState): readonly Counted[] {
+  const { name, inventory, rollouts, lock, fleet } = cluster;
   const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
   const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }], inventory));
   const isCounted = countTest(inventory);
@@ -56,7 +57,22 @@ export function countWorkloads({ name, inventory, rollouts, lock, fleet }: Clust
       const moves = { isMoving: workload.moving !== undefined, hasUnfinishedCall, isBridged };
       return { kind, bucket, isMachines, ...moves, size, remaining, injected, stuck, direction, activity };
     });
-  return [...count(inventory.workloads, false), ...count(machineWorkloads(inventory), true)];
+  return [...count(withKeptProxies(cluster), false), ...count(machineWorkloads(inventory), true)];
+}
+
+/** An istiod with native sidecars keeps the classic proxy of a template, but writes its own revision into the pod's annotation. */
+function withKeptProxies({ inventory, sidecarKinds }: ClusterState): readonly InventoryWorkload[] {
+  return inventory.workloads.map((workload) => {
+    const { kindDependence, templateProxy, injected = '', running = {} } = workload;
+    const { [injected]: kept, ...others } = running;
+    const isKept = kindDependence === 'injected' && sidecarKinds?.get(injected) === true && templateProxy !== injected;
+    if (!isKept || templateProxy === undefined || kept === undefined) return workload;
+    return {
+      ...workload,
+      running: { ...others, [templateProxy]: kept + (others[templateProxy] ?? 0) },
+      stuck: 'own-proxy',
+    };
+  });
 }
 
 /** A workload without running proxies counts only if the label of its namespace gives its next pods another revision. */
