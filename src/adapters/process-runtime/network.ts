@@ -24,6 +24,8 @@ export async function connectPod(pid: number): Promise<string> {
     `route add default via ${gateway}`,
   ];
   await runTool(['nsenter', '-t', String(pid), '-n', 'ip', '-batch', '-'], `${inside.join('\n')}\n`);
+  // As with containerd 2, each user may listen on the ports below 1024.
+  await runTool(['nsenter', '-t', String(pid), '-n', 'tee', '/proc/sys/net/ipv4/ip_unprivileged_port_start'], '0');
   // Forwarding between pods is enabled for these interfaces only.
   const forwarding = `/proc/sys/net/ipv4/conf/${link}/forwarding`;
   if (existsSync(forwarding)) writeFileSync(forwarding, '1');

@@ -54,6 +54,16 @@ for (const [what, old, fresh, expected] of [
   test(`findDefect if ${what}: ${expected.source}`, async () =>
     assert.match((await findDefect({ old: envoy(old), fresh: envoy(fresh) })) ?? 'none', expected));
 
+test('the names of a hostile proxy are kept only up to a total length', async () => {
+  const names = Array.from({ length: 3000 }, (_, index) => `  "name": "${String(index).padEnd(256, 'x')}"\n`);
+  const defectWithout = (index: number) =>
+    findDefect({
+      old: envoy({ active_secrets: names.join('') }),
+      fresh: envoy({ active_secrets: names.toSpliced(index, 1).join(''), warming_secrets: names[index] ?? '' }),
+    });
+  assert.deepEqual([(await defectWithout(0))?.includes('secret 0x'), await defectWithout(2999)], [true, undefined]);
+});
+
 test('only the new proxy has to answer', async () => {
   assert.equal(await findDefect({ old: silent, fresh: envoy({}) }), undefined);
   await assert.rejects(findDefect({ old: envoy({}), fresh: silent }), /no answer/);

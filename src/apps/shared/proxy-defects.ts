@@ -160,12 +160,17 @@ async function firstOf(...checks: readonly Promise<string | undefined>[]): Promi
 
 const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
 
-/** The pod is not trusted. */
-const maxNames = 20_000;
+/** The pod is not trusted, and many pods move at the same time. */
+const [maxNames, maxCharacters] = [20_000, 2 ** 19];
 
 async function namesOf(read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
   const names = new Set<string>();
-  await scan(read, query, (name) => names.size < maxNames && names.add(detachText(name)));
+  let characters = 0;
+  await scan(read, query, (name) => {
+    if (names.has(name) || names.size >= maxNames || characters >= maxCharacters) return;
+    characters += name.length;
+    names.add(detachText(name));
+  });
   return names;
 }
 

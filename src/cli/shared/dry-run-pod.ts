@@ -18,14 +18,15 @@ const container = {
     runAsNonRoot: true,
     allowPrivilegeEscalation: false,
     capabilities: { drop: ['ALL'] },
-    seccompProfile: { type: 'RuntimeDefault' },
   },
 };
+/** Istio's containers have no profile of their own. */
+const spec = { securityContext: { seccompProfile: { type: 'RuntimeDefault' } }, containers: [container] };
 
 export async function dryRunPod(cluster: ApiServer, namespace: string, labels: Labels, annotations?: Labels) {
   // An injector with the policy `disabled` needs this annotation. Unlike the label, it does not decide which injector is called.
   const metadata = { generateName: 'fairway-doctor-', labels, annotations: { [injectKey]: 'true', ...annotations } };
-  const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [container] } };
+  const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec };
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   const answer = await sendRequest(cluster, { method: 'POST', path, body });
   return answer.status === 201

@@ -120,6 +120,12 @@ const rows: readonly (readonly [
   ['a policy of the next revision', enabled, { templates: [labelled], configuration: policyOf('1-26-0') }, 'remove'],
   ['a revision whose injector is down', enabled, { templates: [labelled], silent: ['1-26-0'] }, 'serve'],
   [
+    'a workload that Krispr gives such a revision',
+    enabled,
+    { templates: [pods('Deployment/web', '1-25-2')], silent: ['1-26-0'] },
+    'serve',
+  ],
+  [
     'a pinned agent that does not start with the next revision',
     enabled,
     {

@@ -53,7 +53,10 @@ function adoptionOf(
   const templates = candidates.filter((each) => isAllIn || hasRevision(each) || revisionsNow(each).length > 0);
   if (!isLabelled && templates.length === 0) return undefined;
   const operatorPods = isLabelled ? (facts.operatorPods ?? []).filter((each) => each.namespace === name) : [];
-  const unserved = [...templates, ...operatorPods].filter((each) =>
+  const ofKrispr = isLabelled ? labelledByKrispr(name, [...templates, ...operatorPods], facts) : [];
+  // Krispr sets no revision that is not installed, but it does not know whether an injector is down.
+  const relabelled = ofKrispr.filter((each) => each.workload !== '' && revisionsThen(each).length > 0);
+  const unserved = [...templates, ...operatorPods, ...relabelled].filter((each) =>
     revisionsThen(each).every((revision) => facts.silent?.includes(revision)),
   );
   const gateways = revisionKey in labels ? gatewaysIn(name, facts) : [];
@@ -62,7 +65,7 @@ function adoptionOf(
     { name, labels, revisionsNow, revisionsThen },
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
-  const newPods = [...templates, ...(isLabelled ? labelledByKrispr(name, [...templates, ...operatorPods], facts) : [])];
+  const newPods = [...templates, ...ofKrispr];
   const first = withPinnedAgents(nextStep(progress), newPods, change, facts);
   const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
