@@ -18,8 +18,8 @@ interface Node extends Named {
 }
 
 export async function readNodes(cluster: ApiServer): Promise<readonly NodeFacts[]> {
-  const nodes = await list<Node>(cluster, '/api/v1/nodes');
-  return nodes.map(({ metadata, status }) => {
+  return await list<NodeFacts>(cluster, '/api/v1/nodes', undefined, (node) => {
+    const { metadata, status } = node as Node;
     const found = /^v?1\.(\d+)/.exec(status?.nodeInfo?.kubeletVersion ?? '')?.[1];
     return { name: metadata.name, minor: found === undefined ? undefined : Number(found) };
   });
