@@ -65,6 +65,9 @@
 {{- /* As `injectorConfigMaps` in src/core/admission/install/injector-config-maps.ts. */}}
 {{- $configMap := ternary "istio-sidecar-injector" (printf "istio-sidecar-injector-%s" $default) (eq $default "default") }}
 {{- if not $default }}
+{{- if contains `"auto.inject.fairway.dev"` (toJson .webhooks) }}
+{{- fail "without defaultRevision, new pods without labels would start without a sidecar: run `istioctl tag set default --auto-inject-namespaces` first" }}
+{{- end }}
 {{- range (lookup "v1" "Namespace" "" "").items }}
 {{- if eq (dig "labels" "istio-injection" "" .metadata) "enabled" }}
 {{- fail (printf "without defaultRevision, new pods of the namespace %s would start without a sidecar: run `istioctl tag set default` or `fairway adopt` first" .metadata.name) }}

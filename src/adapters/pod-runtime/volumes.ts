@@ -30,6 +30,8 @@ export function writeVolumes({ state, memory }: Folders, pod: Pick<PodOnNode, 'v
 export function bindMounts(volumes: Volumes, mounts: readonly VolumeMount[]): readonly BindMount[] {
   return mounts.map(({ volume, mountPath, subPath, readOnly }) => {
     const path = volumes.get(volume) ?? '';
+    // As containerd does for a hostPath without a type.
+    if (!existsSync(path)) mkdirSync(path, { recursive: true });
     return { source: subPath === undefined ? path : subPathIn(path, subPath), target: mountPath, readOnly };
   });
 }
@@ -66,9 +68,9 @@ function writeFiles(
   }
 }
 
-/** Checks or creates a hostPath according to its type. With the empty type, containerd creates a missing folder. */
+/** Checks or creates a hostPath according to its type. Like the kubelet, it does not check the empty type. */
 function hostPath(path: string, type: string): string {
-  if (type === 'DirectoryOrCreate' || (type === '' && !existsSync(path))) mkdirSync(path, { recursive: true });
+  if (type === 'DirectoryOrCreate') mkdirSync(path, { recursive: true });
   if (type === 'FileOrCreate' && !existsSync(path)) writeFileSync(path, '');
   if (type === '') return path;
   const stats = existsSync(path) ? statSync(path) : undefined;

@@ -16,10 +16,10 @@ export async function probesOf(
   namespaces: Snapshot['namespaces'],
   rules: Snapshot['rules'],
 ): Promise<Snapshot['probes']> {
-  const injectors = injectorsOf(configurations);
+  const injectors = injectorsOf(configurations).filter(({ revision }) => rules?.isRetired(revision) !== true);
   const served = namedRevisions(injectors);
   const usableIn = (name: string): string | undefined =>
-    served.find((revision) => revision === rules?.revisionOf(name) && !rules.isRetired(revision));
+    served.find((revision) => revision === rules?.revisionOf(name));
   const [tried, ...others] =
     requested === undefined ? namespacesForPods(namespaces, usableIn) : [namedIn(namespaces, requested)];
   if (tried === undefined) return [];
@@ -31,7 +31,7 @@ export async function probesOf(
   const strict = isRejected || isStrict(tried) ? undefined : others.find(isStrict);
   return withUntested(
     [...probes, ...(strict === undefined ? [] : await rejectedIn(strict.name, cluster, served))],
-    injectors.map(({ revision }) => revision).filter((each) => rules?.isRetired(each) !== true),
+    injectors.map(({ revision }) => revision),
   );
 }
 

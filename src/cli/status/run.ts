@@ -1,7 +1,7 @@
 // Reads clusters and rollouts.yml, and prints how far the upgrade is.
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { krisprsOf } from '../../core/admission/injectors/index.ts';
+import { injectedByFairway, injectorsOf, krisprsOf } from '../../core/admission/injectors/index.ts';
 import {
   type ClusterState,
   labelCommands,
@@ -140,11 +140,11 @@ async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
   // Files have no endpoints.
   const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
   const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  const sidecarKinds = await readSidecarKinds(cluster);
   return {
     ...users,
     silent,
-    sidecarKinds,
+    sidecarKinds: await readSidecarKinds(cluster),
+    ownInjectors: injectedByFairway(injectorsOf(await configurationsOf(cluster))),
     namespaceLabels,
     lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)),
   };

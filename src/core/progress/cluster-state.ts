@@ -47,6 +47,8 @@ export interface ClusterState {
   readonly silent?: readonly string[];
   /** By revision: whether its istiod injects native sidecars. */
   readonly sidecarKinds?: ReadonlyMap<string, boolean>;
+  /** The revisions that Fairway injects. Its injector merges a pod's own proxy with both kinds of sidecar. */
+  readonly ownInjectors?: readonly string[];
   /** The active holds, by namespace. Absent: unknown. */
   readonly holds?: ReadonlyMap<string, Hold>;
   /** Absent if no mover has written its state. */

@@ -118,10 +118,11 @@ function agentStep(
 function kindStep(
   workloads: readonly InventoryWorkload[],
   { from, to }: Readonly<Record<'from' | 'to', string>>,
-  { sidecarKinds }: ClusterState,
+  { sidecarKinds, ownInjectors = [] }: ClusterState,
 ): string | undefined {
   const wasNative = sidecarKinds?.get(from);
   if (wasNative === undefined || sidecarKinds?.get(to) !== !wasNative) return undefined;
+  if (!wasNative && ownInjectors.includes(to)) return undefined;
   const failing = workloads.filter(
     ({ kind, kindDependence: reason = 'injected' }) =>
       kind !== 'Job' && reason !== 'injected' && needsNativeSidecar(reason) === wasNative,

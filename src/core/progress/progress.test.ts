@@ -212,6 +212,8 @@ test('pods that keep the classic proxy of their template have not moved', () => 
   const stragglersWith = (isNative: boolean) =>
     progress({ workload, cluster: { sidecarKinds: new Map([[to, isNative]]) } }).stragglers;
   assert.deepEqual([stragglersWith(true).map(({ because }) => because), stragglersWith(false)], [['own-proxy'], []]);
+  const cluster = { sidecarKinds: new Map([[to, true]]), ownInjectors: [to] };
+  assert.deepEqual(progress({ workload, cluster }).stragglers, []);
 });
 
 for (const [kindDependence, isNative, expected] of [

@@ -61,12 +61,13 @@ export function countWorkloads(cluster: ClusterState): readonly Counted[] {
 }
 
 /** An istiod with native sidecars keeps the classic proxy of a template, but writes its own revision into the pod's annotation. */
-function withKeptProxies({ inventory, sidecarKinds }: ClusterState): readonly InventoryWorkload[] {
+function withKeptProxies({ inventory, sidecarKinds, ownInjectors = [] }: ClusterState): readonly InventoryWorkload[] {
   return inventory.workloads.map((workload) => {
     const { kindDependence, templateProxy, injected = '', running = {} } = workload;
     const { [injected]: kept, ...others } = running;
     const isKept = kindDependence === 'injected' && sidecarKinds?.get(injected) === true && templateProxy !== injected;
-    if (!isKept || templateProxy === undefined || kept === undefined) return workload;
+    if (!isKept || ownInjectors.includes(injected) || templateProxy === undefined || kept === undefined)
+      return workload;
     return {
       ...workload,
       running: { ...others, [templateProxy]: kept + (others[templateProxy] ?? 0) },

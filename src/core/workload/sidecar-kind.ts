@@ -1,6 +1,6 @@
 // Finds pods that work with only one kind of sidecar, native or classic, and do not name it in an annotation.
 import type { Problem } from '../std/errors.ts';
-import { injectionStatusKey } from './labels.ts';
+import { injectionStatusKey, labelText } from './labels.ts';
 import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
 import { endsProxy, findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
 
@@ -27,7 +27,9 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
   if (path === undefined) return undefined;
   if (path[1] === 'initContainers') return 'native';
   // Istio's template for gateways never uses a native sidecar.
-  const isGateway = at(['metadata', 'annotations', 'inject.istio.io/templates']) === 'gateway';
+  const isGateway = /^gateway(?:,|$)/.test(
+    labelText(at(['metadata', 'annotations', 'inject.istio.io/templates'])) ?? '',
+  );
   if (isGateway || !has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
   return ['sleep', 'httpGet', 'tcpSocket'].some((key) => has(...path, 'lifecycle', 'preStop', key))

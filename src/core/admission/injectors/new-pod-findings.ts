@@ -25,7 +25,8 @@ export function newPodFindings({ workloads, proxies }: Facts, injection: Injecti
       before: current.length === 0 ? [...kinds.keys()] : [...current, ...running],
       next: desired === undefined ? current : [revisionBehind(injection.injectors, desired), ...current],
     };
-    const found = [...(hasRejectedPods ? [rejected(running.length > 0)] : []), ...ofKind(workload, revisions, kinds)];
+    const causes = ofKind(workload, revisions, kinds);
+    const found = [...(hasRejectedPods ? [rejected(causes.length > 0)] : []), ...causes];
     return found.map((problem) => ({ ...problem, path: key }));
   });
 }
@@ -46,11 +47,12 @@ function ofKind(
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 
-function rejected(hasPods: boolean): Problem {
+/** Other causes may be a mistake of one team, which is no error of the mesh. */
+function rejected(isBecauseOfKind: boolean): Problem {
   return {
     code: 'pods-rejected',
-    severity: hasPods ? 'warning' : 'error',
-    message: `the API server rejects its new pods, ${hasPods ? 'so pods that end are not replaced' : 'and no pod with a proxy is left'}`,
+    severity: isBecauseOfKind ? 'error' : 'warning',
+    message: 'the API server rejects its new pods, so pods that end are not replaced',
     hint: 'its condition ReplicaFailure has the reason: kubectl get -o yaml',
   };
 }
