@@ -72,7 +72,7 @@ export function leanWorkload(
     mayKeepProxy: ofJob !== undefined || kindDependence === 'injected' || undefined,
     kindDependence,
     record: ownerRecord(type, object),
-  } as unknown as Workload;
+  };
 }
 
 function pinnedOf(template: JsonObject): Pick<Workload, 'pinnedImage' | 'hasOutdatedAgent'> {

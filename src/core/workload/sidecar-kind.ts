@@ -27,9 +27,7 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
   if (path === undefined) return undefined;
   if (path[1] === 'initContainers') return 'native';
   // Istio's template for gateways never uses a native sidecar.
-  const isGateway = /^gateway(?:,|$)/.test(
-    labelText(at(['metadata', 'annotations', 'inject.istio.io/templates'])) ?? '',
-  );
+  const isGateway = /^gateway(?:,|$)/.test(labelText(at(['metadata', 'annotations', 'inject.istio.io/templates'])));
   if (isGateway || !has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
   return ['sleep', 'httpGet', 'tcpSocket'].some((key) => has(...path, 'lifecycle', 'preStop', key))

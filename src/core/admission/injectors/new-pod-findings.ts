@@ -47,7 +47,7 @@ function ofKind(
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 
-/** Other causes may be a mistake of one team, which is no error of the mesh. */
+/** Other causes may be a mistake of one team, and not one of the mesh. */
 function rejected(isBecauseOfKind: boolean): Problem {
   return {
     code: 'pods-rejected',
