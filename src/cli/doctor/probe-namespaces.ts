@@ -16,21 +16,22 @@ export async function probesOf(
   namespaces: Snapshot['namespaces'],
   rules: Snapshot['rules'],
 ): Promise<Snapshot['probes']> {
-  const injectors = injectorsOf(configurations).filter(({ revision }) => rules?.isRetired(revision) !== true);
-  const served = namedRevisions(injectors);
+  const all = injectorsOf(configurations);
+  const injectors = all.filter(({ revision }) => rules?.isRetired(revision) !== true);
+  const [served, usable] = [namedRevisions(all), namedRevisions(injectors)];
   const usableIn = (name: string): string | undefined =>
-    served.find((revision) => revision === rules?.revisionOf(name));
+    usable.find((revision) => revision === rules?.revisionOf(name));
   const [tried, ...others] =
     requested === undefined ? namespacesForPods(namespaces, usableIn) : [namedIn(namespaces, requested)];
   if (tried === undefined) return [];
   const { name: namespace, labels } = tried;
   // If the namespace decides about the revision, all pods get the same.
   const revisions = overridingLabel(labels) === undefined ? served : served.slice(0, 1);
-  const probes = await tryPods({ cluster, namespace, revisions, expectedRevision: usableIn(namespace) });
+  const probes = await tryPods({ cluster, namespace, revisions, usable, expectedRevision: usableIn(namespace) });
   const isRejected = probes.some(({ kind }) => kind === 'rejected');
   const strict = isRejected || isStrict(tried) ? undefined : others.find(isStrict);
   return withUntested(
-    [...probes, ...(strict === undefined ? [] : await rejectedIn(strict.name, cluster, served))],
+    [...probes, ...(strict === undefined ? [] : await rejectedIn(strict.name, cluster, usable))],
     injectors.map(({ revision }) => revision),
   );
 }
@@ -43,7 +44,7 @@ function isStrict({ labels }: Snapshot['namespaces'][number]): boolean {
 
 /** A namespace that rejects all sidecars shows nothing about a revision. */
 async function rejectedIn(namespace: string, cluster: Cluster, revisions: readonly string[]) {
-  const probes = await tryPods({ cluster, namespace, revisions, expectedRevision: undefined });
+  const probes = await tryPods({ cluster, namespace, revisions, usable: revisions, expectedRevision: undefined });
   return probes.filter((each) => each.kind === 'rejected' && each.onlyIn !== undefined);
 }
 

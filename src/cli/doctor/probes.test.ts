@@ -9,7 +9,7 @@ interface Pod {
 }
 
 /** Krispr gives every pod a-1, and the injector of b-2 rejects pods. */
-function probe(isExempt: (pod: Pod) => boolean) {
+function probe(isExempt: (pod: Pod) => boolean, usable = ['a-1', 'b-2']) {
   const send = ({ body }: ClusterRequest) => {
     const revision = isExempt(body as Pod) ? (body as Pod).metadata.labels['istio.io/rev'] : 'a-1';
     if (revision === 'b-2') return Promise.resolve({ status: 422, body: { message: 'invalid' } });
@@ -17,13 +17,18 @@ function probe(isExempt: (pod: Pod) => boolean) {
     return Promise.resolve({ status: 201, body: { metadata: { labels: { 'istio.io/rev': revision }, annotations } } });
   };
   const cluster = { send, follow: () => assert.fail() };
-  return tryPods({ cluster, namespace: 'shop', revisions: ['a-1', 'b-2'], expectedRevision: 'a-1' });
+  return tryPods({ cluster, namespace: 'shop', revisions: ['a-1', 'b-2'], usable, expectedRevision: 'a-1' });
 }
 
 test('an injector is tested although Krispr gives all pods another revision', async () => {
   const probes = await probe(({ metadata }) => movedProxyKey in metadata.annotations);
   const others = withUntested(probes, ['a-1', 'b-2']).filter(({ kind }) => kind !== 'created');
   assert.deepEqual(others, [{ kind: 'rejected', requested: 'istio.io/rev=b-2', message: 'invalid', onlyIn: 'shop' }]);
+});
+
+test('the injector of a retired revision is not tested behind Krispr', async () => {
+  const probes = await probe(({ metadata }) => movedProxyKey in metadata.annotations, ['a-1']);
+  assert.deepEqual(new Set(probes.map(({ kind }) => kind)), new Set(['created']));
 });
 
 test('an injector that no pod reaches is reported', async () => {

@@ -10,16 +10,19 @@ export interface Trial {
   readonly namespace: string;
   /** Revisions that injectors serve. */
   readonly revisions: readonly string[];
+  /** Those that are not retired. No pod should reach the injectors of the others. */
+  readonly usable: readonly string[];
   /** The revision that Krispr should set in this namespace, if it is known. */
   readonly expectedRevision: string | undefined;
 }
 
-export async function tryPods({ cluster, namespace, revisions, expectedRevision }: Trial): Promise<readonly Probe[]> {
+export async function tryPods(trial: Trial): Promise<readonly Probe[]> {
+  const { cluster, namespace, revisions, usable, expectedRevision } = trial;
   const probes: Probe[] = [];
   for (const revision of [...revisions, unserved]) {
     const probe = await tryPod(cluster, namespace, revision);
     // Krispr has sent the pod to another injector, for example because of a hold. It does not review a dry run with this annotation.
-    if (revision !== unserved && probe.kind === 'created' && probe.label !== revision)
+    if (usable.includes(revision) && probe.kind === 'created' && probe.label !== revision)
       probes.push(await tryPod(cluster, namespace, revision, { [movedProxyKey]: '{}' }));
     // If one injector serves all pods of the namespace, it rejects them for the same reason.
     if (!probes.some((each) => isSameRejection(each, probe)))
