@@ -26,7 +26,7 @@ test('an injector is tested although Krispr gives all pods another revision', as
   assert.deepEqual(others, [{ kind: 'rejected', requested: 'istio.io/rev=b-2', message: 'invalid', onlyIn: 'shop' }]);
 });
 
-test('the injector of a retired revision is not tested behind Krispr', async () => {
+test('a dry-run pod of a retired revision does not bypass Krispr', async () => {
   const probes = await probe(({ metadata }) => movedProxyKey in metadata.annotations, ['a-1']);
   assert.deepEqual(new Set(probes.map(({ kind }) => kind)), new Set(['created']));
 });

@@ -10,7 +10,7 @@ export interface Trial {
   readonly namespace: string;
   /** Revisions that injectors serve. */
   readonly revisions: readonly string[];
-  /** Those that are not retired. No pod should reach the injectors of the others. */
+  /** The revisions that are not retired. Only their injectors are also tested without Krispr. */
   readonly usable: readonly string[];
   /** The revision that Krispr should set in this namespace, if it is known. */
   readonly expectedRevision: string | undefined;

@@ -15,7 +15,7 @@ const dependences = {
 
 export type KindDependence = keyof typeof dependences;
 
-/** Why the pod depends on a kind of sidecar. Source of those about its own proxy: Istio's `reapplyOverwrittenContainers`. */
+/** Why the pod depends on a kind of sidecar. Source of `injected`, `hook` and `native`: Istio's `reapplyOverwrittenContainers`. */
 export function sidecarKindDependence(at: Reader): KindDependence | undefined {
   if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return undefined;
   return ofOwnProxy(at) ?? (needsProxyEarly(at) ? 'early' : undefined) ?? (leavesProxyRunning(at) ? 'job' : undefined);
@@ -80,7 +80,7 @@ export function defaultKindChange(
   };
 }
 
-/** A warning if the pods stop working with `revision`. Pods that had the other kind before work because of a setting that is not known here. */
+/** A warning if the pods stop working with `revision`. None if they already run with the wrong kind, because then some setting makes them work. */
 export function sidecarKindProblems(
   dependence: KindDependence | undefined,
   { wasNative, isNative }: KindChange,

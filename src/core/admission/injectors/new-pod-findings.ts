@@ -47,7 +47,7 @@ function ofKind(
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 
-/** Other causes may be a mistake of one team, and not one of the mesh. */
+/** Without a finding about the kind of sidecar it is only a warning, because the cause may be one team's mistake. */
 function rejected(isBecauseOfKind: boolean): Problem {
   return {
     code: 'pods-rejected',

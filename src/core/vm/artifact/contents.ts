@@ -44,7 +44,7 @@ export function contentProblems(
 
 const secrets: readonly (readonly [what: string, pattern: RegExp])[] = [
   ['a private key', /^-----BEGIN [A-Z ]*PRIVATE KEY-----/m],
-  // In YAML or JSON. Programs contain the first line too, but no key after it.
+  // A key inside YAML or JSON. The pattern needs data after the header, because programs such as Envoy contain the header alone.
   ['a private key', /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(?:\s|\\[rn])+[A-Za-z\d+/]{16}/],
   ['a token', /^eyJ[\w-]+\.[\w-]+\.[\w-]+\s*$/],
 ];
