@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { capture } from '../testing/capture.ts';
-import { deployment, injectors, listText, namespace } from '../testing/mesh-objects.ts';
+import { deployment, injectorOf, injectors, listText, namespace } from '../testing/mesh-objects.ts';
 
 const labels = { 'istio.io/rev': '1-25-2' };
 const krispr = { ...injectors[0], metadata: { name: 'fairway-1-krispr' }, webhooks: [{ name: 'krispr.fairway.dev' }] };
@@ -18,10 +18,11 @@ const lists: Readonly<Record<string, readonly object[]>> = {
 };
 
 /** Starts an API server with this answer to dry runs, and returns the options of `capture` for it. */
-async function serve(t: TestContext, status: number, answer: object) {
+async function serve(t: TestContext, status: number, answer: object, objects = lists) {
   const cwd = mkdtempSync(join(tmpdir(), 'fairway-adopt-'));
   const server = createServer(({ url = '' }, response) => {
-    const items = lists[url.split('?')[0]?.split('/').at(-1) ?? ''] ?? [];
+    const items =
+      objects[url.includes('app%3Distiod') ? 'istiods' : (url.split('?')[0]?.split('/').at(-1) ?? '')] ?? [];
     if (url.endsWith('/shop/pods?dryRun=All')) response.writeHead(status).end(JSON.stringify(answer));
     else response.end(JSON.stringify({ items, metadata: {} }));
   });
@@ -52,6 +53,23 @@ for (const [what, status, answer, next] of [
       const { stdout, stderr } = await capture([command, '--context', 'a'], await serve(t, status, answer));
       assert.match(stdout, next, stdout + stderr);
     });
+
+test('adopt does not advise removing a label if the next revision rejects the pods of a workload', async (t) => {
+  const hook = { name: 'istio-proxy', image: 'auto', lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+  const template = { metadata: { labels: { 'istio.io/rev': '1-27-0' } }, spec: { containers: [{ name: 'a' }, hook] } };
+  const istiod = (name: string) => ({
+    metadata: { namespace: 'istio-system', name, labels: { 'istio.io/rev': name } },
+  });
+  const objects = {
+    ...lists,
+    mutatingwebhookconfigurations: [...injectors, injectorOf('1-27-0'), krispr],
+    deployments: [{ ...deployment('shop/web'), spec: { template } }],
+    istiods: [istiod('1-25-2'), istiod('1-27-0')],
+    endpointslices: [{ ports: [{ port: 15017 }], endpoints: [{ addresses: ['192.0.2.1'] }] }],
+  };
+  const { stdout } = await capture(['adopt', '--context', 'a'], await serve(t, 201, { metadata: { labels } }, objects));
+  assert.match(stdout, /annotate the pod template of Deployment\/web with \S+nativeSidecar: "false"$/m);
+});
 
 test('adopt does not advise removing a label without access to the cluster', async (t) => {
   const options = {

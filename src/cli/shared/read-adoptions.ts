@@ -8,10 +8,11 @@ import {
   needsDryRun,
   type PodTemplate,
 } from '../../core/admission/adoption/index.ts';
-import { injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
+import { injectedByFairway, injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
 import { dataplaneModeKey, isConfiguration } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunPod } from './dry-run-pod.ts';
+import { readSidecarKinds } from './istiods.ts';
 import { readSelecting } from './selecting-objects.ts';
 import { readSilentRevisions } from './silent-revisions.ts';
 
@@ -26,8 +27,19 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
   for (let i = 0; i < open.length; i += atOnce) await Promise.all(open.slice(i, i + atOnce).map(tryIn));
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [selecting, silent] = await Promise.all([readSelecting(cluster), readSilentRevisions(cluster)]);
-  return adopt({ ...facts, dryRuns, silent, configuration: selecting.filter(isConfiguration) });
+  const [selecting, silent, sidecarKinds] = await Promise.all([
+    readSelecting(cluster),
+    readSilentRevisions(cluster),
+    readSidecarKinds(cluster),
+  ]);
+  return adopt({
+    ...facts,
+    dryRuns,
+    silent,
+    sidecarKinds,
+    ownInjectors: injectedByFairway(facts.injectors),
+    configuration: selecting.filter(isConfiguration),
+  });
 }
 
 /** The facts before any dry run. */
@@ -52,6 +64,7 @@ export function adoptionFacts(
   };
 }
 
-function templateOf({ key, namespace, podLabels = {}, hasOutdatedAgent }: Snapshot['workloads'][number]): PodTemplate {
-  return { workload: key, namespace, labels: podLabels, hasOutdatedAgent };
+function templateOf(workload: Snapshot['workloads'][number]): PodTemplate {
+  const { key, namespace, podLabels = {}, hasOutdatedAgent, kindDependence } = workload;
+  return { workload: key, namespace, labels: podLabels, hasOutdatedAgent, kindDependence };
 }

@@ -8,11 +8,11 @@ import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
-import type { Labels, NamespaceSelection } from '../workload/index.ts';
+import type { InjectedKinds, Labels, NamespaceSelection } from '../workload/index.ts';
 import type { MoverState } from './mover-state.ts';
 import type { Progress } from './schema.ts';
 
-export interface ClusterState {
+export interface ClusterState extends InjectedKinds {
   /** The name of its context; '' for the current one. */
   readonly name: string;
   readonly inventory: ClusterInventory;
@@ -45,10 +45,6 @@ export interface ClusterState {
   readonly lacksKrispr?: boolean;
   /** Installed revisions whose control plane is down. */
   readonly silent?: readonly string[];
-  /** By revision: whether its istiod injects native sidecars. */
-  readonly sidecarKinds?: ReadonlyMap<string, boolean>;
-  /** The revisions that Fairway injects. Its injector merges a pod's own proxy with both kinds of sidecar. */
-  readonly ownInjectors?: readonly string[];
   /** The active holds, by namespace. Absent: unknown. */
   readonly holds?: ReadonlyMap<string, Hold>;
   /** Absent if no mover has written its state. */

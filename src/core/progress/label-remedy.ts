@@ -11,10 +11,10 @@ import {
   controlPlaneNamespace,
   defaultRevision,
   discoveryKind,
+  kindAnnotationHint,
   labelGatewaysArguments,
   losingNamespace,
-  nativeSidecarKey,
-  needsNativeSidecar,
+  needsKindAnnotation,
   overridingLabelHint,
   relabelCommand,
   reselectHint,
@@ -114,21 +114,15 @@ function agentStep(
     : undefined;
 }
 
-/** Pods with a proxy in their template keep running, so they do not stop the command. */
 function kindStep(
   workloads: readonly InventoryWorkload[],
-  { from, to }: Readonly<Record<'from' | 'to', string>>,
-  { sidecarKinds, ownInjectors = [] }: ClusterState,
+  change: Readonly<Record<'from' | 'to', string>>,
+  cluster: ClusterState,
 ): string | undefined {
-  const wasNative = sidecarKinds?.get(from);
-  if (wasNative === undefined || sidecarKinds?.get(to) !== !wasNative) return undefined;
-  if (!wasNative && ownInjectors.includes(to)) return undefined;
-  const failing = workloads.filter(
-    ({ kind, kindDependence: reason = 'injected' }) =>
-      kind !== 'Job' && reason !== 'injected' && needsNativeSidecar(reason) === wasNative,
-  );
-  if (failing.length === 0) return undefined;
-  return `first annotate the pod template of ${listNames(failing.map(workloadKey))} with ${nativeSidecarKey}: "${wasNative}"`;
+  const failing = workloads.filter((each) => needsKindAnnotation(each, change, cluster)).map(workloadKey);
+  return failing.length === 0
+    ? undefined
+    : kindAnnotationHint(failing, cluster.sidecarKinds?.get(change.from) === true);
 }
 
 function labelStep(

@@ -99,8 +99,12 @@ export { configuringTypes, listPath, type ObjectType, selectingTypes } from './s
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
 export { leastDrain, longestHookSeconds, shortDrain } from './short-drain.ts';
 export {
+  breaksPods,
   defaultKindChange,
+  type InjectedKinds,
   type KindDependence,
+  kindAnnotationHint,
+  needsKindAnnotation,
   needsNativeSidecar,
   sidecarKindDependence,
   sidecarKindProblems,

@@ -1,5 +1,6 @@
 // Finds pods that work with only one kind of sidecar, native or classic, and do not name it in an annotation.
 import type { Problem } from '../std/errors.ts';
+import { listNames } from '../std/list-names.ts';
 import { injectionStatusKey, labelText } from './labels.ts';
 import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
 import { endsProxy, findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
@@ -80,15 +81,48 @@ export function defaultKindChange(
   };
 }
 
-/** A warning if the pods stop working with `revision`. None if they already run with the wrong kind, because then some setting makes them work. */
+/** Whether the pods can stop working. False if they already run with the wrong kind, because then some setting makes them work. */
+export function breaksPods(dependence: KindDependence, { wasNative, isNative }: KindChange): boolean {
+  const needsNative = needsNativeSidecar(dependence);
+  return needsNative !== isNative && (needsNative === wasNative || dependence === 'injected');
+}
+
+/** What the injectors of a cluster do. */
+export interface InjectedKinds {
+  /** By revision: whether its istiod injects native sidecars. */
+  readonly sidecarKinds?: ReadonlyMap<string, boolean>;
+  /** The revisions that Fairway injects. Its injector merges a pod's own proxy with both kinds of sidecar. */
+  readonly ownInjectors?: readonly string[];
+}
+
+/** Whether a workload needs the annotation before the label of its namespace changes. Pods with a proxy in their template keep running, and a Job has its pods. */
+export function needsKindAnnotation(
+  {
+    kind,
+    kindDependence = 'injected',
+  }: { readonly kind: string; readonly kindDependence?: KindDependence | undefined },
+  { from, to }: Readonly<Record<'from' | 'to', string>>,
+  { sidecarKinds, ownInjectors = [] }: InjectedKinds,
+): boolean {
+  const [wasNative, isNative] = [sidecarKinds?.get(from), sidecarKinds?.get(to)];
+  if (kind === 'Job' || kindDependence === 'injected' || wasNative === undefined || isNative === undefined)
+    return false;
+  return !(isNative && ownInjectors.includes(to)) && breaksPods(kindDependence, { wasNative, isNative });
+}
+
+/** The way out of `needsKindAnnotation`. */
+export function kindAnnotationHint(workloads: readonly string[], isNative: boolean): string {
+  return `first annotate the pod template of ${listNames(workloads)} with ${nativeSidecarKey}: "${isNative}"`;
+}
+
+/** A warning if the pods stop working with `revision`. */
 export function sidecarKindProblems(
   dependence: KindDependence | undefined,
-  { wasNative, isNative }: KindChange,
+  change: KindChange,
   revision: string,
 ): readonly (Problem & { readonly severity: 'warning' })[] {
-  if (dependence === undefined) return [];
+  if (dependence === undefined || !breaksPods(dependence, change)) return [];
   const [needsNative, has, result] = dependences[dependence];
-  if (needsNative === isNative || (needsNative !== wasNative && dependence !== 'injected')) return [];
   const message = `${has}; if the istiod of ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
   const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
   return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];

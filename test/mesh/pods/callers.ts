@@ -42,9 +42,19 @@ export function ask(url: string, agent: Agent): Promise<Answer> {
       text(response).then((body) => resolve({ status: statusCode, headers, body }), reject);
     });
     request.on('timeout', () => request.destroy(new Error(`no answer within ${timeoutMs} ms`)));
-    request.on('error', reject);
+    let history = '';
+    request.on('socket', (socket) => {
+      const lastMs = lastUseMs.get(socket);
+      if (lastMs !== undefined)
+        history = ` on a connection last used ${Math.round(performance.now() - lastMs)} ms before`;
+      lastUseMs.set(socket, performance.now());
+    });
+    request.on('error', (cause) => reject(history === '' ? cause : new Error(cause.message + history, { cause })));
   });
 }
+
+/** A drain closes only connections that carry a request, so the time shows whether it could have closed one. */
+const lastUseMs = new WeakMap<object, number>();
 
 /** Checks that an answer is complete: all answers, also streams, end with JSON. */
 function complete({ status, body }: Pick<Answer, 'status' | 'body'>): string {

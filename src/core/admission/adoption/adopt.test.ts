@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { KindDependence } from '../../workload/index.ts';
 import { injectorsOf, type RuleFacts, selectingOf } from '../injectors/index.ts';
 import { type AdoptionFacts, adopt, type PodTemplate, type Step } from './index.ts';
 
@@ -140,6 +141,17 @@ const rows: readonly (readonly [
     { templates: [{ ...labelled, hasOutdatedAgent: true }] },
     'remove',
   ],
+  ['a sleep hook before native sidecars', enabled, withKind('hook', false), 'keep-classic'],
+  ['a sleep hook before classic sidecars', enabled, withKind('hook', true), 'remove'],
+  [
+    "a sleep hook before Fairway's injector",
+    enabled,
+    { ...withKind('hook', false), ownInjectors: ['1-26-0'] },
+    'remove',
+  ],
+  ['an early startup probe before classic sidecars', enabled, withKind('early', true), 'keep-native'],
+  ['a CronJob before classic sidecars', enabled, withKind('job', true, 'CronJob/report'), 'keep-native'],
+  ['a Job before classic sidecars', enabled, withKind('job', true, 'Job/once'), 'remove'],
   ['no workload', enabled, {}, 'remove'],
   ['an unlabelled workload', enabled, { templates: [labelled, pods('CronJob/report')] }, 'label'],
   ['all are labelled', enabled, { templates: [labelled] }, 'remove'],
@@ -179,3 +191,9 @@ test('adopt: the result names the workloads and the revisions of new pods', () =
     },
   ]);
 });
+
+/** The next revision injects the other kind of sidecar. */
+function withKind(kindDependence: KindDependence, wasNative: boolean, name = 'Deployment/web'): Partial<AdoptionFacts> {
+  const sidecarKinds = new Map(Object.entries({ '1-25-2': wasNative, '1-26-0': !wasNative }));
+  return { templates: [{ ...pods(name, '1-26-0'), kindDependence }], sidecarKinds };
+}

@@ -15,7 +15,15 @@ import {
 import { type Injector, matching } from '../injectors/index.ts';
 import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
 import { coverageOf } from './coverage.ts';
-import { ambientStep, hasRevision, nextStep, unique, withConfiguration, withPinnedAgents } from './next-step.ts';
+import {
+  ambientStep,
+  hasRevision,
+  nextStep,
+  unique,
+  withConfiguration,
+  withPinnedAgents,
+  withSidecarKinds,
+} from './next-step.ts';
 
 /** One result for each namespace that has sidecars, or whose label requests them. */
 export function adopt(facts: AdoptionFacts): readonly Adoption[] {
@@ -30,7 +38,7 @@ export function needsDryRun({ step, coverage }: Adoption): boolean {
   return coverage.kind === 'untried' && (step === 'cover' || step === 'done');
 }
 
-/** Whether the next step changes the revision of some pods, so that `configuration` and `silent` can change the step. */
+/** Whether the next step changes the revision of some pods, so that `configuration`, `silent` and `sidecarKinds` can change the step. */
 export function needsConfiguration({ step, now, after }: Adoption): boolean {
   return step === 'remove' && new Set([...now, ...after]).size > 1;
 }
@@ -66,7 +74,12 @@ function adoptionOf(
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
   const newPods = [...templates, ...ofKrispr];
-  const first = withPinnedAgents(nextStep(progress), newPods, change, facts);
+  const first = withSidecarKinds(
+    withPinnedAgents(nextStep(progress), newPods, change, facts),
+    templates,
+    change,
+    facts,
+  );
   const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;

@@ -1,5 +1,5 @@
 // What decides about the next step of a namespace, and that step.
-import type { Labels, NamespaceSelection, Selecting } from '../../workload/index.ts';
+import type { InjectedKinds, KindDependence, Labels, NamespaceSelection, Selecting } from '../../workload/index.ts';
 import type { Coverage, CoverageFacts } from './coverage.ts';
 
 /** The pod template of a workload, also of one without pods. */
@@ -9,9 +9,10 @@ export interface PodTemplate {
   readonly namespace: string;
   readonly labels: Labels;
   readonly hasOutdatedAgent?: true | undefined;
+  readonly kindDependence?: KindDependence | undefined;
 }
 
-export interface AdoptionFacts extends CoverageFacts {
+export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
   /** Of workloads that can have a sidecar. */
   readonly templates: readonly PodTemplate[];
@@ -34,6 +35,7 @@ export interface AdoptionFacts extends CoverageFacts {
  * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
  * `configure`: change Istio's objects that the next revision would ignore. `unpin`: change proxy images that would not start with it.
+ * `keep-classic`, `keep-native`: annotate workloads that do not work with its kind of sidecar.
  * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
  */
 export type Step =
@@ -45,6 +47,8 @@ export type Step =
   | 'cover'
   | 'configure'
   | 'unpin'
+  | 'keep-classic'
+  | 'keep-native'
   | 'remove'
   | 'done';
 

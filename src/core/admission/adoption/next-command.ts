@@ -5,6 +5,7 @@ import { shellWord } from '../../std/shell-flag.ts';
 import {
   dataplaneModeKey,
   injectKey,
+  kindAnnotationHint,
   labelGatewaysArguments,
   reselectHint,
   revisionKey,
@@ -30,6 +31,8 @@ export function nextCommand(adoption: Adoption): string {
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
     configure: `first make these objects apply to ${adoption.after.join(', ')} too: ${listNames(adoption.affected)}`,
     unpin: unpinHint(names),
+    'keep-classic': kindAnnotationHint(names, false),
+    'keep-native': kindAnnotationHint(names, true),
     remove: `kubectl label namespace ${shellWord(namespace)} ${keys}`,
     done: 'done',
   };

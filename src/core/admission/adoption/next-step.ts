@@ -1,7 +1,14 @@
 // Chooses the first step that a namespace still needs.
 import { proxyVersions } from '../../rollout/fleet/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
-import { type Labels, lostSelections, membershipOf, revisionKey, startsForwardingHooks } from '../../workload/index.ts';
+import {
+  type Labels,
+  lostSelections,
+  membershipOf,
+  needsKindAnnotation,
+  revisionKey,
+  startsForwardingHooks,
+} from '../../workload/index.ts';
 import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
 import type { Coverage } from './coverage.ts';
 
@@ -72,6 +79,23 @@ export function withPinnedAgents(
     );
   });
   return next.step === 'remove' && failing.length > 0 ? { step: 'unpin', affected: workloadsOf(failing) } : next;
+}
+
+/** Krispr keeps the kind of sidecar only for pods whose label it changes. */
+export function withSidecarKinds(
+  next: NextStep,
+  templates: readonly PodTemplate[],
+  { revisionsNow, revisionsThen }: Change,
+  facts: AdoptionFacts,
+): NextStep {
+  if (next.step !== 'remove') return next;
+  const failing = templates.filter((each) => {
+    const [[from = ''], [to = '']] = [revisionsNow(each), revisionsThen(each)];
+    return needsKindAnnotation({ ...each, kind: each.workload.split('/')[1] ?? '' }, { from, to }, facts);
+  });
+  if (failing[0] === undefined) return next;
+  const wasNative = facts.sidecarKinds?.get(revisionsNow(failing[0])[0] ?? '') === true;
+  return { step: wasNative ? 'keep-native' : 'keep-classic', affected: workloadsOf(failing) };
 }
 
 interface Progress {

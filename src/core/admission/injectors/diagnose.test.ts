@@ -547,3 +547,13 @@ test('Krispr does not correct a tag that stands for a retired revision', () => {
   const found = diagnose({ ...healthy, configurations, workloads: workload('prod') });
   assert.match(found[0]?.hint ?? '', /^Krispr keeps a tag/);
 });
+
+for (const [revision, severity] of [
+  ['a-1', 'warning'],
+  ['b-2', 'error'],
+] as const)
+  test(`rejected pods with a sleep hook and the label ${revision} are a finding of the severity ${severity}`, () => {
+    const workloads = [{ ...old, revision, kindDependence: 'hook', hasRejectedPods: true } as const];
+    const found = diagnose({ ...healthy, ...withKinds('never', 'auto', 'hook'), workloads });
+    assert.equal(found.find(({ code }) => code === 'pods-rejected')?.severity, severity);
+  });

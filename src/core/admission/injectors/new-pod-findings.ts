@@ -25,8 +25,8 @@ export function newPodFindings({ workloads, proxies }: Facts, injection: Injecti
       before: current.length === 0 ? [...kinds.keys()] : [...current, ...running],
       next: desired === undefined ? current : [revisionBehind(injection.injectors, desired), ...current],
     };
-    const causes = ofKind(workload, revisions, kinds);
-    const found = [...(hasRejectedPods ? [rejected(causes.length > 0)] : []), ...causes];
+    const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
+    const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
     return found.map((problem) => ({ ...problem, path: key }));
   });
 }
@@ -47,7 +47,7 @@ function ofKind(
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 
-/** Without a finding about the kind of sidecar it is only a warning, because the cause may be one team's mistake. */
+/** Unless its present kind of sidecar is the cause, it is only a warning, because the cause may be one team's mistake. */
 function rejected(isBecauseOfKind: boolean): Problem {
   return {
     code: 'pods-rejected',

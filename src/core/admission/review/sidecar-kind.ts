@@ -1,6 +1,7 @@
 // Keeps the kind of sidecar of a pod that cannot start or end with the other kind. Otherwise Krispr's label could take its workload to zero pods.
 import { type Subject, setMember, textOf } from '../../rollout/mutate/index.ts';
 import {
+  breaksPods,
   defaultKindChange,
   type KindDependence,
   nativeSidecarKey,
@@ -44,5 +45,5 @@ function mustKeep(
   if (reason === 'native' || reason === 'injected') return true;
   // Without a label, the pod before this one may have had any revision.
   const before = label === '' ? [...(served?.revisions ?? [])] : [label];
-  return before.map(changeFrom).some(({ wasNative, isNative }) => wasNative && isNative !== true);
+  return before.some((old) => breaksPods(reason, changeFrom(old)));
 }
