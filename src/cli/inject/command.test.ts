@@ -390,3 +390,14 @@ test('the ConfigMap of the mesh may be in a List', async () => {
   const { stdout } = await capture(['inject', ...image, '--mesh-config', file, '-'], { stdin: pod(), cwd: folder });
   assert.match(stdout, /corp\.example/);
 });
+
+test('before Istio 1.27, --compat istio injects a classic sidecar as istiod does', async () => {
+  const isNative = async (revision: string, ...flags: readonly string[]) => {
+    const stdin = pod().replace('1-25-2', revision);
+    const { stdout } = await capture(['inject', ...image, ...flags, '-'], { stdin, cwd: folder });
+    return stdout.includes('restartPolicy: Always');
+  };
+  const compat = ['--compat', 'istio'];
+  const found = [await isNative('1-26-0', ...compat), await isNative('1-27-0', ...compat), await isNative('1-26-0')];
+  assert.deepEqual(found, [false, true, true]);
+});

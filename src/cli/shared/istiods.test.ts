@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { settingsOfRevision } from './istiods.ts';
+
+const digest = `pilot@sha256:${'0'.repeat(64)}`;
+
+for (const [revision, image, mode] of [
+  ['1-26-0', digest, 'never'],
+  ['1-27-0', digest, 'auto'],
+  ['1-27-0', 'pilot:1.26.0', 'never'],
+] as const)
+  test(`the istiod of ${revision} with the image ${image.slice(0, 12)} injects native sidecars: ${mode}`, () => {
+    const metadata = { name: 'istiod', labels: { 'istio.io/rev': revision } };
+    const spec = { template: { spec: { containers: [{ name: 'discovery', image }] } } };
+    assert.equal(settingsOfRevision([{ metadata, spec }], revision)[0]?.mode, mode);
+  });
