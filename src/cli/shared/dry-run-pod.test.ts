@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type JsonObject, valueAt } from '../../core/std/json.ts';
+import { type JsonObject, type JsonValue, valueAt } from '../../core/std/json.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 
 test('the seccomp profile is on the pod, so that Pod Security also accepts the injected proxy', async () => {
   const send: ApiServer['send'] = ({ body }) => {
-    const profile = valueAt(body as JsonObject, ['spec', 'securityContext', 'seccompProfile', 'type']);
+    const profile = valueAt<JsonValue>(body as JsonObject, ['spec', 'securityContext', 'seccompProfile', 'type']);
     return Promise.resolve({ status: profile === 'RuntimeDefault' ? 201 : 403, body: body as JsonObject });
   };
   assert.equal((await dryRunPod({ send }, 'shop', {})).kind, 'created');

@@ -70,3 +70,9 @@ test('spec file: a thousand nested lists are reported as too deep', () => {
   assert.equal(root, undefined);
   assert.match(problems[0]?.message ?? '', /nested too deeply/);
 });
+
+test('an alias stands for the last anchor of its name, also among many aliases', () => {
+  const { root } = readSpecFile(`[&x a, *x, &x b, ${'*x, '.repeat(20_000)}]`);
+  const texts = root?.kind === 'list' ? root.items.map((item) => item.kind === 'scalar' && item.text) : [];
+  assert.deepEqual([...texts.slice(0, 4), texts.length], ['a', 'a', 'b', 'b', 20_003]);
+});

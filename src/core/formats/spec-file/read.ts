@@ -38,7 +38,7 @@ function readDocuments(text: string, file: string | undefined): SpecFile {
   if (broken.length > 0) return { root: undefined, problems: broken };
   const [document, second] = documents;
   const root = document?.contents ?? undefined;
-  const reading: Reading = { lines, file, problems: [], done: new Map(), open: new Set(), document };
+  const reading: Reading = { lines, file, problems: [], done: new Map(), open: new Set(), anchors: new Map() };
   if (second !== undefined) report(reading, 'yaml-documents', second);
   if (root !== undefined && !(isScalar(root) && root.source === ''))
     return { root: convert(reading, root), problems: reading.problems };
@@ -56,7 +56,8 @@ export interface SpecFile {
 interface Reading {
   readonly lines: LineCounter;
   readonly file: string | undefined;
-  readonly document: Document | undefined;
+  /** The last node with each anchor so far. The library's `resolve` visits the whole document for each alias. */
+  readonly anchors: Map<string, Node>;
   readonly problems: Problem[];
   /** Converted nodes. A node with several aliases is converted once, so that a small file cannot fill the memory. */
   readonly done: Map<Node, SpecNode>;
@@ -107,6 +108,7 @@ function convert(reading: Reading, node: Node): SpecNode {
     report(reading, 'yaml-nesting', node);
     return { kind: 'scalar', text: '', quoted: false, at: placeOf(reading, node) };
   }
+  if (node.anchor !== undefined) reading.anchors.set(node.anchor, node);
   reading.open.add(node);
   const result = convertNew(reading, node);
   reading.open.delete(node);
@@ -130,7 +132,7 @@ function convertScalar(node: Node, at: Place): ScalarNode {
 
 function convertAlias(reading: Reading, node: Alias): SpecNode {
   const at = placeOf(reading, node);
-  const target = reading.document === undefined ? undefined : node.resolve(reading.document);
+  const target = reading.anchors.get(node.source);
   if (target !== undefined && !reading.open.has(target)) return { ...convert(reading, target), at };
   report(reading, 'yaml-alias', node, `*${node.source}:`);
   return { kind: 'scalar', text: '', quoted: false, at };
