@@ -389,6 +389,53 @@ test('plan: a snapshot of several clusters gives the totals, and a line for each
   assert.match(unknown.stderr, /lists no cluster "ap"/);
 });
 
+/** The cluster `test` has its own file, with another revision. */
+function fleetFolder(): string {
+  const cwd = mkdtempSync(join(top, 'fleet-'));
+  const revisions = { 'rollouts.yml': '1-25-2', 'same.yml': '1-25-2', 'test.yml': '1-26-0', 'new.yml': '1-27-0' };
+  for (const [name, revision] of Object.entries(revisions))
+    writeFileSync(join(cwd, name), `production: {${revision}: 100}\n`);
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {}, test: {rollouts: test.yml}}\n');
+  writeFileSync(join(cwd, 'names'), 'shop\n');
+  return cwd;
+}
+
+for (const [from, to, result, warns] of [
+  ['same.yml', 'rollouts.yml', /^Nothing moves in 2 clusters/, true],
+  ['rollouts.yml', 'new.yml', /\neu .*1-25-2 → 1-27-0: 1\ntest .*nothing\n/, true],
+  ['test.yml', 'new.yml', /shop +1-26-0 +1-27-0/, false],
+  ['same.yml', 'test.yml', /shop +1-25-2 +1-26-0/, false],
+] as const)
+  test(`plan: --from ${from} --to ${to} does not mix the shared file and that of a cluster`, async () => {
+    const args = ['plan', '--from', from, '--to', to, '--namespaces', 'names'];
+    const { stdout, stderr } = await capture(args, { cwd: fleetFolder() });
+    assert.match(stdout, result, stderr);
+    assert.equal(/test: .*old-version-unknown/.test(stderr), warns, stderr);
+  });
+
+for (const [what, fleet, rollouts, finding] of [
+  ['a removed cluster', 'clusters: {eu: {}, test: {}, gone: {}}', '1-25-2: 100', /no longer lists gone/],
+  ['an invalid old version', 'clusters: {eu: {}, test: {}}', '1-25-2: 90', /the old version is invalid/],
+] as const)
+  for (const flags of [[], ['--cluster', 'eu']])
+    test(`plan ${flags.join(' ')}: the comment shows ${what} before any folded part`, async () => {
+      const cwd = fleetFolder();
+      mkdirSync(join(cwd, 'old'));
+      writeFileSync(join(cwd, 'old/fairway.yml'), fleet);
+      writeFileSync(join(cwd, 'old/rollouts.yml'), `production: {${rollouts}}`);
+      const { stdout } = await capture(['plan', '--from', 'old/rollouts.yml', '-o', 'markdown', ...flags], { cwd });
+      assert.match(stdout.split('<details>')[0] ?? '', finding);
+    });
+
+test('plan: a finding of the comment names its subject', async () => {
+  const cwd = fleetFolder();
+  const snapshot = { version: 1, namespaces: [{ name: 'shop' }], workloads: [], revisions: { '1-25-2': {} } };
+  writeFileSync(join(cwd, 'eu.json'), JSON.stringify(snapshot));
+  const args = ['--from', 'same.yml', '--to', 'new.yml', '--cluster', 'eu', '--snapshot', 'eu.json', '-o', 'markdown'];
+  const { stdout, stderr } = await capture(['plan', ...args], { cwd });
+  assert.match(stdout, /⚠️ `1-27-0`: .*this revision/, stderr);
+});
+
 test('plan: the edit that gives the last cluster the shared rules moves it', async () => {
   const cwd = mkdtempSync(join(top, 'last-cluster-'));
   mkdirSync(join(cwd, 'old'));

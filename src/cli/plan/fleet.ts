@@ -10,10 +10,10 @@ import { compare, fileOf, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
-/** The clusters that need a plan of their own. If `--to` names the rollouts file of some clusters, only these need one. */
+/** The clusters that need a plan of their own. If a flag names the rollouts file of some clusters, only these need one. */
 export function clustersToPlan(sides: Sides, read: ReadInventory): readonly string[] {
   const all = allClusters(sides, read);
-  const readers = all.filter((name) => isOwnFile(sides.to, name));
+  const readers = all.filter((name) => namesOwnFile(sides, name));
   if (readers.length > 0) return readers;
   return all.length > 0 && movesOnlyUnnamed(sides, all) ? [...all, unnamed] : all;
 }
@@ -26,6 +26,10 @@ function movesOnlyUnnamed({ from, to }: Sides, clusters: readonly string[]): boo
   if (from === undefined || !isAt(to, 'rollouts.yml')) return false;
   if (clusters.some((name) => fileOf(to.fleet, name) === 'rollouts.yml')) return false;
   return plan({ from, to, inventory: joinInventories([]), nowMs: 0 }).somethingMoves;
+}
+
+function namesOwnFile({ from, to }: Sides, cluster: string): boolean {
+  return isOwnFile(to, cluster) || (from !== undefined && isOwnFile(from, cluster) && !isAt(to, 'rollouts.yml'));
 }
 
 /** Whether this version is the cluster's own file, and not the shared one. */
@@ -68,33 +72,59 @@ interface Target {
   readonly inventory: Inventory;
   /** The snapshot has only other clusters. */
   readonly isMissing: boolean;
+  readonly problems: readonly Problem[];
 }
 
 /** The plans by the names of the clusters. */
 export async function planClusters(
-  names: readonly string[],
+  { names, fleetSides }: { readonly names: readonly string[]; readonly fleetSides: Sides },
   read: ReadInventory,
   flags: PlanFlags,
   io: Io,
 ): Promise<ReadonlyMap<string, Plan>> {
   const targets = new Map<string, Target>();
   for (const name of names) {
-    const sides = await loadSides(name === unnamed ? flags : { ...flags, cluster: name }, io);
+    const { sides, problems } = await sidesOf(name, fleetSides, flags, io);
     const isMissing = read.clusters.size > 0 && !read.clusters.has(name);
     const own = isMissing ? joinInventories([]) : (read.clusters.get(name) ?? read.inventory);
-    targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing });
+    targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing, problems });
   }
   const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
   const isAssumed =
     flags.snapshot !== undefined && read.clusters.size === 0 && names.filter((name) => name !== unnamed).length > 1;
   const [plans, assumed] = [new Map<string, Plan>(), isAssumed ? [unnamedSnapshot] : []];
-  for (const [name, { sides, inventory, isMissing }] of locked) {
+  for (const [name, { sides, inventory, isMissing, problems }] of locked) {
     const result = await compare({ ...read, ...sides, inventory }, flags, io);
     const own = name === unnamed ? [] : isMissing ? [missingCluster] : assumed;
-    plans.set(name, { ...result, problems: [...own, ...result.problems] });
+    plans.set(name, { ...result, problems: [...own, ...problems, ...result.problems] });
   }
   return plans;
 }
+
+/** A file with another name, such as rollouts.before.yml, is a version of the shared file. It says nothing about a cluster's own. */
+async function sidesOf(
+  cluster: string,
+  fleetSides: Sides,
+  flags: PlanFlags,
+  io: Io,
+): Promise<Pick<Target, 'sides' | 'problems'>> {
+  if (cluster === unnamed) return { sides: fleetSides, problems: [] };
+  const sides = await loadSides({ ...flags, cluster }, io);
+  const isShared = (side: Sides['from']): boolean =>
+    side !== undefined && fileOf(side.fleet, cluster) !== 'rollouts.yml' && !isOwnFile(side, cluster);
+  if (namesOwnFile(fleetSides, cluster) || ![sides.from, sides.to].some(isShared)) return { sides, problems: [] };
+  const usual = join(dirname(sides.to.paths.fleet), 'rollouts.yml');
+  const own = isShared(sides.to) ? await loadSides({ ...flags, cluster, from: 'none', to: usual }, io) : sides;
+  return { sides: { ...own, from: sides.from && own.to }, problems: sides.from === undefined ? [] : [notCompared] };
+}
+
+const notCompared: Problem = {
+  code: 'old-version-unknown',
+  severity: 'warning',
+  message:
+    "--from and --to are versions of the shared file, so the plan does not show edits of this cluster's own file",
+  hint: 'compare Git revisions, or plan this cluster with --cluster',
+};
 
 const unnamedSnapshot: Problem = {
   code: 'cluster-missing',

@@ -33,7 +33,7 @@ export function planMarkdown(plan: Plan): string {
     marker,
     `### Fairway plan\n\n**${escape(headline(plan))}**`,
     pairTable(plan),
-    problems(plan.problems),
+    problemList(plan.problems),
     folded(`Namespaces that move (${plan.moves.length})`, moveTable(plan), plan.moves.length),
     folded(`Owners (${owners.length})`, owners.slice(0, maximumRows).map(code).join(', '), owners.length),
     folded(lateTitle, plan.late.map((pair) => `- ${escape(lateLine(pair))}`).join('\n'), plan.late.length),
@@ -83,15 +83,17 @@ function lowerCase(head: readonly string[]): readonly string[] {
   return head.map((title) => title.toLowerCase());
 }
 
-function problems(all: readonly Problem[]): string {
-  const lines = all
-    .slice(0, maximumRows)
-    .map(
-      ({ severity, message, hint }) =>
-        `- ${severity === 'error' ? '❌' : '⚠️'} ${escape(message)}${hint === undefined ? '' : ` — ${escape(hint)}`}`,
-    );
+/** The findings, folded if there are many. */
+export function problemList(all: readonly Problem[]): string {
+  const lines = all.slice(0, maximumRows).map(problemLine);
   const more = all.length > maximumRows ? [`- … and ${all.length - maximumRows} more`] : [];
   return folded(pluralize(all.length, 'finding'), [...lines, ...more].join('\n'), all.length);
+}
+
+function problemLine({ severity, file, line, path, message, hint }: Problem): string {
+  const place = file !== undefined && line !== undefined ? `${file}:${line}` : file;
+  const subject = [place, path].flatMap((part) => (part === undefined ? [] : `${code(part)}: `)).join('');
+  return `- ${severity === 'error' ? '❌' : '⚠️'} ${subject}${escape(message)}${hint === undefined ? '' : ` — ${escape(hint)}`}`;
 }
 
 function folded(title: string, body: string, size: number): string {

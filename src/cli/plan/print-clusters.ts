@@ -5,7 +5,7 @@ import { markdownText as escape, htmlCode } from '../../core/std/escape-markdown
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table } from '../shared/print.ts';
-import { marker, planMarkdown } from './plan-markdown.ts';
+import { marker, planMarkdown, problemList } from './plan-markdown.ts';
 import { planData } from './print.ts';
 import { hasDate, podsText, relabelSentence, revisionPairs, scaleCell, settingsSentence } from './sentences.ts';
 
@@ -71,17 +71,23 @@ function row([name, plan]: readonly [string, Plan]): string[] {
   ];
 }
 
-/** Clusters with equal plans share their details. */
+/** Clusters with equal plans share their details. Findings come before these, because the Action cuts a long comment. */
 function markdown(plans: Plans): string {
   const line = (cells: readonly string[]): string => `| ${cells.map(escape).join(' | ')} |`;
   const head = header.map((title) => title.toLowerCase());
   const rows = [line(head), `|${head.map(() => ' --- |').join('')}`, ...Array.from(plans, row).map(line)].join('\n');
-  const details = Map.groupBy(plans, ([, plan]) => planMarkdown(plan).split('\n').slice(titleLines).join('\n'));
+  const details = Map.groupBy(plans, ([, plan]) =>
+    planMarkdown({ ...plan, problems: [] })
+      .split('\n')
+      .slice(titleLines)
+      .join('\n'),
+  );
   const folded = Array.from(details, ([text, some]) => {
     const names = some.map(([name]) => htmlCode(name)).join(', ');
     return `<details><summary>${names}</summary>\n\n${text}\n</details>`;
   });
-  return `${[marker, `### Fairway plan\n\n**${escape(headline(plans))}**`, rows, ...folded].join('\n\n')}\n`;
+  const parts = [marker, `### Fairway plan\n\n**${escape(headline(plans))}**`, rows, problemList(problemsOf(plans))];
+  return `${[...parts.filter((part) => part !== ''), ...folded].join('\n\n')}\n`;
 }
 
 /** The marker, the title, and the empty lines after them. */

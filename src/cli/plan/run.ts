@@ -8,15 +8,16 @@ import { clustersToPlan, planClusters, removedClusters } from './fleet.ts';
 import { inventoryFor, readInventory } from './inventory.ts';
 import { printPlan } from './print.ts';
 import { printClusters, problemsOf } from './print-clusters.ts';
-import { loadSides } from './sides.ts';
+import { loadSides, type Sides } from './sides.ts';
 
 export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const fleetSides = await loadSides(flags, io);
   const read = await readInventory(flags, fleetSides.to.fleet, io);
   const clusters = flags.cluster === undefined ? clustersToPlan(fleetSides, read) : [];
   if (clusters.length > 1) {
-    const plans = await planClusters(clusters, read, flags, io);
-    await printClusters(plans, flags.output, io);
+    const plans = await planClusters({ names: clusters, fleetSides }, read, flags, io);
+    const shown = new Map(Array.from(plans, ([name, plan]) => [name, withFleetProblems(plan, fleetSides)]));
+    await printClusters(shown, flags.output, io);
     return finish([...plans.values()], [...problemsOf(plans), ...removedClusters(fleetSides)], flags, io);
   }
   const [only] = clusters;
@@ -26,9 +27,25 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const sides = hasRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
   const result = await compare({ ...read, ...sides, to, inventory }, flags, io);
-  await printPlan(result, flags.output, io);
+  await printPlan(withFleetProblems(result, { ...fleetSides, isOldInvalid: sides.isOldInvalid }), flags.output, io);
   finish([result], [...result.problems, ...removedClusters(fleetSides)], flags, io);
 }
+
+/** The reader of a comment on a pull request does not see stderr. */
+function withFleetProblems(plan: Plan, sides: Sides): Plan {
+  return {
+    ...plan,
+    problems: [...(sides.isOldInvalid ? [oldInvalid] : []), ...removedClusters(sides), ...plan.problems],
+  };
+}
+
+/** It does not count for --strict, which must accept the edit that repairs the file. */
+const oldInvalid: Problem = {
+  code: 'old-version-unknown',
+  severity: 'warning',
+  message: 'the old version is invalid, so every namespace is treated as new',
+  hint: 'name the last valid version with --from',
+};
 
 function finish(plans: readonly Plan[], problems: readonly Problem[], { strict = false }: PlanFlags, io: Io): void {
   writeProblems(problems, io);

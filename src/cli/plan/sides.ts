@@ -19,6 +19,8 @@ export interface SideFlags extends RolloutFlags {
 export interface Sides {
   /** Absent: there is no old version, so every namespace is new. */
   readonly from: RolloutFiles | undefined;
+  /** There is an old version, but it is ignored. */
+  readonly isOldInvalid?: boolean | undefined;
   readonly to: RolloutFiles;
   readonly toPlace: Place;
 }
@@ -27,7 +29,13 @@ export interface Sides {
 export async function loadSides(flags: SideFlags, io: Io): Promise<Sides> {
   const toPlace = await parsePlace(flags.to, './rollouts.yml', io);
   const to = await loadSide({ path: toPlace.path, placeOf: (path) => ({ ...toPlace, path }) }, flags, io);
-  return { from: flags.from === 'none' ? undefined : await loadOld(toPlace, to, flags, io), to, toPlace };
+  if (flags.from === 'none') return { from: undefined, to, toPlace };
+  try {
+    return { from: await loadOld(toPlace, to, flags, io), to, toPlace };
+  } catch (error) {
+    if (!(error instanceof SpecError)) throw error;
+    return { from: undefined, isOldInvalid: reportIgnored(error.problems, flags, io), to, toPlace };
+  }
 }
 
 interface Source {
@@ -67,36 +75,30 @@ async function readNamed(path: string, side: Place, io: Io): ReturnType<ReadFile
   return await readText(path, io);
 }
 
-/** If the old version is invalid, it is ignored with warnings, so that an edit that repairs it can be planned. */
-async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: Io): Promise<RolloutFiles | undefined> {
+async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: Io): Promise<RolloutFiles> {
   const hint = 'name the old version with --from; `--from none` compares with nothing';
-  try {
-    if (flags.from === undefined) {
-      const placeOf = (path: string) => placeBefore({ ...toPlace, path }, io);
-      return await loadSide({ path: toPlace.path, placeOf, hint, tolerated }, flags, io);
-    }
-    const place = await parsePlace(flags.from, placeBefore(toPlace, io).path, io);
-    const isPair = place.revision === undefined && toPlace.revision === undefined;
-    const companions = isPair ? withCompanions(place.path, to, flags, io) : flags;
-    // A file that is named explicitly is the old version of what --to means, also if a cluster has its own rollouts.yml.
-    const isOld = (path: string) => isPair && place.path !== toPlace.path && path === to.paths.rollouts;
-    const placeOf = (path: string) => (isOld(path) ? place : { ...place, path });
-    return await loadSide({ path: place.path, placeOf, hint, tolerated }, companions, io);
-  } catch (error) {
-    if (!(error instanceof SpecError)) throw error;
-    reportIgnored(error.problems, flags, io);
-    return undefined;
+  if (flags.from === undefined) {
+    const placeOf = (path: string) => placeBefore({ ...toPlace, path }, io);
+    return await loadSide({ path: toPlace.path, placeOf, hint, tolerated }, flags, io);
   }
+  const place = await parsePlace(flags.from, placeBefore(toPlace, io).path, io);
+  const isPair = place.revision === undefined && toPlace.revision === undefined;
+  const companions = isPair ? withCompanions(place.path, to, flags, io) : flags;
+  // A file that is named explicitly is the old version of what --to means, also if a cluster has its own rollouts.yml.
+  const isOld = (path: string) => isPair && place.path !== toPlace.path && path === to.paths.rollouts;
+  const placeOf = (path: string) => (isOld(path) ? place : { ...place, path });
+  return await loadSide({ path: place.path, placeOf, hint, tolerated }, companions, io);
 }
 
-function reportIgnored(problems: readonly Problem[], { cluster }: SideFlags, io: Io): void {
-  if (problems.some(({ code }) => code === 'cluster-unknown'))
-    return writeLine(
-      io.stderr,
-      `note: the cluster ${cluster} is new in fairway.yml, so its namespaces are treated as new`,
-    );
+/** An invalid old version is ignored, so that an edit that repairs it can be planned. Returns false if it only lacks the cluster. */
+function reportIgnored(problems: readonly Problem[], { cluster }: SideFlags, io: Io): boolean {
+  if (problems.some(({ code }) => code === 'cluster-unknown')) {
+    writeLine(io.stderr, `note: the cluster ${cluster} is new in fairway.yml, so its namespaces are treated as new`);
+    return false;
+  }
   for (const problem of problems) io.stderr.write(`${formatProblem({ ...problem, severity: 'warning' })}\n`);
   io.stderr.write('note: the old version is invalid, so every namespace is treated as new\n');
+  return true;
 }
 
 /** If the folder of the old file has no fairway.yml or lock, those of the new file are used. */
