@@ -37,7 +37,7 @@ export interface HostFiles {
   /** A text that changes when the file is changed or replaced. Follows links. Undefined if the file does not exist. */
   readonly stamp: (path: string) => string | undefined;
   /** Creates missing folders. Returns an error message if it fails. */
-  readonly write: (path: string, content: string | Uint8Array, mode?: number) => string | undefined;
+  readonly write: (path: string, content: string | Uint8Array, options?: WriteOptions) => string | undefined;
   /** Undefined if the bytes are not gzip, or if the result is longer than `maxBytes`. */
   readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Promise<Uint8Array | undefined>;
   readonly remove: (path: string) => void;
@@ -148,4 +148,11 @@ export interface Server {
   readonly close: () => void;
   /** Also closes all connections. */
   readonly end: () => void;
+}
+
+export interface WriteOptions {
+  /** Default: 0o644. */
+  readonly mode?: number;
+  /** Waits for the disk, so that a power loss leaves the old content or the new one. */
+  readonly flush?: boolean;
 }

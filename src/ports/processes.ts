@@ -24,8 +24,6 @@ export interface HostProcesses {
   readonly kill: (pid: number, signal: 'SIGTERM' | 'SIGKILL') => void;
   /** Kills all processes whose working folder is this one. */
   readonly killIn: (folder: string) => void;
-  /** Whether this process is the only one on the machine that has claimed a name. The claim ends with the process. */
-  readonly claim: (name: string) => Promise<boolean>;
   /** Resource usage of this process. */
   readonly usage: () => ProcessUsage;
 }

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzip } from 'node:zlib';
-import type { HostFiles } from '../../ports/host.ts';
+import type { HostFiles, WriteOptions } from '../../ports/host.ts';
 
 export const nodeFiles: HostFiles = {
   read: (path) => {
@@ -25,9 +25,9 @@ export const nodeFiles: HostFiles = {
     new Promise((resolve) => {
       gunzip(bytes, { maxOutputLength: maxBytes }, (error, unpacked) => resolve(error === null ? unpacked : undefined));
     }),
-  write: (path, content, mode = 0o644) => {
+  write: (path, content, options) => {
     try {
-      writeWhole(path, content, mode);
+      writeWhole(path, content, { mode: 0o644, ...options });
       return undefined;
     } catch (error) {
       return `${path}: ${String(error)}`;
@@ -45,12 +45,12 @@ function removeIfPossible(path: string): void {
   }
 }
 
-function writeWhole(path: string, content: string | Uint8Array, mode: number): void {
+function writeWhole(path: string, content: string | Uint8Array, options: WriteOptions): void {
   if (path.startsWith('/dev/')) return writeFileSync(path, content); // a device
   const partial = `${path}.${process.pid}.new`;
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(partial, content, { mode });
+    writeFileSync(partial, content, options);
     renameSync(partial, path);
   } catch (error) {
     removeIfPossible(partial);

@@ -24,7 +24,7 @@ function listening(server: Server): Promise<number> {
 test('files: writing is atomic and creates folders; reading a missing file gives undefined', () => {
   const path = join(folder, 'a', 'b.json');
   assert.equal(host.files.read(path), undefined);
-  assert.equal(host.files.write(path, 'text', 0o600), undefined);
+  assert.equal(host.files.write(path, 'text', { mode: 0o600 }), undefined);
   assert.equal(readFileSync(path, 'utf8'), 'text');
   assert.equal(host.files.exists(path), true);
   host.files.remove(path);

@@ -2,7 +2,6 @@
 // drains. If the agent exits, it kills its children.
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { constants } from 'node:os';
 import type { Child, ChildExit, HostProcesses, Program, RunResult } from '../../ports/processes.ts';
 import { areShared, othersRun } from './shared-processes.ts';
@@ -27,7 +26,6 @@ export function nodeProcesses(): HostProcesses {
     othersRun: () => othersRun(),
     kill: (pid, signal) => sendSignal(pid, signal),
     killIn,
-    claim,
     usage: processUsage,
   };
 }
@@ -96,15 +94,6 @@ function killIn(folder: string): void {
     } catch {
       // The process has ended meanwhile.
     }
-}
-
-/** An abstract socket, which has no file: the kernel removes it when the process ends, also after SIGKILL. */
-function claim(name: string): Promise<boolean> {
-  const server = createServer((socket) => socket.destroy()).unref();
-  return new Promise((resolve) => {
-    server.once('error', () => resolve(false));
-    server.listen(`\0${name}`, () => resolve(true));
-  });
 }
 
 /** Field 22 of /proc/PID/stat. Field 2, the name in brackets, can contain any character, so parsing starts after the last bracket. */

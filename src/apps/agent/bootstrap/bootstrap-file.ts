@@ -22,7 +22,8 @@ export type BootstrapContent =
 export function writeBootstrap({ path, parameters, content }: BootstrapFile, host: Host): string | undefined {
   if (content.kind === 'given') return undefined;
   const { tracer } = parameters.services;
-  const problem = tracer?.kind === 'lightstep' ? host.files.write(tracer.tokenFile, tracer.token, 0o600) : undefined;
+  const problem =
+    tracer?.kind === 'lightstep' ? host.files.write(tracer.tokenFile, tracer.token, { mode: 0o600 }) : undefined;
   if (problem !== undefined) return `the access token of lightstep: ${problem}`;
   if (content.kind === 'default')
     return host.files.write(path, JSON.stringify(defaultBootstrap(parameters), undefined, 2));

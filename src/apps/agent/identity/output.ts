@@ -39,7 +39,7 @@ function writeFiles({ folder, mode }: OutputFolder, secrets: Secrets, { host, lo
   for (const [name, text] of files) {
     const path = `${folder}/${name}`;
     if (host.files.read(path) === text) continue;
-    const problem = host.files.write(path, text, mode);
+    const problem = host.files.write(path, text, { mode });
     if (problem === undefined) continue;
     log('error', 'cannot write a certificate file', { path, problem });
     isComplete = false;

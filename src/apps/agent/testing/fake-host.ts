@@ -173,7 +173,7 @@ function fakeProcesses(
     othersRun: () => behaviour.othersRun?.(time.nowMs()) ?? false,
   };
   const identity = { isRoot: true, pid: 42, usage: () => usage, ...sharing };
-  const others = { killIn: () => undefined, claim: () => Promise.resolve(true) };
+  const others = { killIn: () => undefined };
   const processes = { ...identity, ...others, run, spawn, onTerminate, onUnexpected, startTicks, kill: killPid };
   return { processes, alive, terminate: () => terminate(), endEnvoy: ended.resolve, fail: (error) => fail(error) };
 }

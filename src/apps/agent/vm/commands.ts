@@ -86,7 +86,6 @@ const usage = `Usage: mxagent COMMAND
   status           Print the state as JSON
   pin REVISION     Use this revision instead of the tag
   unpin            Use the tag again
-  try REVISION     Start the proxy of a revision, and exit with 0 when it is ready (for \`run\`, in a network namespace)
 `;
 const usageError = 2;
 const alreadyRuns = 3;
@@ -97,8 +96,7 @@ const commands: Readonly<Record<string, (call: Call) => Promise<number> | number
   status,
   pin: ({ revision, ...call }) => pin(call, revision),
   unpin: (call) => pin(call, undefined),
-  try: ({ settings: { caAddress }, folders, revision, context }) =>
-    tryVersion({ folders, caAddress }, revision, context),
+  try: tryInNamespaces,
 };
 
 /** Runs one command and returns its exit code. */
@@ -120,12 +118,11 @@ export async function runMxagent({ args, env, host, ...program }: Invocation): P
 
 async function run({ settings, folders, env, self, openStore, context }: Call): Promise<number> {
   const { host, log } = context;
-  const pidFile = `${folders.run}/daemon.pid`;
-  if (!(await host.processes.claim(`mxagent ${folders.state}`))) {
-    log('error', 'another mxagent uses this folder', { folder: folders.state, pid: host.files.read(pidFile) ?? '' });
+  const other = claimFolder(host, folders);
+  if (other !== undefined) {
+    log('error', 'another mxagent uses this folder', { folder: folders.run, pid: other });
     return alreadyRuns;
   }
-  host.files.write(pidFile, String(host.processes.pid));
   host.processes.onUnexpected((error) =>
     log('error', 'unexpected error; mxagent continues', { problem: String(error) }),
   );
@@ -135,6 +132,28 @@ async function run({ settings, folders, env, self, openStore, context }: Call): 
   const versions = store === '' ? localVersions(folders, host) : openStore({ store, rootFile, cacheFolder });
   const readTag = tagReader({ source: settings.tagSource, file: settings.tagFile, key: settings.tagKey }, host);
   return await new Daemon({ folders, self, versions, readTag, tagEveryMs, caAddress }, context).run();
+}
+
+/** Returns the PID of another daemon. The lock is a file of root, because any user could take the name of an abstract socket. */
+function claimFolder({ files, processes }: Host, { run }: Folders): number | undefined {
+  const path = `${run}/daemon.pid`;
+  const [pid = 0, ticks = -1] = files.read(path)?.split('\n').map(Number) ?? [];
+  if (processes.startTicks(pid) === ticks) return pid;
+  files.write(path, `${processes.pid}\n${processes.startTicks(processes.pid)}\n`);
+  return undefined;
+}
+
+/** Only `run` calls it. Outside the namespaces of a trial, it would replace /etc/hosts and give its proxy the machine's traffic. */
+async function tryInNamespaces({ settings: { caAddress }, folders, revision, context }: Call): Promise<number> {
+  const { processes, printError } = context.host;
+  if (processes.pid !== 1) {
+    printError('error: `try` is an internal command; `mxagent pin REVISION` tries a revision and then uses it');
+    return usageError;
+  }
+  return await tryVersion({ folders, caAddress }, revision, context).catch((error: unknown) => {
+    printError(`its trial could not begin: ${String(error).trim().replaceAll('\n', ' ')}`);
+    return 1;
+  });
 }
 
 function status({ folders, context: { host } }: Call): number {

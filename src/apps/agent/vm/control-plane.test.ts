@@ -19,7 +19,7 @@ async function relaysOf(args: readonly string[], env: Readonly<Record<string, st
     relays.push([Object.values(from).join(':'), Object.values(to).join(':')]);
     return fake.net.relay(from, to);
   };
-  const host = { ...fake, net: { ...fake.net, relay } };
+  const host = { ...fake, net: { ...fake.net, relay }, processes: { ...fake.processes, pid: 1 } };
   void runMxagent({ args, env, host, self: ['mxagent'], openStore: () => assert.fail() });
   await fake.advance(9000);
   return { relays, hosts: fake.written.get('/run/mxagent/hosts') ?? '' };

@@ -10,12 +10,13 @@ const stateFile = '/var/lib/mxagent/state.json';
 const downloadError = '/var/lib/mxagent/versions/1-27-0/start.sh does not exist';
 
 /** A machine whose tag asks for another revision. `status` is what its proxies answer to a readiness check. */
-function machine({ isFull = false, isOnly = true, status = 200, interceptCode = 0 }) {
+function machine({ isFull = false, status = 200, interceptCode = 0 }) {
   const disk = { isFull };
   const fake = fakeHost({
     files: {
       [stateFile]: onOld,
       '/etc/mxagent/revision': '1-26-0\n',
+      '/var/lib/mxagent/versions/1-25-2/start.sh': '',
       '/var/lib/mxagent/versions/1-26-0/start.sh': '',
       '/var/lib/mxagent/versions/1-26-0/discovery-address': 'istiod.test:15012',
     },
@@ -27,7 +28,7 @@ function machine({ isFull = false, isOnly = true, status = 200, interceptCode = 
     ...fake.processes.spawn(program),
     ...(program.args[2]?.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: interceptCode }) }),
   });
-  const processes = { ...fake.processes, spawn, claim: () => Promise.resolve(isOnly) };
+  const processes = { ...fake.processes, spawn };
   const host = { ...fake, files: { ...fake.files, write }, processes };
   const start = (env: Readonly<Record<string, string>> = {}, ...args: readonly string[]): Promise<number> =>
     runMxagent({ args, env, host, self: ['mxagent'], openStore: () => assert.fail('no store is configured') });
@@ -47,9 +48,34 @@ test('on a full disk the state and the proxy stay as they are, until there is sp
 });
 
 test('a second daemon ends with exit code 3 and changes nothing', async () => {
-  const { fake, start } = machine({ isOnly: false });
+  const { fake, start } = machine({});
+  fake.files.write('/run/mxagent/daemon.pid', '4711\n99\n');
   assert.equal(await start({}, 'run'), 3);
   assert.deepEqual([fake.written.get(stateFile), fake.spawned], [onOld, []]);
+});
+
+test('a daemon starts if another process has the PID of the last one', async () => {
+  const { fake, start } = machine({});
+  fake.files.write('/run/mxagent/daemon.pid', '4711\n98\n');
+  void start({}, 'run');
+  await fake.advance(1000);
+  assert.equal(fake.written.get('/run/mxagent/daemon.pid'), '42\n7\n');
+});
+
+test('try changes nothing outside the namespaces of a trial', async () => {
+  const { fake, start } = machine({});
+  assert.equal(await start({}, 'try', '1-26-0'), 2);
+  assert.deepEqual([fake.ran, fake.spawned], [[], []]);
+});
+
+test('the version that serves is downloaded again if its folder is missing', async () => {
+  const fake = fakeHost({ files: { [stateFile]: onOld } });
+  const begun: string[] = [];
+  const install: ArtifactSource['install'] = ({ revision }) => new Promise(() => begun.push(revision));
+  const openStore = () => ({ install, keep: () => Promise.resolve() });
+  void runMxagent({ args: ['run', '--store', 'store'], env: {}, host: fake, self: [], openStore });
+  await fake.advance(1000);
+  assert.deepEqual(begun, ['1-25-2']);
 });
 
 test('a pin replaces the tag', async () => {
@@ -103,7 +129,7 @@ test('the failure of a trial or of intercept.sh names the script and its exit co
     ...fake.processes.spawn(program),
     ended: Promise.resolve({ kind: 'code', code: 1 }),
   });
-  const host = { ...fake, processes: { ...fake.processes, spawn } };
+  const host = { ...fake, processes: { ...fake.processes, spawn, pid: 1 } };
   const start = (...args: readonly string[]): Promise<number> =>
     runMxagent({ args, env: {}, host, self: [], openStore: () => assert.fail('no store') });
   assert.equal(await start('try', '1-26-0'), 1);

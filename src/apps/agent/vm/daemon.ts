@@ -17,7 +17,7 @@ import { replaceRules } from './interception.ts';
 import { versionPath } from './layout.ts';
 import { Proxies } from './proxies.ts';
 import { serveReport } from './report.ts';
-import { isReady } from './running.ts';
+import { isReady, startProgram } from './running.ts';
 import { readPin, readState, writeState } from './state-file.ts';
 import type { ReadTag } from './tag.ts';
 import { Trial, type TrialOptions } from './trial.ts';
@@ -47,6 +47,7 @@ export class Daemon {
   #lastMessage = '';
   /** Whether this daemon has written interception rules. */
   #hasRules = false;
+  #isRestoring = false;
 
   constructor(options: DaemonOptions, context: Context) {
     const feed = (input: HostInput): void => this.#feed(input);
@@ -137,6 +138,7 @@ export class Daemon {
       case 'fetch':
         return this.#enqueue('versions', () => this.#fetch(effect.revision));
       case 'start':
+        this.#restore(effect.revision);
         return this.#proxies.start(effect.revision);
       case 'test':
         return void this.#trial.start(effect.revision);
@@ -168,6 +170,19 @@ export class Daemon {
     this.#feed(
       result.kind === 'installed' ? { kind: 'fetched', revision } : { ...result, kind: 'fetch-failed', revision },
     );
+  }
+
+  /** Downloads a version again whose folder was deleted. Its start fails until then, and is repeated. */
+  #restore(revision: string): void {
+    const { host, log } = this.#context;
+    const { versions, folders } = this.#options;
+    if (this.#isRestoring || host.files.exists(startProgram(folders, revision))) return;
+    this.#isRestoring = true;
+    this.#enqueue('versions', async () => {
+      const result = await versions.install({ revision, folder: versionPath(folders, revision) });
+      this.#isRestoring = false;
+      if (result.kind === 'failed') log('error', `cannot download ${revision} again`, { problem: result.because });
+    });
   }
 
   /** Proxies that still drain need their versions too. */

@@ -50,7 +50,8 @@ export class Proxies {
 
   /** Where the proxy of a revision runs that does not drain. */
   slotOf(revision: string): number | undefined {
-    return this.#serving(revision)?.slot;
+    const proxy = this.#serving(revision);
+    return proxy !== undefined && isRunning(this.#host, proxy) ? proxy.slot : undefined;
   }
 
   start(revision: string): void {
@@ -112,7 +113,9 @@ export class Proxies {
   async #check(proxy: Watched): Promise<void> {
     const { revision, isDraining = false } = proxy;
     if (!isRunning(this.#host, proxy)) {
-      if (!isDraining && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
+      // Beside another proxy, the delay would let that one drain.
+      const mayWait = !isDraining && !(proxy.isReported && this.#watched.size > 1);
+      if (mayWait && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
       this.#watched.delete(proxy.pid);
       if (isDraining) this.#registerServing();
       this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });

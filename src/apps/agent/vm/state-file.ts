@@ -23,7 +23,7 @@ export function writeState({ files, clock }: Host, folders: Folders, state: Host
     ms === undefined ? undefined : formatRfc3339(clock.wallMs() + ms - clock.nowMs());
   const { phase } = state;
   const dates = 'sinceMs' in phase ? { since: dateOf(phase.sinceMs) } : { retryAt: dateOf(phase.retryAtMs) };
-  return files.write(statePath(folders), JSON.stringify({ ...state, phase: { ...phase, ...dates } }));
+  return files.write(statePath(folders), JSON.stringify({ ...state, phase: { ...phase, ...dates } }), { flush: true });
 }
 
 /** The revision that `mxagent pin` has set. */
@@ -33,7 +33,7 @@ export function readPin({ files }: Host, folders: Folders): string | undefined {
 
 /** Undefined removes the pin. Returns why it cannot be written. */
 export function writePin({ files }: Host, folders: Folders, revision: string | undefined): string | undefined {
-  if (revision !== undefined) return files.write(pinPath(folders), revision);
+  if (revision !== undefined) return files.write(pinPath(folders), revision, { flush: true });
   files.remove(pinPath(folders));
   return undefined;
 }
