@@ -4,8 +4,14 @@ import { stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { Place } from './place.ts';
 
+interface Destination {
+  readonly file: string;
+  readonly length: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Rejects if the file is not complete; what has arrived stays for the next call. The content is not verified. */
-export async function downloadFile(place: Place, path: string, to: { file: string; length: number }): Promise<void> {
+export async function downloadFile(place: Place, path: string, to: Destination): Promise<void> {
   const present = await sizeOf(to.file);
   if (present === to.length) return;
   const part = await place.get(path, present < to.length ? present : 0);
@@ -13,18 +19,22 @@ export async function downloadFile(place: Place, path: string, to: { file: strin
   if (part.from !== 0 && part.from !== present)
     throw new Error(`${place.name} sent ${path} from byte ${part.from}, not ${present}`);
   const flags = part.from === 0 ? 'w' : 'a';
-  await pipeline(cutAt(to.length - part.from, part.bytes), createWriteStream(to.file, { flags }));
+  await pipeline(cutAt(to.length - part.from, part.bytes, to.signal), createWriteStream(to.file, { flags }));
   const arrived = await sizeOf(to.file);
   if (arrived < to.length) throw new Error(`${place.name} sent only ${arrived} of ${to.length} bytes of ${path}`);
 }
 
 /** A server that sends more than announced must not fill the disk. */
-async function* cutAt(length: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* cutAt(
+  length: number,
+  bytes: AsyncIterable<Uint8Array>,
+  signal?: AbortSignal,
+): AsyncGenerator<Uint8Array> {
   let missing = length;
   for await (const chunk of bytes) {
     yield chunk.subarray(0, missing);
     missing -= chunk.length;
-    if (missing <= 0) return;
+    if (missing <= 0 || signal?.aborted === true) return;
   }
 }
 

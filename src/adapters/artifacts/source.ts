@@ -56,7 +56,7 @@ async function removeVersion(folder: string, name: string): Promise<void> {
 /** Like `install` of the source, but the folder must not exist, and a failure rejects. */
 export async function installArtifact(
   settings: SourceSettings,
-  { revision, folder, onDownloaded }: ArtifactRequest,
+  { revision, folder, onDownloaded, signal }: ArtifactRequest,
 ): Promise<void> {
   const artifact = { revision, platform: settings.platform };
   const { store, rootFile, cacheFolder, idleMs } = settings;
@@ -67,7 +67,7 @@ export async function installArtifact(
     throw new Error(`${place.name} has no artifact of ${artifact.revision} for ${artifact.platform}`);
   const unpackedBytes = Number(target.custom['unpackedBytes']);
   await requireSpace(dirname(folder), unpackedBytes + target.length);
-  const file = await downloadTarget(place, target, cacheFolder);
+  const file = await downloadTarget(place, target, cacheFolder, signal);
   onDownloaded?.();
   await verifyTarget(place, target, file);
   try {
@@ -91,11 +91,11 @@ async function requireSpace(folder: string, bytes: number): Promise<void> {
 const unfinished = '.part';
 
 /** Returns the path of the file. */
-async function downloadTarget(place: Place, target: TargetFile, folder: string): Promise<string> {
+async function downloadTarget(place: Place, target: TargetFile, folder: string, signal?: AbortSignal): Promise<string> {
   const { path, length, hashes } = target;
   const sha256 = hashes['sha256'] ?? '';
   const file = join(folder, `${sha256}${unfinished}`);
-  await downloadFile(place, targetFile(path, sha256), { file, length });
+  await downloadFile(place, targetFile(path, sha256), { file, length, signal });
   return file;
 }
 

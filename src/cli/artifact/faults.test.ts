@@ -48,7 +48,7 @@ function answerArchive(other: RequestListener): void {
   answer = (request, response) => (request.url?.endsWith('.zst') ? other : serveFile)(request, response);
 }
 
-function install(revision = '1-25-2', store?: string): Promise<ArtifactResult> {
+function install(revision = '1-25-2', store?: string, signal?: AbortSignal): Promise<ArtifactResult> {
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return artifactSource({
     store: store ?? address,
@@ -56,7 +56,7 @@ function install(revision = '1-25-2', store?: string): Promise<ArtifactResult> {
     rootFile: join(folder, 'keys/root.json'),
     cacheFolder: join(machine, 'cache'),
     idleMs,
-  }).install({ revision, folder: join(machine, revision) });
+  }).install({ revision, folder: join(machine, revision), ...(signal && { signal }) });
 }
 
 async function assertInstalled(revision = '1-25-2'): Promise<void> {
@@ -107,6 +107,17 @@ describe('an installation', () => {
     });
     await assertInstalled();
     assert.match(String(ranges), /^bytes=[1-9]\d{3,}-$/);
+  });
+
+  test('an aborted download ends with its next bytes, and continues later', async () => {
+    const download = new AbortController();
+    answerArchive(({ url = '' }, response) => {
+      download.abort();
+      response.writeHead(200).write(readFileSync(join(folder, 'store', url)).subarray(0, 1000));
+    });
+    assert.match(JSON.stringify(await install('1-25-2', undefined, download.signal)), /only 1000 of/);
+    answer = serveFile;
+    await assertInstalled();
   });
 
   test('a server that falls silent does not stop the machine', async () => {

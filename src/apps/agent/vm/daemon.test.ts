@@ -139,15 +139,16 @@ test('the failure of a trial or of intercept.sh names the script and its exit co
   assert.match(JSON.stringify((await fake.ask({ path: '/status' }))?.body), /intercept.sh ended with exit code 1/);
 });
 
-test('a tag that changes during a download does not start a second one beside it', async () => {
+test('a tag that changes during a download aborts it, and does not start a second one beside it', async () => {
   const { fake } = machine({});
   fake.files.remove(stateFile);
   const download = Promise.withResolvers<ArtifactResult>();
   const begun: string[] = [];
   const store: ArtifactSource = {
     keep: () => Promise.resolve(),
-    install: ({ revision }) => {
+    install: ({ revision, signal }) => {
       begun.push(revision);
+      signal?.addEventListener('abort', () => begun.push('abort'));
       return download.promise;
     },
   };
@@ -156,10 +157,10 @@ test('a tag that changes during a download does not start a second one beside it
     fake.files.write('/etc/mxagent/revision', revision);
     await fake.advance(6000);
   }
-  assert.deepEqual(begun, ['1-26-0']);
+  assert.deepEqual(begun, ['1-26-0', 'abort']);
   download.resolve({ kind: 'failed', because: 'it is wrong', isFinal: true });
   await fake.advance(1000);
-  assert.deepEqual(begun, ['1-26-0', '1-28-0']);
+  assert.deepEqual(begun, ['1-26-0', 'abort', '1-28-0']);
 });
 
 test('systemd learns that the daemon has started and still works', async () => {

@@ -48,6 +48,8 @@ export class Daemon {
   /** Whether this daemon has written interception rules. */
   #hasRules = false;
   #isRestoring = false;
+  /** Aborted when another revision is requested, which would otherwise wait for the whole download. */
+  #download = new AbortController();
 
   constructor(options: DaemonOptions, context: Context) {
     const feed = (input: HostInput): void => this.#feed(input);
@@ -114,6 +116,7 @@ export class Daemon {
       log('info', `now ${next.phase.at}`, 'revision' in next.phase ? { revision: next.phase.revision } : {});
       this.#lastMessage = '';
     }
+    if (next.requested !== this.#state.requested) this.#download.abort();
     this.#state = next;
     for (const effect of effects) this.#enqueue('effects', () => this.#perform(effect));
   }
@@ -166,7 +169,10 @@ export class Daemon {
     if (revision !== this.#state.requested) return;
     const { versions, folders } = this.#options;
     const onDownloaded = (): void => this.#feed({ kind: 'downloaded', revision });
-    const result = await versions.install({ revision, folder: versionPath(folders, revision), onDownloaded });
+    this.#download = new AbortController();
+    const { signal } = this.#download;
+    const result = await versions.install({ revision, folder: versionPath(folders, revision), onDownloaded, signal });
+    if (signal.aborted) return;
     this.#feed(
       result.kind === 'installed' ? { kind: 'fetched', revision } : { ...result, kind: 'fetch-failed', revision },
     );
