@@ -135,8 +135,8 @@ async function run({ settings, folders, env, self, openStore, context }: Call): 
 }
 
 /** Returns the PID of another daemon. The lock is a file of root, because any user could take the name of an abstract socket. */
-function claimFolder({ files, processes }: Host, { run }: Folders): number | undefined {
-  const path = `${run}/daemon.pid`;
+function claimFolder({ files, processes }: Host, folders: Folders): number | undefined {
+  const path = `${folders.run}/daemon.pid`;
   const [pid = 0, ticks = -1] = files.read(path)?.split('\n').map(Number) ?? [];
   if (processes.startTicks(pid) === ticks) return pid;
   files.write(path, `${processes.pid}\n${processes.startTicks(processes.pid)}\n`);

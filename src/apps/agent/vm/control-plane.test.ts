@@ -9,6 +9,8 @@ async function relaysOf(args: readonly string[], env: Readonly<Record<string, st
     files: {
       '/var/lib/mxagent/state.json': JSON.stringify({ phase: { at: 'idle' }, requested: 'a', serving: 'a' }),
       '/etc/mxagent/revision': 'b',
+      '/etc/nsswitch.conf': 'passwd: files sss\nhosts: resolve [!UNAVAIL=return] files\n',
+      '/var/run/nscd': '',
       '/var/lib/mxagent/versions/b/start.sh': '',
       '/var/lib/mxagent/versions/b/discovery-address': 'mesh.test:15012',
     },
@@ -19,10 +21,15 @@ async function relaysOf(args: readonly string[], env: Readonly<Record<string, st
     relays.push([Object.values(from).join(':'), Object.values(to).join(':')]);
     return fake.net.relay(from, to);
   };
-  const host = { ...fake, net: { ...fake.net, relay }, processes: { ...fake.processes, pid: 1 } };
+  const programs: string[] = [];
+  const run: typeof fake.processes.run = (program, words) => {
+    programs.push([program, ...words].join(' '));
+    return fake.processes.run(program, words);
+  };
+  const host = { ...fake, net: { ...fake.net, relay }, processes: { ...fake.processes, run, pid: 1 } };
   void runMxagent({ args, env, host, self: ['mxagent'], openStore: () => assert.fail() });
   await fake.advance(9000);
-  return { relays, hosts: fake.written.get('/run/mxagent/hosts') ?? '' };
+  return { relays, programs, written: fake.written, hosts: fake.written.get('/run/mxagent/hosts') ?? '' };
 }
 
 const controlPlane = '127.0.0.2:15012 mesh.test:15012';
@@ -44,3 +51,12 @@ for (const [ca, routes] of [
     assert.match(hosts, /^127\.0\.0\.2 mesh\.test$/m);
     assert.equal(hosts.includes('127.0.0.3 ca.test\n'), ca.startsWith('ca.'));
   });
+
+test('a trial asks no service of the machine for the addresses of names', async () => {
+  const { programs, written } = await relaysOf(['try', 'b'], {});
+  assert.equal(written.get('/run/mxagent/nsswitch.conf'), 'passwd: files sss\nhosts: files\n');
+  assert.deepEqual(programs.filter((line) => line.startsWith('mount')).slice(1), [
+    'mount --bind /run/mxagent/nsswitch.conf /etc/nsswitch.conf',
+    'mount -t tmpfs tmpfs /var/run/nscd',
+  ]);
+});

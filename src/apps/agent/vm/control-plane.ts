@@ -5,6 +5,7 @@ import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { type Folders, versionPath } from './layout.ts';
 
+const nscdFolder = '/var/run/nscd';
 const isAddress = /^[\d.]+$|:/;
 
 export interface TrialSettings {
@@ -33,10 +34,20 @@ export async function reachControlPlane(host: Host, settings: TrialSettings, rev
   for (const address of hosts.filter((each) => isAddress.test(each)))
     await mustRun(host, 'ip', 'addr', 'replace', address, 'dev', 'lo');
   const lines = hosts.filter((each) => !isAddress.test(each)).map((name) => `${localOf(name)} ${name}\n`);
-  const file = `${settings.folders.run}/hosts`;
-  host.files.write(file, `${lines.join('')}${host.files.read('/etc/hosts') ?? ''}`);
-  await mustRun(host, 'mount', '--bind', file, '/etc/hosts');
+  await resolveOnly(host, settings.folders, lines.join(''));
   for (const { path, to } of relays) await host.net.relay({ host: localOf(to.host), port: to.port }, { path });
+}
+
+/** Adds lines to /etc/hosts, and makes it the only source of names. nscd, systemd-resolved and SSSD would answer from outside the namespace. */
+async function resolveOnly(host: Host, folders: Folders, lines: string): Promise<void> {
+  const cover = async (name: string, text: string): Promise<void> => {
+    host.files.write(`${folders.run}/${name}`, text);
+    await mustRun(host, 'mount', '--bind', `${folders.run}/${name}`, `/etc/${name}`);
+  };
+  await cover('hosts', `${lines}${host.files.read('/etc/hosts') ?? ''}`);
+  const sources = host.files.read('/etc/nsswitch.conf');
+  if (sources !== undefined) await cover('nsswitch.conf', sources.replace(/^[ \t]*hosts:.*/m, 'hosts: files'));
+  if (host.files.exists(nscdFolder)) await mustRun(host, 'mount', '-t', 'tmpfs', 'tmpfs', nscdFolder);
 }
 
 function relaysOf(host: Host, { folders, caAddress }: TrialSettings, revision: string) {

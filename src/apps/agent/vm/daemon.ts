@@ -10,14 +10,14 @@ import {
   transition,
   usualHostPolicy,
 } from '../../../core/vm/host/index.ts';
-import type { ArtifactSource } from '../../../ports/artifacts.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
+import { type DownloadOptions, Downloads } from './downloads.ts';
 import { replaceRules } from './interception.ts';
-import { versionPath } from './layout.ts';
 import { Proxies } from './proxies.ts';
+import { Queue } from './queue.ts';
 import { serveReport } from './report.ts';
-import { isReady, startProgram } from './running.ts';
+import { isReady } from './running.ts';
 import { readPin, readState, writeState } from './state-file.ts';
 import type { ReadTag } from './tag.ts';
 import { Trial, type TrialOptions } from './trial.ts';
@@ -27,8 +27,7 @@ const writeAgainMs = 10_000;
 const interceptAgainMs = 5000;
 const firstVersionPollMs = 200;
 
-export interface DaemonOptions extends TrialOptions {
-  readonly versions: ArtifactSource;
+export interface DaemonOptions extends TrialOptions, DownloadOptions {
   readonly readTag: ReadTag;
   readonly tagEveryMs: number;
 }
@@ -38,18 +37,17 @@ export class Daemon {
   readonly #options: DaemonOptions;
   readonly #proxies: Proxies;
   readonly #trial: Trial;
+  readonly #downloads: Downloads;
+  readonly #effects: Queue;
+  /** Changes of rules can take long, so other effects do not wait for them. */
+  readonly #rules: Queue;
   #state: HostState;
   #pinned: string | undefined;
-  /** The tasks of a queue run one after the other. Changes of versions and of rules can take long, so other effects do not wait for them. */
-  readonly #queues = { effects: Promise.resolve(), versions: Promise.resolve(), rules: Promise.resolve() };
   /** Why the last state could not be written. */
   #problem: string | undefined;
   #lastMessage = '';
   /** Whether this daemon has written interception rules. */
   #hasRules = false;
-  #isRestoring = false;
-  /** Aborted when another revision is requested, which would otherwise wait for the whole download. */
-  #download = new AbortController();
 
   constructor(options: DaemonOptions, context: Context) {
     const feed = (input: HostInput): void => this.#feed(input);
@@ -57,6 +55,9 @@ export class Daemon {
     this.#options = options;
     this.#proxies = new Proxies(options.folders, context.host, feed);
     this.#trial = new Trial(options, context, feed);
+    this.#downloads = new Downloads(options, context, feed);
+    this.#effects = new Queue(context);
+    this.#rules = new Queue(context);
     this.#state = readState(context.host, options.folders) ?? newHost;
   }
 
@@ -78,8 +79,8 @@ export class Daemon {
   async #ensureRules(): Promise<void> {
     while (revisionOfRules(this.#state) === undefined) await pause(this.#context.host, firstVersionPollMs);
     while (!this.#hasRules) {
-      this.#enqueue('rules', () => this.#addRules());
-      await this.#queues.rules;
+      this.#rules.add(() => this.#addRules());
+      await this.#rules.finished();
       await pause(this.#context.host, interceptAgainMs);
     }
   }
@@ -116,9 +117,9 @@ export class Daemon {
       log('info', `now ${next.phase.at}`, 'revision' in next.phase ? { revision: next.phase.revision } : {});
       this.#lastMessage = '';
     }
-    if (next.requested !== this.#state.requested) this.#download.abort();
+    if (next.requested !== this.#state.requested) this.#downloads.abort();
     this.#state = next;
-    for (const effect of effects) this.#enqueue('effects', () => this.#perform(effect));
+    for (const effect of effects) this.#effects.add(() => this.#perform(effect));
   }
 
   /** Keeps the last written state, as if the daemon had been killed before this input, and continues from there later. */
@@ -139,9 +140,9 @@ export class Daemon {
   #perform(effect: HostEffect): Promise<void> | void {
     switch (effect.kind) {
       case 'fetch':
-        return this.#enqueue('versions', () => this.#fetch(effect.revision));
+        return effect.revision === this.#state.requested ? this.#downloads.fetch(effect.revision) : undefined;
       case 'start':
-        this.#restore(effect.revision);
+        this.#downloads.restore(effect.revision);
         return this.#proxies.start(effect.revision);
       case 'test':
         return void this.#trial.start(effect.revision);
@@ -152,49 +153,11 @@ export class Daemon {
       case 'stop':
         this.#trial.stop();
         return void this.#proxies.stop(effect.revision);
-      case 'keep':
-        return this.#enqueue('versions', () => this.#keep(effect.revisions));
+      case 'keep': // proxies that still drain need their versions too
+        return this.#downloads.keep(() => [...effect.revisions, ...this.#proxies.revisions()]);
       case 'log':
         return this.#logOnce(effect);
     }
-  }
-
-  #enqueue(queue: 'effects' | 'versions' | 'rules', task: () => Promise<void> | void): void {
-    this.#queues[queue] = this.#queues[queue]
-      .then(task)
-      .catch((error: unknown) => this.#context.log('error', 'unexpected error', { problem: String(error) }));
-  }
-
-  async #fetch(revision: string): Promise<void> {
-    if (revision !== this.#state.requested) return;
-    const { versions, folders } = this.#options;
-    const onDownloaded = (): void => this.#feed({ kind: 'downloaded', revision });
-    this.#download = new AbortController();
-    const { signal } = this.#download;
-    const result = await versions.install({ revision, folder: versionPath(folders, revision), onDownloaded, signal });
-    if (signal.aborted) return;
-    this.#feed(
-      result.kind === 'installed' ? { kind: 'fetched', revision } : { ...result, kind: 'fetch-failed', revision },
-    );
-  }
-
-  /** Downloads a version again whose folder was deleted. Its start fails until then, and is repeated. */
-  #restore(revision: string): void {
-    const { host, log } = this.#context;
-    const { versions, folders } = this.#options;
-    if (this.#isRestoring || host.files.exists(startProgram(folders, revision))) return;
-    this.#isRestoring = true;
-    this.#enqueue('versions', async () => {
-      const result = await versions.install({ revision, folder: versionPath(folders, revision) });
-      this.#isRestoring = false;
-      if (result.kind === 'failed') log('error', `cannot download ${revision} again`, { problem: result.because });
-    });
-  }
-
-  /** Proxies that still drain need their versions too. */
-  #keep(revisions: readonly string[]): Promise<void> {
-    const { versions, folders } = this.#options;
-    return versions.keep(versionPath(folders, ''), [...revisions, ...this.#proxies.revisions()]);
   }
 
   /** An invalid tag is read every few seconds. */
@@ -207,8 +170,8 @@ export class Daemon {
   #intercept(revision: string): void {
     const slot = this.#proxies.slotOf(revision);
     const isCurrent = (): boolean => this.#proxies.slotOf(revision) === slot;
-    this.#enqueue('rules', async () => {
-      await this.#queues.effects; // the last change of rules may have begun a drain
+    this.#rules.add(async () => {
+      await this.#effects.finished(); // the last change of rules may have begun a drain
       if (slot === undefined || !isCurrent()) return;
       const because = await replaceRules(this.#context.host, this.#options.folders, { revision, slot, isReady: true });
       if (because === undefined) this.#hasRules = true;
