@@ -38,7 +38,8 @@ async function* cutAt(
   }
 }
 
-async function sizeOf(file: string): Promise<number> {
+/** 0 if the file does not exist. */
+export async function sizeOf(file: string): Promise<number> {
   return await stat(file).then(
     ({ size }) => size,
     () => 0,

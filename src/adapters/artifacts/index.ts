@@ -13,5 +13,5 @@ export {
   watchDownload,
   withoutPassword,
 } from './place.ts';
-export { artifactSource, installArtifact } from './source.ts';
+export { artifactSource, installArtifact, type SourceSettings } from './source.ts';
 export { RefusedArchive } from './unpack.ts';

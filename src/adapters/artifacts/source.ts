@@ -5,11 +5,11 @@ import { dirname, join } from 'node:path';
 import type { TargetFile } from '@tufjs/models';
 import { artifactPath, type Platform } from '../../core/vm/artifact/index.ts';
 import type { ArtifactRequest, ArtifactResult, ArtifactSource } from '../../ports/artifacts.ts';
-import { downloadFile } from './download.ts';
+import { downloadFile, sizeOf } from './download.ts';
 import { targetFile } from './layout.ts';
 import { currentTargets } from './metadata.ts';
 import { type Place, placeAt } from './place.ts';
-import { RefusedArchive, unpack } from './unpack.ts';
+import { RefusedArchive, removeLeftovers, unpack } from './unpack.ts';
 
 export interface SourceSettings {
   /** An HTTP address, a folder, or another place. */
@@ -59,15 +59,15 @@ export async function installArtifact(
   { revision, folder, onDownloaded, signal }: ArtifactRequest,
 ): Promise<void> {
   const artifact = { revision, platform: settings.platform };
-  const { store, rootFile, cacheFolder, idleMs } = settings;
+  const { store, cacheFolder, idleMs } = settings;
   const place = typeof store === 'string' ? placeAt(store, idleMs) : store;
-  const targets = await currentTargets(place, { rootFile, folder: join(cacheFolder, 'metadata') });
-  const target = targets[artifactPath(artifact)];
-  if (target === undefined)
-    throw new Error(`${place.name} has no artifact of ${artifact.revision} for ${artifact.platform}`);
+  const target = await findTarget(place, settings, revision);
   const unpackedBytes = Number(target.custom['unpackedBytes']);
-  await requireSpace(dirname(folder), unpackedBytes + target.length);
-  const file = await downloadTarget(place, target, cacheFolder, signal);
+  const sha256 = target.hashes['sha256'] ?? '';
+  const file = join(cacheFolder, `${sha256}${unfinished}`);
+  await removeLeftovers(folder);
+  await requireSpace(dirname(folder), unpackedBytes + target.length - (await sizeOf(file)));
+  await downloadFile(place, targetFile(target.path, sha256), { file, length: target.length, signal });
   onDownloaded?.();
   await verifyTarget(place, target, file);
   try {
@@ -80,6 +80,14 @@ export async function installArtifact(
   await removeDownloads(cacheFolder);
 }
 
+async function findTarget(place: Place, settings: SourceSettings, revision: string): Promise<TargetFile> {
+  const { rootFile, cacheFolder, platform } = settings;
+  const targets = await currentTargets(place, { rootFile, folder: join(cacheFolder, 'metadata') });
+  const target = targets[artifactPath({ revision, platform })];
+  if (target === undefined) throw new Error(`${place.name} has no artifact of ${revision} for ${platform}`);
+  return target;
+}
+
 async function requireSpace(folder: string, bytes: number): Promise<void> {
   await mkdir(folder, { recursive: true });
   const { bavail, bsize } = await statfs(folder);
@@ -89,15 +97,6 @@ async function requireSpace(folder: string, bytes: number): Promise<void> {
 }
 
 const unfinished = '.part';
-
-/** Returns the path of the file. */
-async function downloadTarget(place: Place, target: TargetFile, folder: string, signal?: AbortSignal): Promise<string> {
-  const { path, length, hashes } = target;
-  const sha256 = hashes['sha256'] ?? '';
-  const file = join(folder, `${sha256}${unfinished}`);
-  await downloadFile(place, targetFile(path, sha256), { file, length, signal });
-  return file;
-}
 
 async function verifyTarget(place: Place, target: TargetFile, file: string): Promise<void> {
   try {

@@ -27,8 +27,8 @@ export interface Announced extends ArtifactIdentity {
  * @throws RefusedArchive; errors of the file system, for example for a full disk
  */
 export async function unpack(archive: string, folder: string, announced: Announced): Promise<void> {
-  const temporary = `${folder}.new`;
-  await rm(temporary, { recursive: true, force: true }); // of a killed process
+  const temporary = temporaryOf(folder);
+  await removeLeftovers(folder);
   await mkdir(temporary, { recursive: true });
   try {
     await readArchive(archive, announced.unpackedBytes, (entry, content) => writeEntry(temporary, entry, content));
@@ -39,9 +39,16 @@ export async function unpack(archive: string, folder: string, announced: Announc
     await chmod(temporary, 0o755);
     await rename(temporary, folder);
   } catch (error) {
-    await rm(temporary, { recursive: true, force: true });
+    await removeLeftovers(folder);
     throw error;
   }
+}
+
+const temporaryOf = (folder: string): string => `${folder}.new`;
+
+/** Removes what an unfinished call of `unpack` has written, also that of a killed process. */
+export async function removeLeftovers(folder: string): Promise<void> {
+  await rm(temporaryOf(folder), { recursive: true, force: true });
 }
 
 type Content = AsyncIterable<Uint8Array>;

@@ -175,6 +175,9 @@ test('a machine with the first root.json follows all changes of keys', async () 
   await artifact(`publish ${signing}`, folder);
   const verified = await artifact(`verify --store store --root ${original}/keys/root.json`, folder);
   assert.equal(verified, '1-25-2/linux-x64.tar.zst ok\n');
+  rmSync(join(folder, 'store/metadata/2.root.json'));
+  const broken = await run('verify --store store --root keys/root.json', folder);
+  assert.deepEqual([broken.code, /has no metadata\/2\.root\.json/.test(broken.stderr)], [1, true]);
 });
 
 test('an interrupted change of keys is finished by the next publish', async () => {

@@ -1,6 +1,6 @@
 // What a virtual machine does if the store, the network, the disk or its clock is at fault.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -237,6 +237,7 @@ describe('an installation', () => {
 
   test('a full disk is noticed before the download', async () => {
     await announce(1e18);
+    mkdirSync(join(machine, '1-25-2.new'), { recursive: true }); // of a killed process; it must not count
     let isAsked = false;
     answerArchive((_, response) => {
       isAsked = true;

@@ -2,10 +2,18 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { currentTargets, installArtifact, isAccessFailure } from '../../adapters/artifacts/index.ts';
+import {
+  currentTargets,
+  installArtifact,
+  isAccessFailure,
+  type SourceSettings,
+} from '../../adapters/artifacts/index.ts';
 import { artifactAt } from '../../core/vm/artifact/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
+import { pathOf, readText } from './repository/metadata-files.ts';
+import { readRootFile } from './repository/read.ts';
+import type { Store } from './repository/store.ts';
 import { storeAt } from './repository/store-at.ts';
 
 export interface VerifyFlags {
@@ -20,24 +28,38 @@ export async function verifyStore(flags: VerifyFlags, io: Io): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'fairway-verify-'));
   try {
     const targets = await currentTargets(store, { rootFile, folder: join(folder, 'metadata') });
+    await requireAllRoots(store, rootFile);
     if (Object.keys(targets).length === 0)
       writeLine(io.stderr, `the signatures of ${store.name} are valid, but it has no artifacts`);
-    for (const path of Object.keys(targets).toSorted()) {
-      const { revision, platform } = artifactAt(path) ?? {};
-      if (revision === undefined || platform === undefined) continue;
-      const settings = { store, platform, rootFile, cacheFolder: folder };
-      const result = await installArtifact(settings, { revision, folder: join(folder, revision, platform) }).then(
-        () => 'ok',
-        (error: unknown) => `FAILED: ${recordFinding(error, io)}`,
-      );
-      writeLine(io.stdout, `${path} ${result}`);
-      await rm(join(folder, revision), { recursive: true, force: true });
-    }
+    for (const path of Object.keys(targets).toSorted())
+      await verifyArtifact(path, { store, rootFile, cacheFolder: folder }, io);
   } catch (error) {
     writeLine(io.stderr, `error: ${recordFinding(error, io)}`);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+async function verifyArtifact(path: string, settings: Omit<SourceSettings, 'platform'>, io: Io): Promise<void> {
+  const { revision, platform } = artifactAt(path) ?? {};
+  if (revision === undefined || platform === undefined) return;
+  const folder = join(settings.cacheFolder, revision);
+  const result = await installArtifact({ ...settings, platform }, { revision, folder: join(folder, platform) }).then(
+    () => 'ok',
+    (error: unknown) => `FAILED: ${recordFinding(error, io)}`,
+  );
+  writeLine(io.stdout, `${path} ${result}`);
+  await rm(folder, { recursive: true, force: true });
+}
+
+/** A machine follows each change of keys since the root.json of its image, which can be older than the given one. */
+async function requireAllRoots(store: Store, rootFile: string): Promise<void> {
+  const { signed } = await readRootFile(rootFile);
+  for (let version = 2; version <= signed.version; version++)
+    if ((await readText(store, `${version}.root`)) === undefined)
+      throw new Error(
+        `${store.name} has no ${pathOf(`${version}.root`)}, so machines with an older root.json reject the store; restore it from a backup`,
+      );
 }
 
 /** Sets exit code 1 and returns the message. @throws the error if the store could not be read */

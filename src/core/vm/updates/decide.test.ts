@@ -213,6 +213,14 @@ test('the time of a roll-out is removed when it is taken back before the first u
   assert.deepEqual(removed?.tags, { [tagKeys.rollout]: '' });
 });
 
+test('a roll-out whose time is in the future begins now', () => {
+  const tags = { [tagKeys.rollout]: '1-2@2072-01-01T00:00:00.000Z' };
+  const machines = machinesOf(many(4)).map((each) => ({ ...each, tags: { ...each.tags, ...tags } }));
+  assert.deepEqual(forecastUpdates(machines, usual, nowMs).left, []);
+  const [first] = decideUpdates(machines, usual, nowMs).changes;
+  assert.equal(first?.tags[tagKeys.rollout], '1-2@2026-01-05T00:00:00.000Z');
+});
+
 test('the forecast has no update of a machine that names no cluster', () =>
   assert.deepEqual(forecastUpdates(machinesOf(['noCluster']), usual, nowMs), { updates: [], left: [] }));
 

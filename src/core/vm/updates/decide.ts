@@ -75,7 +75,7 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
   const { nowMs, mover, fleet, isInstalled = () => true } = pass;
   const isMissing = !isInstalled(target);
   const isPaused = pass.isPaused === true || isMissing;
-  const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target)];
+  const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
   const startMs = recordedMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
@@ -105,12 +105,13 @@ export function rolloutTag(target: string, startMs: number): Tags {
   return { [tagKeys.rollout]: `${target}@${new Date(startMs).toISOString()}` };
 }
 
-/** The latest recorded time, because a machine that was stopped may have that of an earlier attempt. */
-export function rolloutStartMs(machines: readonly Machine[], target: string): number | undefined {
+/** The latest recorded time, because a machine that was stopped may have that of an earlier attempt. A time in the future is from a wrong clock. */
+export function rolloutStartMs(machines: readonly Machine[], target: string, nowMs: number): number | undefined {
   const texts = new Set(machines.map(({ tags }) => tags[tagKeys.rollout] ?? ''));
   const times = [...texts]
     .filter((text) => text.startsWith(`${target}@`))
-    .flatMap((text) => parseTimestamp(text.split('@')[1]) ?? []);
+    .flatMap((text) => parseTimestamp(text.split('@')[1]) ?? [])
+    .filter((ms) => ms <= nowMs);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 

@@ -34,7 +34,7 @@ export function forecastUpdates(all: readonly Machine[], rules: UpdateRules, now
   const updates = [...Map.groupBy(sortMachines(observed, rules), namespaceOf)].flatMap(([namespace, machines]) => {
     const target = namespace === undefined ? undefined : rules.targetOf(namespace);
     if (target === undefined) return [];
-    const rollout = { target, startMs: rolloutStartMs(machines, target) ?? nowMs, rules, steps };
+    const rollout = { target, startMs: rolloutStartMs(machines, target, nowMs) ?? nowMs, rules, steps };
     return [...Map.groupBy(machines, groupOf).values()].flatMap((group) => forecastGroup(group, rollout));
   });
   const begun = new Set(updates.map(({ id }) => id));
