@@ -116,6 +116,11 @@ test('status --all-contexts warns of clusters that no context names', async () =
   assert.match(stderr, /fairway\.yml lists us-1, which the command did not read/);
 });
 
+test('status warns of the other clusters only if none was chosen', async () => {
+  const warns = async (flags: string) => (await run(`status --config more${flags}`)).stderr.includes('did not read');
+  assert.deepEqual([await warns(''), await warns(' --context other')], [true, false]);
+});
+
 test('status warns if the Mesh has no room for all stops', async () => {
   mesh = [200, { status: { mover: { seenAt: '2026-01-01T00:00:00Z', omittedStops: 30 } } }];
   const { stderr } = await run('status');

@@ -26,7 +26,7 @@ import { printData, writeLine, writeProblems } from '../shared/print.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
-import { readClusterStates, type StatesFlags, unreadClusters } from './read-clusters.ts';
+import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -84,8 +84,8 @@ async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
     findsLost: true,
   });
   const { clusters, unreachable } = states;
-  const unread = flags.allContexts === true ? unreadClusters(states) : undefined;
-  if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; name a context after each cluster`);
+  const unread = flags.context === undefined && flags.cluster === undefined ? unreadClusters(states) : undefined;
+  if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; ${unreadHint}`);
   writeProblems([...clusters.flatMap(planWarnings), ...clusters.flatMap(uncountedProblems)], io);
   const editedMs = flags.edited === undefined ? undefined : parseTime(flags.edited);
   const files = new Set(clusters.map(({ paths }) => paths.rollouts));

@@ -42,6 +42,11 @@ function planOf(from: Side | undefined, to: Side): Plan {
 const two = 'production: {1-24-5: 50, 1-25-2: 50}\n';
 const three = 'production: {1-24-5: 34, 1-25-2: 33, 1-26-0: 33}\n';
 
+test('plan: without an old version and an inventory, something may move', () => {
+  const empty = { namespaces: [], workloads: [] };
+  assert.equal(plan({ from: undefined, to: side(two), inventory: empty, nowMs: 0 }).somethingMoves, true);
+});
+
 test('plan: the same file moves nothing', () => {
   const made = planOf(side(two), side(two));
   assert.deepEqual([made.moves.length, made.somethingMoves, made.buckets], [0, false, []]);

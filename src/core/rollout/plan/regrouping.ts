@@ -3,7 +3,7 @@ import type { BucketChange } from './buckets.ts';
 import type { Side } from './side.ts';
 
 export function regroupsNamespaces(from: Side | undefined, to: Side, buckets: readonly BucketChange[]): boolean {
-  if (from === undefined) return false;
+  if (from === undefined) return true;
   const excluded = new Set(to.fleet.exclude.map(({ text }) => text));
   return (
     buckets.some(({ change }) => change !== 'changed') ||
