@@ -12,7 +12,7 @@ const namespace = 'move';
 const callers = 'move-callers';
 /**
  * The client that moves calls these. When a proxy closes its ports, it resets connections that it has not accepted yet. Other proxies retry
- * them, but applications may not, so the client that moves keeps its connections.
+ * HTTP requests, but applications may not, so the client that moves keeps its connections.
  */
 const calledByMovedClient = everyKind.filter(({ traffic }) => ['kept connections', 'gRPC streams'].includes(traffic));
 const calledByOther = everyKind.filter((each) => !calledByMovedClient.includes(each));
@@ -32,19 +32,20 @@ after(() => {
   clusterDown(connection);
 });
 
-test("all kinds of workloads move from Istio's agent to Fairway's and back: no request is lost, no application restarts", async (t) => {
+test("all kinds of workloads move from Istio's agent to Fairway's and back: no request is lost, no application restarts", async () => {
   await startWorkloads({ namespace, revision: older }, everyKind);
   await startWorkloads({ namespace: callers, revision: older }, []);
   await startLoads(namespace, calledByMovedClient);
   await startLoads(namespace, calledByOther, { from: callers });
   const applications = podsIn(namespace).map(applicationOf);
+  let log = '';
   for (const [flags, revision] of [
     [['--to', newer], newer],
     [['--back'], older],
   ] as const) {
     const { status, stdout, stderr } = await fairway('move', '-n', namespace, ...flags);
     assert.equal(status, 0, stdout + stderr);
-    t.diagnostic(stdout);
+    log += stdout;
     const pods = podsIn(namespace);
     assert.deepEqual(
       pods.map(revisionOf),
@@ -54,7 +55,7 @@ test("all kinds of workloads move from Istio's agent to Fairway's and back: no r
   }
   const results = [...(await stopLoads(namespace, calledByMovedClient)), ...(await stopLoads(callers, calledByOther))];
   const losses = results.flatMap(([name, { lost }]) => lost.map((why) => `${name}: ${why}`));
-  assert.deepEqual(losses, []);
+  assert.deepEqual(losses, [], log);
 });
 
 function revisionOf(pod: Pod): readonly (string | undefined)[] {

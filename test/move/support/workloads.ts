@@ -14,7 +14,10 @@ export interface Traffic {
 
 const short = { path: '/', port: 'http', env: { DELAY_MS: '50' } } as const;
 
-/** To a proxy, a WebSocket to a port named `tcp` is a raw TCP connection. */
+/**
+ * To a proxy, a WebSocket to a port named `tcp` is a raw TCP connection. Its client reconnects, because a move can reset a new
+ * connection, and proxies retry only HTTP (docs/reference/move.md, "New connections").
+ */
 export const traffics = {
   'kept connections': { ...short, kind: 'http1', perSecond: 40 },
   'new connections': { ...short, kind: 'new-connections', perSecond: 20 },
@@ -26,7 +29,7 @@ export const traffics = {
     env: { DELAY_MS: '4000', PROTOCOL: 'http2' },
   },
   WebSockets: { kind: 'websocket', path: '/?talkMs=4000', perSecond: 2, port: 'http' },
-  'raw TCP': { kind: 'websocket', path: '/?talkMs=4000', perSecond: 2, port: 'tcp' },
+  'raw TCP': { kind: 'websocket', path: '/?talkMs=4000&reconnect', perSecond: 2, port: 'tcp' },
 } as const satisfies Record<string, Traffic>;
 
 export interface Workload {
