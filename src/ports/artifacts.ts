@@ -16,7 +16,7 @@ export interface ArtifactRequest {
   readonly folder: string;
   /** Called when all bytes have arrived, before they are verified. */
   readonly onDownloaded?: () => void;
-  /** Ends the download with its next bytes, as a failure. */
+  /** Ends the download, as a failure. */
   readonly signal?: AbortSignal;
 }
 

@@ -7,7 +7,6 @@ import type { Place } from './place.ts';
 interface Destination {
   readonly file: string;
   readonly length: number;
-  readonly signal?: AbortSignal | undefined;
 }
 
 /** Rejects if the file is not complete; what has arrived stays for the next call. The content is not verified. */
@@ -19,22 +18,18 @@ export async function downloadFile(place: Place, path: string, to: Destination):
   if (part.from !== 0 && part.from !== present)
     throw new Error(`${place.name} sent ${path} from byte ${part.from}, not ${present}`);
   const flags = part.from === 0 ? 'w' : 'a';
-  await pipeline(cutAt(to.length - part.from, part.bytes, to.signal), createWriteStream(to.file, { flags }));
+  await pipeline(cutAt(to.length - part.from, part.bytes), createWriteStream(to.file, { flags }));
   const arrived = await sizeOf(to.file);
   if (arrived < to.length) throw new Error(`${place.name} sent only ${arrived} of ${to.length} bytes of ${path}`);
 }
 
 /** A server that sends more than announced must not fill the disk. */
-async function* cutAt(
-  length: number,
-  bytes: AsyncIterable<Uint8Array>,
-  signal?: AbortSignal,
-): AsyncGenerator<Uint8Array> {
+async function* cutAt(length: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let missing = length;
   for await (const chunk of bytes) {
     yield chunk.subarray(0, missing);
     missing -= chunk.length;
-    if (missing <= 0 || signal?.aborted === true) return;
+    if (missing <= 0) return;
   }
 }
 

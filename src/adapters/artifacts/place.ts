@@ -25,12 +25,18 @@ const defaultIdleMs = 30_000;
 /** How long a request may take. The next one continues a download. */
 const longestMs = 3_600_000;
 
-/** `address` is an HTTP address or a folder. */
-export function placeAt(address: string, idleMs = defaultIdleMs): Place {
-  return /^https?:/i.test(address) ? webPlace(new URL(address), idleMs) : folderPlace(address);
+interface Limits {
+  readonly idleMs?: number | undefined;
+  /** Ends all reads, as failures. */
+  readonly signal?: AbortSignal | undefined;
 }
 
-function folderPlace(folder: string): Place {
+/** `address` is an HTTP address or a folder. */
+export function placeAt(address: string, limits: Limits = {}): Place {
+  return /^https?:/i.test(address) ? webPlace(new URL(address), limits) : folderPlace(address, limits);
+}
+
+function folderPlace(folder: string, { signal }: Limits): Place {
   return {
     name: folder,
     get: async (path, from = 0) => {
@@ -40,19 +46,19 @@ function folderPlace(folder: string): Place {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
         throw error;
       }
-      return { from, bytes: createReadStream(join(folder, path), { start: from }) };
+      return { from, bytes: createReadStream(join(folder, path), { start: from, signal }) };
     },
   };
 }
 
-function webPlace(base: URL, idleMs: number): Place {
+function webPlace(base: URL, limits: Limits): Place {
   const { href, authorization } = withoutPassword(base);
   return {
     name: href,
     get: async (path, from = 0) => {
       const url = new URL(path, href);
       const headers = { ...authorization, 'accept-encoding': 'identity', ...(from > 0 && { range: `bytes=${from}-` }) };
-      const { response, bytes } = await request(url, headers, idleMs);
+      const { response, bytes } = await request(url, headers, limits);
       const { status } = response;
       if (status === 200) return { from: 0, bytes };
       if (status === 206) return { from: startOf(response), bytes };
@@ -96,9 +102,9 @@ export function withoutPassword(address: URL): {
 async function request(
   url: URL,
   headers: Readonly<Record<string, string>>,
-  idleMs: number,
+  limits: Limits,
 ): Promise<{ readonly response: Response; readonly bytes: AsyncIterable<Uint8Array> }> {
-  const { signal, watch } = watchDownload(url.href, idleMs);
+  const { signal, watch } = watchDownload(url.href, limits);
   const response = await fetch(url, { headers, signal }).catch((cause: unknown) => {
     throw connectionFailure(url.href, cause);
   });
@@ -112,11 +118,11 @@ interface Download {
   readonly watch: (body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
 
-export function watchDownload(address: string, idleMs = defaultIdleMs): Download {
+export function watchDownload(address: string, { idleMs = defaultIdleMs, signal }: Limits = {}): Download {
   const silence = new AbortController();
   const timer = setTimeout(() => silence.abort(new Error(`no data for ${idleMs / 1000} s`)), idleMs).unref();
   return {
-    signal: AbortSignal.any([silence.signal, AbortSignal.timeout(longestMs)]),
+    signal: AbortSignal.any([silence.signal, AbortSignal.timeout(longestMs), ...(signal ? [signal] : [])]),
     async *watch(body) {
       try {
         for await (const chunk of body) {

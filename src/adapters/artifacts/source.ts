@@ -60,14 +60,15 @@ export async function installArtifact(
 ): Promise<void> {
   const artifact = { revision, platform: settings.platform };
   const { store, cacheFolder, idleMs } = settings;
-  const place = typeof store === 'string' ? placeAt(store, idleMs) : store;
+  const place = typeof store === 'string' ? placeAt(store, { idleMs, signal }) : store;
   const target = await findTarget(place, settings, revision);
   const unpackedBytes = Number(target.custom['unpackedBytes']);
   const sha256 = target.hashes['sha256'] ?? '';
   const file = join(cacheFolder, `${sha256}${unfinished}`);
   await removeLeftovers(folder);
+  await removeDownloads(cacheFolder, { except: file });
   await requireSpace(dirname(folder), unpackedBytes + target.length - (await sizeOf(file)));
-  await downloadFile(place, targetFile(target.path, sha256), { file, length: target.length, signal });
+  await downloadFile(place, targetFile(target.path, sha256), { file, length: target.length });
   onDownloaded?.();
   await verifyTarget(place, target, file);
   try {
@@ -107,7 +108,7 @@ async function verifyTarget(place: Place, target: TargetFile, file: string): Pro
   }
 }
 
-/** Also removes unfinished downloads of other revisions. */
-async function removeDownloads(folder: string): Promise<void> {
-  for (const name of await readdir(folder)) if (name.endsWith(unfinished)) await rm(join(folder, name));
+async function removeDownloads(folder: string, { except = '' } = {}): Promise<void> {
+  const files = (await readdir(folder)).map((name) => join(folder, name));
+  for (const file of files) if (file.endsWith(unfinished) && file !== except) await rm(file);
 }

@@ -175,9 +175,14 @@ test('a machine with the first root.json follows all changes of keys', async () 
   await artifact(`publish ${signing}`, folder);
   const verified = await artifact(`verify --store store --root ${original}/keys/root.json`, folder);
   assert.equal(verified, '1-25-2/linux-x64.tar.zst ok\n');
-  rmSync(join(folder, 'store/metadata/2.root.json'));
-  const broken = await run('verify --store store --root keys/root.json', folder);
-  assert.deepEqual([broken.code, /has no metadata\/2\.root\.json/.test(broken.stderr)], [1, true]);
+  const second = join(folder, 'store/metadata/2.root.json');
+  const unsigned = JSON.stringify({ ...JSON.parse(readFileSync(second, 'utf8')), signatures: [] });
+  for (const text of [unsigned, '{}', undefined]) {
+    if (text === undefined) rmSync(second);
+    else writeFileSync(second, text);
+    const broken = await run('verify --store store --root keys/root.json', folder);
+    assert.deepEqual([broken.code, /has no valid metadata\/2\.root\.json/.test(broken.stderr)], [1, true]);
+  }
 });
 
 test('an interrupted change of keys is finished by the next publish', async () => {

@@ -109,15 +109,20 @@ describe('an installation', () => {
     assert.match(String(ranges), /^bytes=[1-9]\d{3,}-$/);
   });
 
-  test('an aborted download ends with its next bytes, and continues later', async () => {
+  test('an aborted download does not wait for a silent server, and the next attempt works', async () => {
     const download = new AbortController();
-    answerArchive(({ url = '' }, response) => {
-      download.abort();
-      response.writeHead(200).write(readFileSync(join(folder, 'store', url)).subarray(0, 1000));
-    });
-    assert.match(JSON.stringify(await install('1-25-2', undefined, download.signal)), /only 1000 of/);
+    answer = () => download.abort();
+    assert.match(JSON.stringify(await install('1-25-2', undefined, download.signal)), /aborted/);
     answer = serveFile;
     await assertInstalled();
+  });
+
+  test('an unfinished download of another revision is removed before a download begins', async () => {
+    mkdirSync(join(machine, 'cache'), { recursive: true });
+    writeFileSync(join(machine, 'cache/other.part'), 'takes space');
+    answerArchive((_, response) => response.destroy());
+    await assertFails(/closed/);
+    assert.deepEqual(readdirSync(join(machine, 'cache')), ['metadata']);
   });
 
   test('a server that falls silent does not stop the machine', async () => {

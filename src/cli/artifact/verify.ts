@@ -2,6 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { Metadata, MetadataKind, type Root } from '@tufjs/models';
 import {
   currentTargets,
   installArtifact,
@@ -12,7 +13,7 @@ import { artifactAt } from '../../core/vm/artifact/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { pathOf, readText } from './repository/metadata-files.ts';
-import { readRootFile } from './repository/read.ts';
+import { isSignedFor, readRootFile } from './repository/read.ts';
 import type { Store } from './repository/store.ts';
 import { storeAt } from './repository/store-at.ts';
 
@@ -55,11 +56,26 @@ async function verifyArtifact(path: string, settings: Omit<SourceSettings, 'plat
 /** A machine follows each change of keys since the root.json of its image, which can be older than the given one. */
 async function requireAllRoots(store: Store, rootFile: string): Promise<void> {
   const { signed } = await readRootFile(rootFile);
-  for (let version = 2; version <= signed.version; version++)
-    if ((await readText(store, `${version}.root`)) === undefined)
+  let before = await rootIn(store, 1);
+  for (let version = 2; version <= signed.version; version++) {
+    const root = await rootIn(store, version);
+    if (root === undefined || (before !== undefined && !isSignedFor(before, root)))
       throw new Error(
-        `${store.name} has no ${pathOf(`${version}.root`)}, so machines with an older root.json reject the store; restore it from a backup`,
+        `${store.name} has no valid ${pathOf(`${version}.root`)}, so machines with an older root.json reject the store; restore it from a backup`,
       );
+    before = root;
+  }
+}
+
+/** Undefined if the file is missing, damaged, or a copy of another version. */
+async function rootIn(store: Store, version: number): Promise<Metadata<Root> | undefined> {
+  const text = await readText(store, `${version}.root`);
+  try {
+    const root = Metadata.fromJSON(MetadataKind.Root, JSON.parse(text ?? ''));
+    return root.signed.version === version ? root : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Sets exit code 1 and returns the message. @throws the error if the store could not be read */

@@ -95,7 +95,7 @@ export interface InjectedKinds {
   readonly ownInjectors?: readonly string[];
 }
 
-/** Whether a workload needs the annotation before the label of its namespace changes. Pods with a proxy in their template keep running, and a Job has its pods. */
+/** Whether a workload needs the annotation before the label of its namespace changes. A Job does not, because its template cannot change. */
 export function needsKindAnnotation(
   {
     kind,
@@ -110,7 +110,7 @@ export function needsKindAnnotation(
   return !(isNative && ownInjectors.includes(to)) && breaksPods(kindDependence, { wasNative, isNative });
 }
 
-/** The way out of `needsKindAnnotation`. */
+/** The hint for workloads that need the annotation. */
 export function kindAnnotationHint(workloads: readonly string[], isNative: boolean): string {
   return `first annotate the pod template of ${listNames(workloads)} with ${nativeSidecarKey}: "${isNative}"`;
 }

@@ -41,7 +41,7 @@ export class Downloads {
     });
   }
 
-  /** Ends all calls of `fetch` without a report, so that another revision does not wait for them. */
+  /** Ends all downloads without a report, so that another revision does not wait for them. */
   abort(): void {
     this.#requested.abort();
     this.#requested = new AbortController();
@@ -53,10 +53,12 @@ export class Downloads {
     const { versions, folders } = this.#options;
     if (this.#isRestoring || host.files.exists(startProgram(folders, revision))) return;
     this.#isRestoring = true;
+    const { signal } = this.#requested;
     this.#queue.add(async () => {
-      const result = await versions.install({ revision, folder: versionPath(folders, revision) });
+      const result = await versions.install({ revision, folder: versionPath(folders, revision), signal });
       this.#isRestoring = false;
-      if (result.kind === 'failed') log('error', `cannot download ${revision} again`, { problem: result.because });
+      if (result.kind === 'failed' && !signal.aborted)
+        log('error', `cannot download ${revision} again`, { problem: result.because });
     });
   }
 

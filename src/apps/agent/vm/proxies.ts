@@ -113,7 +113,7 @@ export class Proxies {
   async #check(proxy: Watched): Promise<void> {
     const { revision, isDraining = false } = proxy;
     if (!isRunning(this.#host, proxy)) {
-      // Beside another proxy, the delay would let that one drain.
+      // Report the exit at once if another proxy runs, so that it is not drained.
       const mayWait = !isDraining && !(proxy.isReported && this.#watched.size > 1);
       if (mayWait && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
       this.#watched.delete(proxy.pid);

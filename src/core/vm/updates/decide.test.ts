@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { defaultMover, type FleetMover } from '../../rollout/fleet/index.ts';
 import { slots } from '../../rollout/spec/index.ts';
 import { dayMs } from '../../std/duration.ts';
+import { rolloutStartMs, rolloutTag } from './decide.ts';
 import {
   decideUpdates,
   forecastUpdates,
@@ -243,4 +244,9 @@ test('the health of a machine is that of its WorkloadEntry', () => {
 test('machines of a namespace without a revision are reported, and not changed', () => {
   const { changes, problems } = decideUpdates(machinesOf(['old']), { ...usual, targetOf: () => undefined }, nowMs);
   assert.deepEqual([changes, problems.map(({ path }) => path)], [[], ['shop']]);
+});
+
+test('a roll-out keeps its time if another clock is some seconds ahead', () => {
+  const machines = machinesOf(many(4)).map((each) => ({ ...each, tags: rolloutTag('1-2', nowMs + 5000) }));
+  assert.equal(rolloutStartMs(machines, '1-2', nowMs), nowMs + 5000);
 });

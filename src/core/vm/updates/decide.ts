@@ -1,6 +1,7 @@
 // One pass of mxrc: compares the tags of all machines with rollouts.yml, and returns the tags to change.
 import { type FleetMover, mayBeginUpdates, spreadShare } from '../../rollout/fleet/index.ts';
 import { type SlotOf, slotCount } from '../../rollout/spec/index.ts';
+import { clockSkewMs } from '../../std/duration.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { compareCodePoints } from '../../std/order.ts';
@@ -105,13 +106,13 @@ export function rolloutTag(target: string, startMs: number): Tags {
   return { [tagKeys.rollout]: `${target}@${new Date(startMs).toISOString()}` };
 }
 
-/** The latest recorded time, because a machine that was stopped may have that of an earlier attempt. A time in the future is from a wrong clock. */
+/** The latest recorded time, because a machine that was stopped may have that of an earlier attempt. A time far in the future is from a wrong clock. */
 export function rolloutStartMs(machines: readonly Machine[], target: string, nowMs: number): number | undefined {
   const texts = new Set(machines.map(({ tags }) => tags[tagKeys.rollout] ?? ''));
   const times = [...texts]
     .filter((text) => text.startsWith(`${target}@`))
     .flatMap((text) => parseTimestamp(text.split('@')[1]) ?? [])
-    .filter((ms) => ms <= nowMs);
+    .filter((ms) => ms <= nowMs + clockSkewMs);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
