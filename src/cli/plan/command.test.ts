@@ -150,6 +150,7 @@ test('plan: Gateways of Istio are listed, because istiod moves them; without a n
 const failures: readonly (readonly [args: string, says: RegExp])[] = [
   ['--from HEAD:none.yml', /there is no HEAD:none\.yml[^]*--from none/],
   ['--from nowhere:rollouts.yml', /no Git revision "nowhere"/],
+  ['--from HEAD~9', /no Git revision "HEAD~9"/],
   ['--to none.yml', /there is no none\.yml/],
   ['--now yesterday', /is not a time of RFC 3339/],
   ['--from HEAD:rollouts.yml --to HEAD:rollouts.yml --write-lock', /needs a file to write/],
@@ -302,6 +303,17 @@ test('plan: for a shallow clone, the hint is to fetch its history', async () => 
   const { code, stderr } = await capture(['plan', '--to', 'HEAD:rollouts.yml'], { cwd: clone });
   assert.equal(code, 2);
   assert.match(stderr, /no Git revision "HEAD\^"\n.*fetch-depth: 0/);
+});
+
+test('plan: for the repository of another user, the hint is to trust it', async () => {
+  const env = {
+    ...process.env,
+    GIT_TEST_ASSUME_DIFFERENT_OWNER: '1',
+    GIT_CONFIG_GLOBAL: '/dev/null',
+    GIT_CONFIG_NOSYSTEM: '1',
+  };
+  const { stderr } = await capture(['plan'], { cwd: repository(), env });
+  assert.match(stderr, /belongs to another user\n.*safe\.directory/);
 });
 
 test('plan: the pods in the output of kubectl count, because Krispr labels their successors', async () => {

@@ -19,11 +19,12 @@ export interface Place {
 export async function parsePlace(text: string, usualPath: string, io: Io): Promise<Place> {
   const colon = text.indexOf(':');
   const isFile = text === '-' || existsSync(resolve(io.cwd, text));
-  if (isFile && colon === -1 && /^-$|\.ya?ml$/.test(text)) return { path: text };
+  const isYaml = /^-$|\.ya?ml$/.test(text);
+  if (isFile && colon === -1 && isYaml) return { path: text };
   const place =
     colon > 0 ? { revision: text.slice(0, colon), path: text.slice(colon + 1) } : { revision: text, path: usualPath };
   // A revision wins over a file with its name: a pull request could add such a file as its own old version.
-  return (colon > 0 && !isFile) || (await isRevision(place, io)) ? place : { path: text };
+  return (!isFile && (colon > 0 || !isYaml)) || (await isRevision(place, io)) ? place : { path: text };
 }
 
 async function isRevision(place: Required<Place>, io: Io): Promise<boolean> {
@@ -131,6 +132,11 @@ function explain(revision: string, cwd: string, io: Io): (cause: unknown) => Pro
       throw new UsageError(`${cwd} is not in a working tree`, { cause, hint: 'for a bare repository, set GIT_DIR' });
     if (stderr.includes('not a git repository'))
       throw new UsageError(`${cwd} is not inside a Git repository`, { cause, hint });
+    if (stderr.includes('dubious ownership'))
+      throw new UsageError(`Git does not read ${cwd}, because it belongs to another user`, {
+        cause,
+        hint: `if you trust it, run \`git config --global --add safe.directory ${cwd}\``,
+      });
     const isShallow =
       (await gitAt(cwd, io)(['rev-parse', '--is-shallow-repository']).catch(() => '')).trim() === 'true';
     const message = `there is no Git revision ${JSON.stringify(revision)}`;
