@@ -164,6 +164,30 @@ test('an owner with the role edit creates, lists and releases a hold, which Kris
   kubectl(['-n', team, 'delete', 'pod', 'web']);
 });
 
+test('a pod keeps its label and its sidecar if the injector of the new revision does not select its namespace', async () => {
+  const team = await newNamespace('unselected');
+  await fairway('hold', '-n', team, '--revision', 'a-1', '--because', 'INC-2');
+  const pod = { name: 'new', labels: { 'istio.io/rev': 'b-2' } };
+  const untilPods = (are: string) =>
+    until(are, async () => labelAndInjected(await createPod(connection, team, pod, true)).join() === are);
+  const path = '/webhooks/0/namespaceSelector/matchExpressions/2';
+  const patch = (operation: object) =>
+    kubectl([
+      'patch',
+      'mutatingwebhookconfiguration/istio-sidecar-injector-a-1',
+      '--type=json',
+      '-p',
+      JSON.stringify([operation]),
+    ]);
+  await untilPods('a-1,a-1');
+  patch({ op: 'add', path, value: { key: 'canary', operator: 'Exists' } });
+  await untilPods('b-2,b-2');
+  patch({ op: 'remove', path });
+  await untilPods('a-1,a-1');
+  await fairway('hold', 'release', '-n', team);
+  await untilPods('b-2,b-2');
+});
+
 test('if Krispr comes after the injectors, pods get the sidecar of their old label', async () => {
   const team = await newNamespace('disorder');
   const krispr = installed.find((each) => isKind(each, 'MutatingWebhookConfiguration')) as {

@@ -50,6 +50,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     selectors: caches.selectors,
     ownersOf: caches.ownersOf,
     namespaceLabels: caches.namespaceLabels,
+    injects: caches.injects,
     guard: settings === undefined ? undefined : { settings, injects: caches.injects },
   };
 }

@@ -8,6 +8,7 @@
 //   the label is the current revision, and served     keep
 //   the label is a revision tag                       keep
 //   no injector serves the current revision           keep, with a warning
+//   only the injector of its label selects the pod    keep, with a warning, although a hold or a rule below would change it
 //   an owner or a Service selects by the label        keep, with a warning, although a rule below would change it
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
@@ -43,6 +44,8 @@ export interface NewPod extends SelectedPod {
   readonly isOutside: boolean;
   /** Whether its pinned proxy image works with its label, but not with this revision. */
   readonly breaksWith?: (revision: string) => boolean;
+  /** Whether an injector selects it now, but none would with this revision. */
+  readonly losesInjectorWith?: (revision: string) => boolean;
 }
 
 export type Verdict =
@@ -146,6 +149,8 @@ function setLabel(
   revision: string,
   why: { because: LabelReason; note?: string },
 ): Verdict {
+  if (pod.losesInjectorWith?.(revision) === true)
+    return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
   const selection = selectionOf(pod, selectors);
   if (selection !== undefined) {
     const by = `${selection.by.kind}/${selection.by.name}`;

@@ -226,6 +226,18 @@ test('the shutdown guard does not remove the annotation nativeSidecar from a pod
   assert.deepEqual(Object.keys(last?.value ?? {}), [kindKey, 'fairway.dev/shutdown-guard']);
 });
 
+for (const [selected, expected] of [
+  [['a-1'], 'leave wanted-unserved'],
+  [['a-1', 'b-2'], 'label forced'],
+  [[], 'label forced'],
+] as readonly (readonly [readonly string[], string])[])
+  test(`a pod of a-1 that the injectors of [${selected}] select: ${expected}`, () => {
+    const injects: ReviewContext['injects'] = (_, labels) => selected.includes(labels['istio.io/rev'] ?? '');
+    const rules = { ...context.rules, remutateAfterMs: () => 0 };
+    const outcome = reviewKrispr(pod({ labels: { 'istio.io/rev': 'a-1' } }), { ...context, rules, injects }, 0);
+    assert.equal(outcome.kind === 'decided' && outcome.answer.audit['verdict'], expected);
+  });
+
 const httpHook = { preStop: { httpGet: { port: 8080 } } };
 for (const [label, image, lifecycle, expected] of [
   ['1-24-5', 'proxyv2:1.24.5-distroless', httpHook, 'leave pinned-image'],

@@ -36,6 +36,8 @@ export interface ReviewContext {
     request: Pick<PodRequest, 'namespace' | 'dryRun'>,
   ) => OwnerFacts;
   readonly namespaceLabels: NamespaceLabels;
+  /** Whether an injector selects a pod with these labels; false if that is not known. */
+  readonly injects?: Guard['injects'];
   /** Set if fairway.yml switches on the shutdown guard. */
   readonly guard?: Guard | undefined;
 }
@@ -78,7 +80,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const owners = (): OwnerFacts => (found ??= context.ownersOf(controller, request));
   const subject = podSubject(namespace, pod);
   const isOutside = outsideMesh(subject, context.namespaceLabels) !== undefined;
-  const { rules, served, holds, selectors } = context;
+  const { rules, served, holds, selectors, injects = () => false } = context;
   const verdict = decide(
     {
       namespace,
@@ -87,6 +89,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       isOutside,
       owners,
       breaksWith: breakTest(subject, label, rules),
+      losesInjectorWith: (to) => injects(namespace, labels) && !injects(namespace, { ...labels, [revisionKey]: to }),
     },
     { rules, served, holds, selectors, nowMs },
   );
