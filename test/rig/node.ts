@@ -15,8 +15,8 @@ const forwardingBefore = join(layout.run, 'ip_forward');
 /** Call it before the API server starts, which listens on the bridge's address. */
 export function createBridge(): void {
   mkdirSync(layout.run, { recursive: true });
+  sh('ip', ['link', 'add', network.bridge, 'type', 'bridge']); // fails if another rig has this number
   writeFileSync(forwardingBefore, readFileSync(forwarding));
-  sh('ip', ['link', 'add', network.bridge, 'type', 'bridge']);
   sh('ip', ['addr', 'add', `${network.host}/24`, 'dev', network.bridge]);
   sh('ip', ['link', 'set', network.bridge, 'up']);
   sh('ip', ['route', 'replace', 'blackhole', network.services]); // packets to a Service's address never leave this machine
@@ -226,6 +226,7 @@ kind: KubeletConfiguration
 address: ${network.host}
 failCgroupV1: false
 failSwapOn: false
+allowedUnsafeSysctls: [net.ipv4.tcp_migrate_req]
 cgroupDriver: cgroupfs
 enforceNodeAllocatable: []
 authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}

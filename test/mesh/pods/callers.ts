@@ -30,7 +30,7 @@ export function callerOf(kind: Kind, url: string): Caller {
     case 'grpc':
       return http2(url, kind === 'grpc' ? grpcHeaders : {});
     case 'websocket':
-      return { call: () => conversation(url).catch((error: unknown) => again(url, error)), close: () => undefined };
+      return { call: () => conversation(url), close: () => undefined };
   }
 }
 
@@ -116,15 +116,6 @@ function askStream(
   });
 }
 
-const notOpened = 'the connection ended before the handshake';
-
-/** With `?reconnect`, a connection that never opened gets a second attempt at once. So an outage still loses the call. */
-async function again(url: string, error: unknown): Promise<string> {
-  if (new URL(url).searchParams.has('reconnect') && (error as Error).message === notOpened)
-    return await conversation(url);
-  throw error;
-}
-
 const everyMs = 500;
 const [normal, goingAway] = [1000, 1001] as const;
 
@@ -133,7 +124,7 @@ function conversation(url: string): Promise<string> {
   const talkMs = Number(new URL(url).searchParams.get('talkMs') ?? 15_000);
   return new Promise((resolve, reject) => {
     const socket = new WebSocket(url);
-    let [heard, enough, hasOpened] = [0, false, false];
+    let [heard, enough] = [0, false];
     const talk = setInterval(() => {
       if (socket.readyState === WebSocket.OPEN) socket.send('are you there?');
     }, everyMs);
@@ -146,7 +137,6 @@ function conversation(url: string): Promise<string> {
       socket.close(normal);
     };
     socket.addEventListener('open', () => {
-      hasOpened = true;
       clearTimeout(hangUp);
       hangUp = setTimeout(end, talkMs);
     });
@@ -156,7 +146,7 @@ function conversation(url: string): Promise<string> {
       clearTimeout(hangUp);
       const isComplete = code === goingAway || (enough && code === normal && heard > 0);
       if (isComplete) resolve('');
-      else reject(new Error(hasOpened ? `closed with ${code} after ${heard} echoes` : notOpened));
+      else reject(new Error(`closed with ${code} after ${heard} echoes`));
     });
   });
 }

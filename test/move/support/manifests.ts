@@ -50,6 +50,7 @@ function podOf(workload: Workload, labels: Labels): PodTemplate {
       annotations: { ...small, 'sidecar.istio.io/nativeSidecar': String(sidecar === 'native'), ...annotations },
     },
     spec: {
+      ...(workload.migratesConnections && migrating),
       containers: [
         {
           name: 'app',
@@ -75,6 +76,8 @@ function podOf(workload: Workload, labels: Labels): PodTemplate {
     },
   };
 }
+
+const migrating = { securityContext: { sysctls: [{ name: 'net.ipv4.tcp_migrate_req', value: '1' }] } };
 
 interface PodTemplate {
   readonly metadata: object;

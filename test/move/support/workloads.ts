@@ -14,10 +14,7 @@ export interface Traffic {
 
 const short = { path: '/', port: 'http', env: { DELAY_MS: '50' } } as const;
 
-/**
- * To a proxy, a WebSocket to a port named `tcp` is a raw TCP connection. Its client reconnects, because a move can reset a new
- * connection, and proxies retry only HTTP (docs/reference/move.md, "New connections").
- */
+/** To a proxy, a WebSocket to a port named `tcp` is a raw TCP connection. */
 export const traffics = {
   'kept connections': { ...short, kind: 'http1', perSecond: 40 },
   'new connections': { ...short, kind: 'new-connections', perSecond: 20 },
@@ -29,7 +26,7 @@ export const traffics = {
     env: { DELAY_MS: '4000', PROTOCOL: 'http2' },
   },
   WebSockets: { kind: 'websocket', path: '/?talkMs=4000', perSecond: 2, port: 'http' },
-  'raw TCP': { kind: 'websocket', path: '/?talkMs=4000&reconnect', perSecond: 2, port: 'tcp' },
+  'raw TCP': { kind: 'websocket', path: '/?talkMs=4000', perSecond: 2, port: 'tcp' },
 } as const satisfies Record<string, Traffic>;
 
 export interface Workload {
@@ -46,6 +43,8 @@ export interface Workload {
   /** Further variables of the application, and fields of its readiness probe. */
   readonly env?: Readonly<Record<string, string>>;
   readonly readiness?: object;
+  /** Whether the pod sets `tcp_migrate_req`. Raw TCP needs it, because proxies retry only HTTP (docs/reference/move.md, "New connections"). */
+  readonly migratesConnections?: boolean;
 }
 
 export const everyKind: readonly Workload[] = [
@@ -53,7 +52,7 @@ export const everyKind: readonly Workload[] = [
   { name: 'several', kind: 'Deployment', replicas: 2, sidecar: 'classic', traffic: 'new connections' },
   { name: 'stateful', kind: 'StatefulSet', sidecar: 'native', traffic: 'gRPC streams' },
   { name: 'daemon', kind: 'DaemonSet', sidecar: 'classic', traffic: 'WebSockets' },
-  { name: 'job', kind: 'Job', sidecar: 'classic', traffic: 'raw TCP' },
+  { name: 'job', kind: 'Job', sidecar: 'classic', traffic: 'raw TCP', migratesConnections: true },
   { name: 'bare', kind: 'Pod', sidecar: 'native', traffic: 'kept connections' },
   {
     name: 'same-image', // only its control plane changes
