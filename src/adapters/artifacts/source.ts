@@ -58,8 +58,7 @@ export async function installArtifact(
   settings: SourceSettings,
   { revision, folder, onDownloaded, signal }: ArtifactRequest,
 ): Promise<void> {
-  const artifact = { revision, platform: settings.platform };
-  const { store, cacheFolder, idleMs } = settings;
+  const { store, cacheFolder, idleMs, platform } = settings;
   const place = typeof store === 'string' ? placeAt(store, { idleMs, signal }) : store;
   const target = await findTarget(place, settings, revision);
   const unpackedBytes = Number(target.custom['unpackedBytes']);
@@ -72,7 +71,7 @@ export async function installArtifact(
   onDownloaded?.();
   await verifyTarget(place, target, file);
   try {
-    await unpack(file, folder, { ...artifact, unpackedBytes });
+    await unpack(file, folder, { revision, platform, unpackedBytes });
   } catch (error) {
     // After other failures, for example a full disk, the next attempt uses the same file.
     if (error instanceof RefusedArchive) await removeDownloads(cacheFolder);
