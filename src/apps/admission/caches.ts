@@ -103,6 +103,7 @@ export function startCaches(options: Options): Caches {
   const syncedKinds = (): readonly string[] =>
     [...customTypes].flatMap(([key, { group, kind }]) => (followings.get(key)?.synced() ? `${group}/${kind}` : []));
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
+  const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
   measure(metrics, followings, () => index.size);
   return {
     served: () => (synced() ? mesh.served() : undefined),
@@ -121,7 +122,7 @@ export function startCaches(options: Options): Caches {
     },
     injectorNames: () => mesh.injectors().map(({ configuration }) => configuration),
     followKinds: kinds.set,
-    tableFacts: () => (synced() ? { namespaces: labels, served: mesh.served(), holds, ...selections() } : undefined),
+    tableFacts: () => (synced() ? { ...meshFacts(), holds, ...selections() } : undefined),
     version: () =>
       [synced(), meshVersion, holds.version(), syncedKinds(), ...Array.from(index.selecting(), selectingKeys)].join(),
     onChange: (callback) => void (onChange = callback),

@@ -51,7 +51,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     ownersOf: caches.ownersOf,
     namespaceLabels: caches.namespaceLabels,
     injects: caches.injects,
-    guard: settings === undefined ? undefined : { settings, injects: caches.injects },
+    guard: settings,
   };
 }
 

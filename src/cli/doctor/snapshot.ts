@@ -1,7 +1,13 @@
 // Reads everything that `fairway doctor` checks from a cluster.
 import { X509Certificate } from 'node:crypto';
 import { readEndpoints } from '../../apps/shared/service-endpoints.ts';
-import { type Configuration, krisprsOf, type Snapshot, validatorsOf } from '../../core/admission/injectors/index.ts';
+import {
+  type Configuration,
+  injectorsOf,
+  krisprsOf,
+  type Snapshot,
+  validatorsOf,
+} from '../../core/admission/injectors/index.ts';
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import { type ReadRules, servedBy, servedByAll } from '../../core/admission/review/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
@@ -101,6 +107,7 @@ function clusterFacts(
   const records = workloads.filter(({ kind }) => kind !== 'Job').flatMap(({ record }) => record ?? []);
   return {
     served: servedByAll(configurations.map(servedBy)),
+    injectors: injectorsOf(configurations),
     namespaces: namespaces.map(({ name, labels }) => [name, labels] as const),
     selecting: records.filter(({ selectsRevision }) => selectsRevision === true),
   };

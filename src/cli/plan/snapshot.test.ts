@@ -45,6 +45,16 @@ test('plan warns of a revision that a cluster does not have', async () => {
   }
 });
 
+test("plan warns of namespaces that the new revision's injector does not select", async () => {
+  const limited = JSON.stringify(injectorOf('1-26-0')).replace(
+    '{"key":"istio-injection"',
+    '{"key":"canary","operator":"Exists"},$&',
+  );
+  const snapshot = await snapshotOf(JSON.parse(limited), namespace('shop'), namespace('lab', { canary: 'yes' }));
+  const { stderr } = await run(`${plan} --snapshot -`, snapshot);
+  assert.match(stderr, /1-26-0.*does not select.*: shop \[revision-unserved\]/);
+});
+
 test('plan warns of a cluster without any injector, unless the snapshot does not list revisions', async () => {
   const stderrWith = async (more: object) =>
     (await run(`${plan} --snapshot -`, JSON.stringify({ version: 1, namespaces: [{ name: 'shop' }], ...more }))).stderr;

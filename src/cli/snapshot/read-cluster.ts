@@ -8,12 +8,7 @@ import {
   type WorkloadFacts,
 } from '../../core/admission/injectors/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import {
-  type ClusterInventory,
-  type InstalledRevision,
-  type InventoryWorkload,
-  machinesOf,
-} from '../../core/rollout/inventory/index.ts';
+import { type ClusterInventory, type InventoryWorkload, machinesOf } from '../../core/rollout/inventory/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
@@ -32,6 +27,7 @@ import { configurationsOf, entriesOf, namespacesOf, replicaSetsOf } from '../sha
 import type { Workload } from '../shared/lean-workload.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
+import { installedRevisions } from './installed-revisions.ts';
 import { readActivity } from './read-activity.ts';
 import { countRunning, type Running, readProxies, withRunning } from './read-running.ts';
 import type { FindLost } from './selecting.ts';
@@ -48,7 +44,7 @@ export async function readInventory(
     replicaSetsOf(cluster),
     readProxies(cluster, pods),
   ]);
-  const revisions = revisionsOf(configurations);
+  const revisions = installedRevisions(configurations, namespaces);
   const objects = { configurations, namespaces, replicaSets, revisions, running: countRunning(proxies, replicaSets) };
   const known = await readKnown(cluster, { ...objects, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
@@ -69,7 +65,7 @@ interface KnownOptions extends Pick<Fleet, 'kinds'> {
   readonly configurations: readonly Configuration[];
   readonly namespaces: readonly LabelledNamespace[];
   readonly replicaSets: readonly Named[];
-  readonly revisions: ReturnType<typeof revisionsOf>;
+  readonly revisions: ClusterInventory['revisions'];
   readonly running: ReadonlyMap<string, Running>;
 }
 
@@ -178,20 +174,4 @@ function identityOf(workload: Workload): { readonly kind: string; readonly name:
 function usedLabels(labels: Labels, ownerLabel: string | undefined): ReadonlyMap<string, string> {
   const used = [...overridingKeys, dataplaneModeKey, ...(ownerLabel === undefined ? [] : [ownerLabel])];
   return new Map(used.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]] as const])));
-}
-
-function revisionsOf(configurations: readonly Configuration[]): ReadonlyMap<string, InstalledRevision> {
-  const byRevision = Map.groupBy(injectorsOf(configurations), ({ revision }) => revision);
-  return new Map(
-    Array.from(byRevision, ([revision, injectors]) => {
-      const tags = [...new Set(injectors.flatMap(({ tag }) => tag ?? []))].sort();
-      const names = new Set(injectors.map(({ configuration }) => configuration));
-      const services = configurations
-        .filter(({ metadata }) => names.has(metadata.name))
-        .flatMap(({ webhooks = [] }) => webhooks.flatMap(({ clientConfig }) => clientConfig?.service ?? []));
-      const istiod = services.find(({ name = '' }) => name.startsWith('istiod'));
-      const discoveryAddress = istiod && `${istiod.name}.${istiod.namespace}.svc:15012`;
-      return [revision, withoutUndefined({ tags: tags.length > 0 ? tags : undefined, discoveryAddress })] as const;
-    }).sort(([a], [b]) => (a < b ? -1 : 1)),
-  );
 }

@@ -1,9 +1,9 @@
-// Findings about revisions that rollouts.yml assigns but the cluster does not have.
-import { unservedProblem } from '../../rollout/reach/index.ts';
+// Findings about revisions that rollouts.yml assigns but the cluster does not serve.
+import { skippedProblem, unservedProblem } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
-import { membershipOf, overridingLabel } from '../../workload/index.ts';
+import { membershipOf, overridingLabel, selectableLabels } from '../../workload/index.ts';
 import type { RuleFacts } from './aging.ts';
-import { type Injector, namedRevisions } from './configuration.ts';
+import { type Injector, namedRevisions, skipsNamespace } from './configuration.ts';
 import type { LabelledNamespace } from './namespace-findings.ts';
 
 /** One for each revision. A label of a namespace that decides about its pods protects them. */
@@ -17,14 +17,12 @@ export function assignmentFindings(
     (each) => membershipOf({ namespace: each }).kind !== 'out' && overridingLabel(each.labels) === undefined,
   );
   const groups = Map.groupBy(affected, ({ name }) => rules?.revisionOf(name));
-  return Array.from(groups, ([revision, found]) =>
-    revision === undefined || served.length === 0 || served.includes(revision)
-      ? []
-      : [
-          unservedProblem(
-            revision,
-            found.map(({ name }) => name),
-          ),
-        ],
-  ).flat();
+  return [...groups].flatMap(([revision, found]) => {
+    if (revision === undefined || served.length === 0) return [];
+    if (!served.includes(revision)) return [unservedProblem(revision, found.map(nameOf))];
+    const skipped = found.filter((each) => skipsNamespace(injectors, selectableLabels(each), revision));
+    return skipped.length === 0 ? [] : [skippedProblem(revision, skipped.map(nameOf))];
+  });
 }
+
+const nameOf = ({ name }: LabelledNamespace): string => name;

@@ -95,6 +95,12 @@ export function matching(injectors: readonly Injector[], namespace: Labels, pod:
   );
 }
 
+/** Whether pods of a namespace get a sidecar with some revision label, but not with this one, as if its injector is limited to other namespaces. */
+export function skipsNamespace(injectors: readonly Injector[], namespace: Labels, revision: string): boolean {
+  const getsSidecar = (label: string): boolean => matching(injectors, namespace, { [revisionKey]: label }).length > 0;
+  return !getsSidecar(revision) && namedRevisions(injectors).some(getsSidecar);
+}
+
 /** The revision that Fairway's injector gives to pods that request a sidecar without naming one (`--default-revision`). */
 export function ownDefaultRevision(configurations: readonly Configuration[]): string | undefined {
   return injectorsOf(configurations).find(({ webhook }) => webhook === 'namespace.inject.fairway.dev')?.revision;

@@ -452,7 +452,20 @@ const severities: readonly (readonly [name: string, changes: Partial<Snapshot>, 
     ['error revision-unserved'],
   ],
   [
-    'the same, for a namespace that decides about the revision',
+    'a revision of rollouts.yml whose injector is limited to other namespaces',
+    {
+      configurations: [
+        krispr,
+        injector,
+        JSON.parse(
+          JSON.stringify(injectors[1]).replace('{"key":"istio-injection"', '{"key":"canary","operator":"Exists"},$&'),
+        ),
+      ],
+    },
+    ['error revision-unserved'],
+  ],
+  [
+    'a missing revision, for a namespace that decides about the revision',
     { configurations: [krispr, injector], ...inShop({ 'istio.io/rev': 'a-1' }) },
     ['warning label-shadowed'],
   ],

@@ -14,6 +14,7 @@ export {
   matching,
   namedRevisions,
   ownDefaultRevision,
+  skipsNamespace,
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';

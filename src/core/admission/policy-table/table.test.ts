@@ -59,6 +59,20 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
   );
 });
 
+test("a namespace that its revision's injector does not select has no entry", () => {
+  const injectorOf = (revision: string, matchLabels = {}) => ({
+    configuration: revision,
+    webhook: 'inject',
+    revision,
+    tag: undefined,
+    namespaceSelector: { matchLabels },
+    objectSelector: { matchLabels: { 'istio.io/rev': revision } },
+  });
+  const injectors = [injectorOf('a-1'), injectorOf('b-2', { canary: 'yes' })];
+  const namespaces = Object.entries({ shop: {}, lab: { canary: 'yes' } });
+  assert.deepEqual(policyTable({ rules, served, injectors, namespaces, selecting: [] }).revisions, { lab: 'b-2' });
+});
+
 const kinds: readonly (readonly [kind: string, keys: readonly string[]])[] = [
   ['ReplicaSet', ['n/ReplicaSet/web']],
   ['DaemonSet', ['n/DaemonSet/web']],

@@ -3,6 +3,7 @@
 
 import { type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import { membershipOf, revisionKey } from '../../workload/index.ts';
+import { type Injector, skipsNamespace } from '../injectors/index.ts';
 import {
   isServed,
   type OwnerRecord,
@@ -39,6 +40,7 @@ export interface PolicyTable {
 export interface ClusterFacts {
   readonly rules: Rules;
   readonly served: Served;
+  readonly injectors?: readonly Injector[];
   readonly holds?: Holds;
   /** Labels by namespace. */
   readonly namespaces: Iterable<readonly [name: string, labels: Readonly<Record<string, string>>]>;
@@ -49,13 +51,13 @@ export interface ClusterFacts {
 }
 
 export function policyTable(facts: ClusterFacts): PolicyTable {
-  const { rules, served, holds, namespaces, selecting, services = [], kinds = [] } = facts;
+  const { rules, served, injectors = [], holds, namespaces, selecting, services = [], kinds = [] } = facts;
   const revisions = new Map<string, string>();
   const [unlabelled, held] = [new Map<string, string>(), new Map<string, string>()];
   for (const [name, labels] of namespaces) {
     const wanted = wantedRevision(name, { rules, holds, served: served.revisions });
     if (wanted === undefined || membershipOf({ namespace: { name, labels } }).kind === 'out') continue;
-    if (!isServed(wanted.revision, { rules, served })) continue;
+    if (!isServed(wanted.revision, { rules, served }) || skipsNamespace(injectors, labels, wanted.revision)) continue;
     revisions.set(name, wanted.revision);
     if (wanted.hold !== undefined) held.set(name, '');
     const isPlainPodOut = membershipOf({ pod: { labels: {} }, namespace: { name, labels } }).kind === 'out';

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
-import type { Guard } from './guard.ts';
 import { type ReviewContext, reviewKrispr } from './krispr.ts';
 
-/** Only b-2 has an injector, which also selects pods with `sidecar.istio.io/inject=true`. */
-const guard: Guard = {
-  settings: { seconds: 7, buckets: ['production'] },
-  injects: (_, pod) => pod['istio.io/rev'] === 'b-2' || pod['sidecar.istio.io/inject'] === 'true',
-};
 const context: ReviewContext = {
   rules: {
     assignmentOf: (namespace) => assigned(namespace, 'b-2', namespace === 'shop' ? 'production' : 'x'),
@@ -20,25 +14,24 @@ const context: ReviewContext = {
   served: { revisions: new Set(['b-2']), tags: new Set() },
   ownersOf: () => ({ chain: [], end: { kind: 'top' } }),
   namespaceLabels: () => undefined,
-  guard,
+  guard: { seconds: 7, buckets: ['production'] },
+  // Only b-2 has an injector, which also selects pods with `sidecar.istio.io/inject=true`.
+  injects: (_, pod) => pod['istio.io/rev'] === 'b-2' || pod['sidecar.istio.io/inject'] === 'true',
 };
 
-interface Case {
+interface Case extends Pick<ReviewContext, 'guard' | 'injects' | 'kubernetesMinor'> {
   readonly labels?: object;
   readonly spec?: object;
   readonly namespace?: string;
-  readonly kubernetesMinor?: number;
-  readonly guard?: Partial<Guard> | undefined;
 }
 
 function review({ labels = { 'istio.io/rev': 'b-2' }, spec = {}, namespace = 'shop', ...rest }: Case) {
   const containers = [{ name: 'app', image: 'example.test/app:1' }];
   const object = { metadata: { name: 'p', labels }, spec: { containers, terminationGracePeriodSeconds: 30, ...spec } };
   const request = { uid: 'u', operation: 'CREATE', resource: { group: '', resource: 'pods' }, namespace, object };
-  const known = 'guard' in rest ? rest.guard && { ...guard, ...rest.guard } : guard;
   const outcome = reviewKrispr(
     { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request },
-    { ...context, guard: known, kubernetesMinor: rest.kubernetesMinor },
+    { ...context, ...rest },
     0,
   );
   assert.ok(outcome.kind === 'decided');
@@ -69,10 +62,10 @@ const rows: readonly (readonly [name: string, options: Case, guarded: boolean])[
   ['the guard is off', { guard: undefined }, false],
   ['no injector selects the pod', { labels: {} }, false],
   ['an injector selects it without the revision label', { labels: { 'sidecar.istio.io/inject': 'true' } }, true],
-  ['the selectors of injectors are unknown', { guard: { injects: () => false } }, false],
+  ['the selectors of injectors are unknown', { injects: () => false }, false],
   [
     'the pod carries its proxy',
-    { guard: { injects: () => false }, spec: { initContainers: [{ ...proxy, restartPolicy: 'Always' }] } },
+    { injects: () => false, spec: { initContainers: [{ ...proxy, restartPolicy: 'Always' }] } },
     true,
   ],
   ['a pod of a Job', { spec: { restartPolicy: 'OnFailure' } }, false],

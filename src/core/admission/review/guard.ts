@@ -12,32 +12,29 @@ import { asObject } from '../../std/json.ts';
 import { type Labels, revisionKey } from '../../workload/index.ts';
 import type { Rules } from './decide.ts';
 
-export interface Guard {
-  readonly settings: FleetShutdownGuard;
-  /** Whether an injector selects such a pod; false if that is unknown. */
-  readonly injects: (namespace: string, pod: Labels) => boolean;
-}
-
 export interface Guarded {
   readonly patch: readonly PatchOperation[];
   readonly warnings: readonly string[];
 }
 
-interface Context {
-  readonly guard?: Guard | undefined;
+export interface GuardContext {
+  /** Set if fairway.yml switches on the shutdown guard. */
+  readonly guard?: FleetShutdownGuard | undefined;
+  /** Whether an injector selects a pod with these labels; false if that is not known. */
+  readonly injects?: (namespace: string, pod: Labels) => boolean;
   readonly rules: Rules;
+  /** The version of the API server; undefined means that it is new enough. */
   readonly kubernetesMinor?: number | undefined;
   readonly namespaceLabels: NamespaceLabels;
 }
 
 /** The guard's patch for a pod whose revision label changes to `revision`, or stays if that is undefined. */
-export function guardPod(subject: Subject, revision: string | undefined, context: Context): Guarded {
-  const { guard, rules, namespaceLabels, kubernetesMinor } = context;
+export function guardPod(subject: Subject, revision: string | undefined, context: GuardContext): Guarded {
+  const { guard, injects = () => false, rules, namespaceLabels, kubernetesMinor } = context;
   if (guard === undefined) return nothing;
-  const { settings, injects } = guard;
   const labels = labelsWith(subject, revision);
   const mutator = shutdownGuard({
-    ...settings,
+    ...guard,
     revisionOf: (namespace = '') => rules.assignmentOf(namespace),
     labelsOf: namespaceLabels,
     getsProxy: ({ namespace }) => injects(namespace ?? '', labels),

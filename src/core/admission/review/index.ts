@@ -3,7 +3,6 @@
 export { isServed, type Rules } from './decide.ts';
 export { lastDeploy } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
-export type { Guard } from './guard.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
 export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
 export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';

@@ -219,8 +219,8 @@ for (const [own, isClassic] of [
 test('the shutdown guard does not remove the annotation nativeSidecar from a pod without other annotations', () => {
   const spec = { containers: [{ ...app, ports: [{ containerPort: 80 }] }, sleeping] };
   const object = { metadata: { labels: { 'istio.io/rev': 'gone' } }, spec };
-  const guard = { settings: { seconds: 7 }, injects: () => true };
-  const outcome = reviewKrispr(review({ object }), { ...context, guard }, 0);
+  const guarded = { ...context, guard: { seconds: 7 }, injects: () => true };
+  const outcome = reviewKrispr(review({ object }), guarded, 0);
   const patch = outcome.kind === 'decided' ? outcome.answer.patch : assert.fail();
   const last = patch.filter((each) => each.op === 'add').findLast(({ path }) => path === '/metadata/annotations');
   assert.deepEqual(Object.keys(last?.value ?? {}), [kindKey, 'fairway.dev/shutdown-guard']);

@@ -2,7 +2,6 @@
 
 import { type Holds } from '../../rollout/hold/index.ts';
 import {
-  type NamespaceLabels,
   outsideMesh,
   type PatchOperation,
   patchOf,
@@ -12,10 +11,10 @@ import {
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { breaksAgent, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
-import { decide, type Rules, type Verdict } from './decide.ts';
+import { decide, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
-import { type Guard, guardPod } from './guard.ts';
+import { type GuardContext, guardPod } from './guard.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
 import { podSubject } from './pod-subject.ts';
 import type { Selectors } from './selection.ts';
@@ -23,23 +22,15 @@ import type { Served } from './served.ts';
 import { keepSidecarKind } from './sidecar-kind.ts';
 
 /** What the server has read before the review. All lookups are in memory. */
-export interface ReviewContext {
-  readonly rules: Rules;
+export interface ReviewContext extends GuardContext {
   readonly served: Served | undefined;
   readonly holds?: Holds;
-  /** The version of the API server; undefined means that it is new enough. */
-  readonly kubernetesMinor?: number | undefined;
   readonly selectors?: Selectors | undefined;
   /** A dry run must not record when an owner was first seen. */
   readonly ownersOf: (
     controller: OwnerReference | undefined,
     request: Pick<PodRequest, 'namespace' | 'dryRun'>,
   ) => OwnerFacts;
-  readonly namespaceLabels: NamespaceLabels;
-  /** Whether an injector selects a pod with these labels; false if that is not known. */
-  readonly injects?: Guard['injects'];
-  /** Set if fairway.yml switches on the shutdown guard. */
-  readonly guard?: Guard | undefined;
 }
 
 export type Outcome =

@@ -72,6 +72,8 @@ export interface InstalledRevision {
   readonly tags?: readonly string[];
   /** host:port of its control plane, as PROXY_CONFIG names it. */
   readonly discoveryAddress?: string;
+  /** The namespaces that its injector does not select, although another one does. */
+  readonly skips?: readonly string[];
 }
 
 /** What a snapshot knows of one cluster. */

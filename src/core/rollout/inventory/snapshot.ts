@@ -17,6 +17,10 @@ const clusterShape = {
       z.strictObject({
         tags: z.array(name).optional().describe('Revision tags that stand for it.'),
         discoveryAddress: name.optional().describe('host:port of its control plane.'),
+        skips: z
+          .array(name)
+          .optional()
+          .describe('Namespaces that its injector does not select, although another one does.'),
       }),
     )
     .optional()

@@ -7,7 +7,7 @@ import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, workloadKey } from '../inventory/index.ts';
-import { unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
+import { skippedProblem, unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import { lostPodWarnings } from './lost-pods.ts';
 import type { Move } from './moves.ts';
@@ -94,13 +94,15 @@ function newlyExcluded(moves: readonly Move[]): Problem[] {
 export function unservedWarnings({ following, revisions }: Pick<Findings, 'following' | 'revisions'>): Problem[] {
   if (revisions === undefined) return [];
   const served = [...revisions].flatMap(([name, { tags = [] }]) => [name, ...tags]);
-  const missing = [...following.values()]
-    .filter((one) => one.kind === 'assigned')
-    .filter(({ revision }) => !served.includes(revision));
-  return [...Map.groupBy(missing, ({ revision }) => revision)].map(([revision, some]) => {
+  const assigned = [...following.values()].filter((one) => one.kind === 'assigned');
+  const problems = [...Map.groupBy(assigned, ({ revision }) => revision)].flatMap(([revision, some]) => {
     const names = some.map(({ namespace }) => namespace);
-    return { ...unservedProblem(revision, names), severity: 'warning' };
+    if (!served.includes(revision)) return [unservedProblem(revision, names)];
+    const skips = new Set(revisions.get(revision)?.skips);
+    const skipped = names.filter((name) => skips.has(name));
+    return skipped.length === 0 ? [] : [skippedProblem(revision, skipped)];
   });
+  return problems.map((problem) => ({ ...problem, severity: 'warning' }));
 }
 
 /** One warning per revision. */

@@ -1,4 +1,4 @@
-// The problem of a revision that a cluster does not have, for `doctor` and `plan`.
+// The problems of a revision that a cluster does not serve, for `doctor` and `plan`.
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 
@@ -10,5 +10,14 @@ export function unservedProblem(revision: string, names: readonly string[]): Pro
     path: revision,
     message: `rollouts.yml gives this revision to ${count}, but no injector of the cluster serves it, so pods that CI labels start without a proxy: ${listNames(names)}`,
     hint: 'install the revision in this cluster first, or give the cluster its own shares (clusters in fairway.yml)',
+  };
+}
+
+/** The revision is installed, but its injector is limited to other namespaces. */
+export function skippedProblem(revision: string, names: readonly string[]): Problem {
+  return {
+    ...unservedProblem(revision, names),
+    message: `rollouts.yml gives this revision to namespaces that its injector does not select, so pods that CI labels start without a proxy: ${listNames(names)}`,
+    hint: "extend the selectors of the revision's MutatingWebhookConfiguration first, or give these namespaces another revision",
   };
 }
