@@ -124,7 +124,7 @@ export const proxyTable = {
   drainDeadlineMs: maybeDuration({
     flag: 'drain-deadline',
     env: 'FAIRWAY_DRAIN_DEADLINE',
-    doc: `maximum time from the first of /drain and SIGTERM until Envoy is stopped. The injector sets it to grace period − preStop − 2 s. Without it, ${formatDuration(assumedDeadlineMs)} are assumed, or the configured drain if that is longer`,
+    doc: `maximum time from the first of /drain and SIGTERM until Envoy is stopped. The injector sets it to grace period − preStop − 2 s. Without it, ${formatDuration(assumedDeadlineMs)} are assumed, or the configured drain if that is longer; exit on zero then still waits for what is active, unless /drain came first`,
   }),
   waitForApp: bool('true', {
     flag: 'wait-for-app',

@@ -153,7 +153,8 @@ function sigtermSeconds({ inputs }: Scenario): number {
 test('with a deadline the agent exits in time and with 0, for all counters and applications', () => {
   fc.assert(
     fc.property(settings, scenarios, (drainSettings, scenario) => {
-      const policy = proxyPolicy({ ...drainSettings, compat: 'none', without: [] });
+      const { exitOnZero, deadlineMs = exitOnZero === 'off' ? undefined : 25_000 } = drainSettings;
+      const policy = proxyPolicy({ ...drainSettings, deadlineMs, compat: 'none', without: [] });
       const { exitSeconds, final } = simulateProxy(policy, scenario);
       const deadline = (policy.deadline?.ms ?? 0) / 1000;
       assert.ok((exitSeconds ?? Infinity) <= sigtermSeconds(scenario) + deadline + 1.01);

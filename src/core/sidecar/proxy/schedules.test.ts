@@ -135,10 +135,28 @@ const rows: readonly (readonly [
     ['0 start', `0 ${inbound}`, '1 count requests', '1.001 SIGTERM', '1.011 exit 0'],
   ],
   [
-    'the assumed deadline ends exit on zero if something stays active',
+    'the assumed deadline cuts no active connection with exit on zero',
     { exitOnZero: 'connections', deadlineMs: undefined, minimumDrainMs: 23_000 },
-    { inputs: [[0, terminate]], count: () => ({ ...active(1), afterMs: 100 }) },
-    ['0 start', `0 ${inbound}`, '24 count connections', '25 SIGTERM', '25.01 exit 0'],
+    { inputs: [[0, terminate]], count: (nth) => ({ ...active(nth < 2 ? 1 : 0), afterMs: 100 }) },
+    [
+      '0 start',
+      `0 ${inbound}`,
+      ...[24, 25, 26, 26.25].map((at) => `${at} count connections`),
+      '26.35 SIGTERM',
+      '26.36 exit 0',
+    ],
+  ],
+  [
+    'after /drain, the assumed deadline ends exit on zero',
+    { exitOnZero: 'connections', deadlineMs: undefined, minimumDrainMs: 24_000 },
+    {
+      inputs: [
+        [0, { kind: 'drain' }],
+        [1, terminate],
+      ],
+      count: () => ({ ...active(1), afterMs: 100 }),
+    },
+    ['0 start', `0 ${inbound}&skip_exit`, '24 count connections', '25 SIGTERM', '25.01 exit 0'],
   ],
   [
     'a slow answer delays the next poll',

@@ -71,12 +71,23 @@ export function terminationDrain(policy: ProxyPolicy, state: TerminationDrain, i
 
 /** The earliest time at which a tick changes something. */
 export function terminationDrainDueMs(policy: ProxyPolicy, state: TerminationDrain): number | undefined {
-  const times: number[] = [];
-  if (policy.deadline !== undefined) times.push(state.deadlineStartMs + policy.deadline.ms);
+  const times = [deadlineAtMs(policy, state)].filter((each) => each !== undefined);
   if (state.traffic.kind === 'timer') times.push(state.traffic.untilMs);
   if (state.traffic.kind === 'due') times.push(state.traffic.atMs);
   if (state.app.kind === 'due') times.push(state.app.atMs);
   return times.length === 0 ? undefined : Math.min(...times);
+}
+
+/**
+ * Undefined while no deadline applies. With exit on zero, Istio's agent waits for active connections until the kubelet kills it, unless /drain came
+ * first. The grace period may be long, so an assumed deadline must not cut these.
+ */
+function deadlineAtMs(policy: ProxyPolicy, state: TerminationDrain): number | undefined {
+  const { deadline, exitOnZero } = policy;
+  const { deadlineStartMs, sigtermMs, traffic } = state;
+  const waitsAsIstio = exitOnZero !== 'off' && deadlineStartMs === sigtermMs && !trafficEndReason(policy, traffic);
+  if (deadline === undefined || (deadline.source === 'assumed' && waitsAsIstio)) return undefined;
+  return deadlineStartMs + deadline.ms;
 }
 
 function startAppWatch(waitsFor: AppExitCheck, nowMs: number): AppWatch {
@@ -93,7 +104,7 @@ function startAppWatch(waitsFor: AppExitCheck, nowMs: number): AppWatch {
 /** Stops Envoy if the drain has ended; otherwise sends the queries that are due. */
 function advance(policy: ProxyPolicy, before: TerminationDrain, nowMs: number): Step {
   const state = { ...before, traffic: expireTimer(before.traffic, nowMs) };
-  if (policy.deadline !== undefined && nowMs >= state.deadlineStartMs + policy.deadline.ms)
+  if (nowMs >= (deadlineAtMs(policy, state) ?? Number.POSITIVE_INFINITY))
     return stopEnvoy(policy, 'deadline', nowMs, activeCount(state));
   const ended = trafficEndReason(policy, state.traffic);
   if (ended !== undefined && state.app.kind === 'exited') return stopEnvoy(policy, ended, nowMs);
