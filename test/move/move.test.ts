@@ -10,10 +10,7 @@ import { everyKind } from './support/workloads.ts';
 const namespace = 'move';
 /** Its client does not move. */
 const callers = 'move-callers';
-/**
- * The client that moves calls these. When a proxy closes its ports, it resets connections that it has not accepted yet. Other proxies retry
- * HTTP requests, but applications may not, so the client that moves keeps its connections.
- */
+/** The client that moves calls these. It does not retry, so its pod sets `tcp_migrate_req` (docs/reference/move.md, "New connections"). */
 const calledByMovedClient = everyKind.filter(({ traffic }) => ['kept connections', 'gRPC streams'].includes(traffic));
 const calledByOther = everyKind.filter((each) => !calledByMovedClient.includes(each));
 const [older, newer] = revisions;
@@ -33,7 +30,7 @@ after(() => {
 });
 
 test("all kinds of workloads move from Istio's agent to Fairway's and back: no request is lost, no application restarts", async () => {
-  await startWorkloads({ namespace, revision: older }, everyKind);
+  await startWorkloads({ namespace, revision: older, clientMigrates: true }, everyKind);
   await startWorkloads({ namespace: callers, revision: older }, []);
   await startLoads(namespace, calledByMovedClient);
   await startLoads(namespace, calledByOther, { from: callers });

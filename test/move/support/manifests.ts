@@ -88,11 +88,11 @@ interface PodTemplate {
 export const small = { 'sidecar.istio.io/proxyCPU': '20m' };
 
 /** Its port for commands bypasses the proxy. */
-export function clientPod(labels: Labels): KubeObject {
+export function clientPod(labels: Labels, migratesConnections = false): KubeObject {
   const annotations = { ...small, 'traffic.sidecar.istio.io/excludeInboundPorts': '9000' };
   return {
     ...typed('v1', 'Pod', 'client'),
     metadata: { name: 'client', labels: { ...labels, app: 'client' }, annotations },
-    spec: { containers: [{ name: 'app', image, args: ['/client.ts'] }] },
+    spec: { ...(migratesConnections && migrating), containers: [{ name: 'app', image, args: ['/client.ts'] }] },
   };
 }

@@ -9,12 +9,16 @@ import { traffics, type Workload } from './workloads.ts';
 interface Place {
   readonly namespace: string;
   readonly revision: Revision | 'default';
+  /** Whether the client sets `tcp_migrate_req`. */
+  readonly clientMigrates?: boolean;
 }
 
 /** Creates workloads with their Services, and a client, and waits until all pods are ready. */
-export async function startWorkloads({ namespace, revision }: Place, workloads: readonly Workload[]): Promise<void> {
+export async function startWorkloads(place: Place, workloads: readonly Workload[]): Promise<void> {
+  const { namespace, revision, clientMigrates } = place;
   const labels = { 'istio.io/rev': revision };
-  const objects = [...workloads.flatMap((each) => [serviceOf(each), objectOf(each, labels)]), clientPod(labels)];
+  const servers = workloads.flatMap((each) => [serviceOf(each), objectOf(each, labels)]);
+  const objects = [...servers, clientPod(labels, clientMigrates)];
   apply(...objects.map((each) => ({ ...each, metadata: { ...each.metadata, namespace } })));
   await untilReady(
     namespace,

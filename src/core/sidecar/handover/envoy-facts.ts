@@ -10,11 +10,13 @@ export interface EnvoyFacts {
   readonly isOpen: boolean;
   /** Whether it has started although it has rejected its first clusters or listeners. It then gets connections that it cannot serve. */
   readonly hasRejected: boolean;
+  /** Whether a worker thread has ever needed more than 200 ms for one pass of its event loop, usually for lack of CPU time. */
+  readonly wasSlow: boolean;
 }
 
 const names = [
   'listener_manager.(listener_stopped|workers_started)',
-  'server.state',
+  'server.(state|worker_[0-9]+.watchdog_miss)',
   '(cluster_manager.cds|listener_manager.lds).update_(success|rejected)',
 ];
 
@@ -37,7 +39,8 @@ export function readEnvoy(text: string): EnvoyFacts {
   const isRejected = (type: string): boolean => has(`${type}.update_rejected`) && !has(`${type}.update_success`);
   const hasRejected =
     has('listener_manager.workers_started') && ['cluster_manager.cds', 'listener_manager.lds'].some(isRejected);
-  return { isReady: ready, isOpen: !has('listener_manager.listener_stopped'), hasRejected };
+  const wasSlow = [...values.keys()].some((name) => name.endsWith('.watchdog_miss') && has(name));
+  return { isReady: ready, isOpen: !has('listener_manager.listener_stopped'), hasRejected, wasSlow };
 }
 
 /** Istio switches the statistics of listeners off, but not those of hosts. */

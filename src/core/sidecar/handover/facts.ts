@@ -11,6 +11,8 @@ export interface ProxyFacts {
   readonly isServing?: boolean;
   /** Whether Envoy has started without the configuration that it has rejected. */
   readonly hasRejected?: boolean;
+  /** Whether Envoy's workers have lagged, so that connections may wait to be accepted. */
+  readonly wasSlow?: boolean;
   /** Why it must not replace the other proxy although it got ready. A bridge then counts as having rejected its configuration. */
   readonly defect?: string;
   /** How long it has been ready. */

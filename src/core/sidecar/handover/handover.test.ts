@@ -5,7 +5,7 @@ import { proxyRevision } from '../../workload/index.ts';
 import { bridgeFor, startKey, startVariable } from './bridge.ts';
 import { bridgePorts } from './bridge-ports.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
-import { controlPlaneOf, readTraffic, trackHandshakes } from './envoy-facts.ts';
+import { controlPlaneOf, envoyQuery, readEnvoy, readTraffic, trackHandshakes } from './envoy-facts.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
 import { bridgeRefusal, podRefusal } from './refusal.ts';
@@ -462,3 +462,9 @@ for (const [what, image, periodSeconds, nowMs, isObstacle] of [
     const pod = moved({ ...old, spec, status: { initContainerStatuses: [own] } }, { ...destination, image });
     assert.equal(/within 15 seconds.*continue in 9 minutes/.test(restartObstacle(pod, nowMs) ?? ''), isObstacle);
   });
+
+test("Envoy was slow if its watchdog has missed a worker. The main thread accepts no application's connections", () => {
+  const filter = new RegExp(new URLSearchParams(envoyQuery).get('filter') ?? '');
+  const wasSlow = (name: string): boolean => readEnvoy(filter.test(name) ? `${name}: 2\n` : '').wasSlow;
+  assert.deepEqual(['server.worker_1.watchdog_miss', 'server.main_thread.watchdog_miss'].map(wasSlow), [true, false]);
+});

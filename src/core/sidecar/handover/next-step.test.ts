@@ -22,6 +22,14 @@ test('a handover replaces the old proxy by the bridge, and the bridge by the new
   assert.ok(endMs <= 22_000);
 });
 
+test('a bridge that was slow stays open until it can have accepted its waiting connections', () => {
+  const slow = (pod: Pod): void => {
+    pod.bridges = pod.bridges.map((each) => ({ ...each, wasSlow: true }));
+    if (pod.bridges.some(({ isOpen }) => !isOpen)) assert.ok(pod.own.readyMs >= 15_000);
+  };
+  assert.deepEqual(simulateHandover(podWithOldProxy(), usualPolicy, {}, slow).steps, complete);
+});
+
 test('a pod that already has the new proxy needs no step', () => {
   const pod = podWithOldProxy();
   pod.own = { ...pod.own, isNew: true };

@@ -18,9 +18,10 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   // A bridge that closes shows that the new proxy was ready. It must not restart because its readiness changes for a moment.
   const isRetiring = bridges.some(({ name }) => ['drain', 'close'].some((step) => clock.began.has(`${step} ${name}`)));
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
-    const isProven = isRetiring || bridges.length === 0 || own.readyMs >= clock.policy.settleMs;
-    if (!isProven) return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
-    return retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' };
+    const waiting = isRetiring ? undefined : awaitSettling(facts, clock);
+    return (
+      waiting ?? retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' }
+    );
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
@@ -30,6 +31,18 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (!bridge.isReady) return awaitBridge(facts, bridge, clock);
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
   return handOver(facts, bridge, clock);
+}
+
+/**
+ * On a busy node, the start of the pod's own proxy takes the bridge's CPU time, and new connections queue at the bridge. Closing its ports would
+ * reset them. Envoy does not report that queue, so a bridge that was slow gets a fixed time.
+ */
+function awaitSettling({ own, bridges }: HandoverFacts, { policy }: Clock): Step | undefined {
+  if (bridges.length > 0 && own.readyMs < policy.settleMs)
+    return { kind: 'wait', until: "the pod's own proxy has proved that it works" };
+  if (bridges.some(({ isOpen, wasSlow }) => isOpen && wasSlow) && own.readyMs < policy.catchUpMs)
+    return { kind: 'wait', until: 'the second proxy has accepted its waiting connections' };
+  return undefined;
 }
 
 /** The restarted proxy is closed again, so that the pod is as before the restart, and a later call can repeat that. */
