@@ -17,6 +17,8 @@ type HttpProbe = Extract<AppProbe, { kind: 'http' }>;
 
 const maxBodyBytes = 10 * 1024;
 const maxRedirects = 10;
+/** As in Go's HTTP client. */
+const followedStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
 /**
  * For each probe, the kubelet sends one request at a time. The agent may still work on earlier ones, for which the kubelet no longer waits.
@@ -86,9 +88,10 @@ async function probeHttp(
 /** Follows redirects to the same host, as the kubelet does. A redirect to another host is the result. */
 async function fetchFollowing(host: Host, redirectsLeft: number, request: HttpRequest): Promise<FetchResult> {
   const response = await host.net.fetch(request);
-  if (response.kind === 'failed' || response.status < 300 || response.status >= 400) return response;
-  const { location } = response.headers;
-  if (typeof location !== 'string') return response;
+  if (response.kind === 'failed' || !followedStatuses.has(response.status)) return response;
+  const header = response.headers['location'];
+  if (typeof header !== 'string') return response;
+  const location = Buffer.from(header, 'latin1').toString(); // Node returns each byte as one character
   const name = request.host.includes(':') ? `[${request.host}]` : request.host;
   const base = `${request.tls === true ? 'https' : 'http'}://${name}:${request.port}${request.path}`;
   if (!URL.canParse(location, base)) return response;

@@ -153,6 +153,20 @@ for (const [what, location, status, count] of redirects) {
   });
 }
 
+for (const [status, paths] of [
+  [300, ['/']],
+  [308, ['/', '/%C3%BC']],
+] as const)
+  test(`after the status ${status} with a location in UTF-8, an HTTP probe has requested ${paths}`, async () => {
+    const { requests } = await probe({ httpGet: { port: 8080 } }, ({ path }) =>
+      path === '/' ? answer(status, '', { location: '/\xc3\xbc' }) : answer(204),
+    );
+    assert.deepEqual(
+      requests.map(({ path }) => path),
+      paths,
+    );
+  });
+
 test('an HTTP probe with endless redirects or a refused connection returns 500', async () => {
   const endless = await probe({ httpGet: { port: 8080 } }, () => answer(302, '', { location: '/' }));
   assert.equal(endless.status, 500);
