@@ -332,7 +332,7 @@ async function burst(count: number, during: (done: number) => void = () => {}): 
       started++;
       const result = await createPod(connection, 'burst', { generateName: 'x-', labels: { 'istio.io/rev': 'gone' } })
         .then((pod) => labelAndInjected(pod).join('/'))
-        .catch((error: Error) => error.message.slice(0, 200));
+        .catch((error: Error) => error.message.slice(0, 600));
       results.set(result, (results.get(result) ?? 0) + 1);
       during(++done);
     }

@@ -3,7 +3,7 @@ import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
 import { lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
-import { createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
+import { type Assignment, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
@@ -58,10 +58,16 @@ export function moverCondition({ fleet, mover }: ClusterState, nowMs: number): P
   return mover.isPaused ? 'paused' : 'running';
 }
 
+/** What the cluster's rules say about a namespace. */
+export function resolverOf({ rollouts, lock, fleet }: ClusterState): (namespace: string) => Assignment {
+  return createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) }).resolve;
+}
+
 /** The holds that Krispr and the mover follow, by namespace. */
-export function effectiveHolds({ holds, inventory, rollouts, lock, fleet }: ClusterState): ReadonlyMap<string, Hold> {
+export function effectiveHolds(cluster: ClusterState): ReadonlyMap<string, Hold> {
+  const { holds, inventory, fleet } = cluster;
   const rules = {
-    assignmentOf: createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) }).resolve,
+    assignmentOf: resolverOf(cluster),
     isRetired: (revision: string) => fleet.revisions?.get(revision)?.retired === true,
   };
   const facts = { rules, holds, served: inventory.revisions };
@@ -69,8 +75,9 @@ export function effectiveHolds({ holds, inventory, rollouts, lock, fleet }: Clus
 }
 
 /** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
-export function planWarnings({ name, inventory, rollouts, lock, fleet }: ClusterState): readonly Problem[] {
-  const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
+export function planWarnings(cluster: ClusterState): readonly Problem[] {
+  const { name, inventory } = cluster;
+  const resolve = resolverOf(cluster);
   const { workloads, revisions } = inventory;
   const labelled = new Set(
     inventory.namespaces.filter((each) => labelledRevision(each, revisions) !== undefined).map((each) => each.name),

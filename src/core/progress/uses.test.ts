@@ -37,3 +37,8 @@ test('the remedy for held pods is the end of the hold', () => {
   const holds = new Map([['shop', { namespace: 'shop', revision: older, untilMs: 1, because: '' }]]);
   assert.match(remedy({ running: { [older]: 1 } }, holds), /fairway hold release -n shop$/);
 });
+
+test('the remedy is `fairway mutate` only in namespaces that it changes', () => {
+  assert.match(remedy({ revision: older }), /fairway mutate/);
+  assert.match(remedy({ revision: older, namespace: 'istio-system' }), /^change the label istio.io\/rev .* yourself/);
+});

@@ -1,21 +1,15 @@
 // What still uses a revision, so that its control plane must stay.
 
 import { releaseCommand, untilText } from '../rollout/hold/index.ts';
-import {
-  type ClusterInventory,
-  type InventoryWorkload,
-  labelledRevision,
-  workloadKey,
-} from '../rollout/inventory/index.ts';
-import { unreachedHint } from '../rollout/reach/index.ts';
+import { type ClusterInventory, labelledRevision } from '../rollout/inventory/index.ts';
 import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
-import { adoptHint, defaultRevision, overridingLabel, revisionKey } from '../workload/index.ts';
+import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { admissionUses } from './admission-uses.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
-import { replaceHint } from './replace-hint.ts';
+import { workloadUses } from './workload-uses.ts';
 
 export interface Use {
   /** Absent for rollouts.yml, and if only one cluster was read. */
@@ -51,19 +45,13 @@ function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['ro
 function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
   const { name, inventory } = cluster;
   const place = name === '' ? {} : { cluster: name };
-  const holds = effectiveHolds(cluster);
-  const workloads = inventory.workloads.flatMap((workload) => {
-    const isHeld = holds.get(workload.namespace)?.revision === revision;
-    const use = workloadUse(revision, workload, isHeld);
-    return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
-  });
   const uses = [
     ...holdUses(revision, cluster),
     ...admissionUses(revision, cluster),
     ...movedTagUses(revision, cluster),
     ...webhookUses(revision, cluster),
     ...labelsOf(revision, inventory),
-    ...workloads,
+    ...workloadUses(revision, cluster),
     ...prunedUses(revision, cluster),
   ];
   return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
@@ -124,72 +112,4 @@ function labelsOf(revision: string, { namespaces, revisions }: ClusterInventory)
     if (labelledRevision({ name, labels }, revisions) !== revision) return [];
     return [{ by: `namespace ${name}`, how: `${label}=${value}`, remedy: adoptHint }];
   });
-}
-
-/** Running pods first, because they fail at once without their control plane. */
-function workloadUse(revision: string, workload: InventoryWorkload, isHeld: boolean) {
-  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload);
-  return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
-}
-
-function runningUse(
-  revision: string,
-  workload: InventoryWorkload,
-  isHeld: boolean,
-): Pick<Use, 'how' | 'remedy'> | undefined {
-  const { running = {}, renewing = {} } = workload;
-  const pods = running[revision] ?? 0;
-  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, revision, isHeld) };
-  const moved = renewing[revision] ?? 0;
-  if (moved > 0)
-    return {
-      how: `${pluralize(moved, 'moved pod')} with certificates from it`,
-      remedy:
-        workload.revision === revision
-          ? 'deploy it with `fairway mutate`, because new pods still request this revision'
-          : replaceHint(workload),
-    };
-  return undefined;
-}
-
-function templateUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
-  const { outsideMesh } = workload;
-  if (workload.templateProxy === revision)
-    return {
-      how: 'its template contains the proxy',
-      remedy: outsideMesh
-        ? remedyFor(workload, revision)
-        : 'inject it again with another revision, and replace all its pods',
-    };
-  if (workload.hasAmbientProxy === true && workload.revision === revision)
-    return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
-  if (outsideMesh) return undefined;
-  if (workload.revision === revision) return { how: 'new pods request it', remedy: 'deploy it with `fairway mutate`' };
-  return workload.injected === revision
-    ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
-    : undefined;
-}
-
-function installationUse(revision: string, workload: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
-  if (workload.installedWith !== revision) return undefined;
-  return { how: '`istioctl uninstall` deletes it with the revision', remedy: unreachedHint('own-proxy') };
-}
-
-/** A pod does not record which revision it leaves, so this applies to every revision. */
-function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): Pick<Use, 'how' | 'remedy'> | undefined {
-  if (unfinishedMoves === 0) return undefined;
-  return {
-    how: `${pluralize(unfinishedMoves, 'pod')} with an unfinished move may use it`,
-    remedy: `wait for the mover, repeat \`fairway move\` in ${namespace}, or replace the pods`,
-  };
-}
-
-/** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
-function remedyFor(workload: InventoryWorkload, revision: string, isHeld = false): string {
-  const { namespace, kind, outsideMesh, injected } = workload;
-  if (kind === 'Gateway') return unreachedHint('gateway');
-  if (outsideMesh) return unreachedHint('own-proxy');
-  if (isHeld) return `wait for the end of the hold, or ask its owner to run: ${releaseCommand(namespace)}`;
-  // New pods may get the same revision again.
-  return `fairway move -n ${namespace}, or ${injected === revision ? 'deploy it with `fairway mutate`' : 'replace the pods'}`;
 }

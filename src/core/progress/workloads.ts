@@ -11,8 +11,7 @@ import {
 } from '../rollout/inventory/index.ts';
 import { isLowerVersion, movementOf, stuckAmong, tagTest } from '../rollout/plan/index.ts';
 import type { Unreached } from '../rollout/reach/index.ts';
-import { createResolver, slots } from '../rollout/spec/index.ts';
-import type { ClusterState } from './cluster-state.ts';
+import { type ClusterState, resolverOf } from './cluster-state.ts';
 import type { Remaining } from './schema.ts';
 
 export interface Counted {
@@ -38,8 +37,8 @@ export interface Counted {
 
 /** Workloads whose namespace has no revision are left out. */
 export function countWorkloads(cluster: ClusterState): readonly Counted[] {
-  const { name, inventory, rollouts, lock, fleet } = cluster;
-  const { resolve } = createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) });
+  const { name, inventory, rollouts, fleet } = cluster;
+  const resolve = resolverOf(cluster);
   const movement = movementOf(resolve, fleet, inventory, tagTest([{ rollouts, fleet }], inventory));
   const isCounted = countTest(inventory);
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>

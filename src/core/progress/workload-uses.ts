@@ -1,0 +1,93 @@
+// The workloads that still use a revision, each with its most urgent reason.
+import { releaseCommand } from '../rollout/hold/index.ts';
+import { type InventoryWorkload, workloadKey } from '../rollout/inventory/index.ts';
+import { unreachedHint } from '../rollout/reach/index.ts';
+import { pluralize } from '../std/pluralize.ts';
+import { adoptHint, revisionKey } from '../workload/index.ts';
+import { type ClusterState, effectiveHolds, resolverOf } from './cluster-state.ts';
+import { replaceHint } from './replace-hint.ts';
+
+interface Reason {
+  readonly how: string;
+  readonly remedy: string;
+}
+
+const byMutate = 'deploy it with `fairway mutate`';
+const byHand = `change the label ${revisionKey} of its template yourself, because rollouts.yml does not apply to its namespace`;
+
+export function workloadUses(revision: string, cluster: ClusterState): readonly (Reason & { readonly by: string })[] {
+  const [holds, resolve] = [effectiveHolds(cluster), resolverOf(cluster)];
+  return cluster.inventory.workloads.flatMap((workload) => {
+    const isHeld = holds.get(workload.namespace)?.revision === revision;
+    const use = workloadUse(revision, workload, isHeld);
+    if (use === undefined) return [];
+    const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
+    return [
+      { by: workloadKey(workload), ...use, ...(isSkipped && use.remedy.includes(byMutate) && { remedy: byHand }) },
+    ];
+  });
+}
+
+/** Running pods first, because they fail at once without their control plane. */
+function workloadUse(revision: string, workload: InventoryWorkload, isHeld: boolean) {
+  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload);
+  return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
+}
+
+function runningUse(revision: string, workload: InventoryWorkload, isHeld: boolean): Reason | undefined {
+  const { running = {}, renewing = {} } = workload;
+  const pods = running[revision] ?? 0;
+  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, revision, isHeld) };
+  const moved = renewing[revision] ?? 0;
+  if (moved > 0)
+    return {
+      how: `${pluralize(moved, 'moved pod')} with certificates from it`,
+      remedy:
+        workload.revision === revision
+          ? `${byMutate}, because new pods still request this revision`
+          : replaceHint(workload),
+    };
+  return undefined;
+}
+
+function templateUse(revision: string, workload: InventoryWorkload): Reason | undefined {
+  const { outsideMesh } = workload;
+  if (workload.templateProxy === revision)
+    return {
+      how: 'its template contains the proxy',
+      remedy: outsideMesh
+        ? remedyFor(workload, revision)
+        : 'inject it again with another revision, and replace all its pods',
+    };
+  if (workload.hasAmbientProxy === true && workload.revision === revision)
+    return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
+  if (outsideMesh) return undefined;
+  if (workload.revision === revision) return { how: 'new pods request it', remedy: byMutate };
+  return workload.injected === revision
+    ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
+    : undefined;
+}
+
+function installationUse(revision: string, workload: InventoryWorkload): Reason | undefined {
+  if (workload.installedWith !== revision) return undefined;
+  return { how: '`istioctl uninstall` deletes it with the revision', remedy: unreachedHint('own-proxy') };
+}
+
+/** A pod does not record which revision it leaves, so this applies to every revision. */
+function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): Reason | undefined {
+  if (unfinishedMoves === 0) return undefined;
+  return {
+    how: `${pluralize(unfinishedMoves, 'pod')} with an unfinished move may use it`,
+    remedy: `wait for the mover, repeat \`fairway move\` in ${namespace}, or replace the pods`,
+  };
+}
+
+/** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
+function remedyFor(workload: InventoryWorkload, revision: string, isHeld = false): string {
+  const { namespace, kind, outsideMesh, injected } = workload;
+  if (kind === 'Gateway') return unreachedHint('gateway');
+  if (outsideMesh) return unreachedHint('own-proxy');
+  if (isHeld) return `wait for the end of the hold, or ask its owner to run: ${releaseCommand(namespace)}`;
+  // New pods may get the same revision again.
+  return `fairway move -n ${namespace}, or ${injected === revision ? byMutate : 'replace the pods'}`;
+}
