@@ -4,6 +4,10 @@
 {{- if eq (empty .Values.rollouts) (empty .Values.existingConfigMap) }}
 {{- fail "the server needs either a rollouts.yml (--set-file rollouts=rollouts.yml) or the name of an existingConfigMap" }}
 {{- end }}
+{{- /* `fromYaml` does not fail, and reads only YAML 1.1. */}}
+{{- with (fromYaml .Values.fairway).Error }}
+{{- fail (printf "Helm cannot read fairway.yml (%s): if `fairway validate` accepts it, put its patterns in single quotes" .) }}
+{{- end }}
 {{- if not (regexMatch "^[-._a-zA-Z0-9]+$" (include "fairway.rollouts" .)) }}
 {{- fail (printf "%s cannot be a key of a ConfigMap: put it beside fairway.yml" (include "fairway.rollouts" .)) }}
 {{- end }}
