@@ -81,7 +81,9 @@ merge_base() {
   local depth=()
   [ "$(git rev-parse --is-shallow-repository)" = false ] || depth=(--unshallow)
   git fetch --quiet --no-tags "${depth[@]}" origin "+refs/heads/$GITHUB_BASE_REF:refs/fairway/base" "$(git rev-parse HEAD)" ||
-    git fetch --quiet --no-tags origin "+refs/heads/$GITHUB_BASE_REF:refs/fairway/base" || return
+    git fetch --quiet --no-tags origin "+refs/heads/$GITHUB_BASE_REF:refs/fairway/base" ||
+    # Without credentials, a complete checkout still has the branch.
+    { [ ${#depth[@]} -eq 0 ] && git update-ref refs/fairway/base "refs/remotes/origin/$GITHUB_BASE_REF"; } || return
   git merge-base refs/fairway/base HEAD
 }
 

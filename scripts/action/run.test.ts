@@ -30,6 +30,8 @@ interface Runner {
   readonly existing?: string;
   /** The checkout has only the merge commit, which is the default of actions/checkout. */
   readonly shallow?: boolean;
+  /** The checkout has all branches, but can no longer fetch. */
+  readonly offline?: boolean;
   /** `gh` may not write, as for a pull request from a fork. */
   readonly readOnly?: boolean;
   /** The target of a link that the pull request adds as link.yaml. */
@@ -42,7 +44,16 @@ interface Runner {
 /** The action in a repository with a target branch and an edit on top of it. */
 function run(
   edit: string,
-  { existing = '', shallow = false, readOnly = false, link, links = {}, env: more = {}, files = {} }: Runner = {},
+  {
+    existing = '',
+    shallow = false,
+    offline,
+    readOnly = false,
+    link,
+    links = {},
+    env: more = {},
+    files = {},
+  }: Runner = {},
 ): Ran {
   let cwd = mkdtempSync(join(top, 'repo-'));
   const git = (...args: string[]): void => {
@@ -57,6 +68,10 @@ function run(
   git('checkout', '--quiet', '-b', 'edit');
   writeFileSync(join(cwd, 'rollouts.yml'), edit);
   git('commit', '--quiet', '-a', '--allow-empty', '-m', 'two');
+  if (offline) {
+    git('fetch', '--quiet');
+    git('remote', 'set-url', 'origin', 'nowhere');
+  }
   if (shallow) {
     git('config', 'uploadpack.allowAnySHA1InWant', 'true');
     const origin = cwd;
@@ -139,10 +154,12 @@ test('action: an invalid file is reported in the comment and fails the action', 
   assert.match(body, /No plan[^]*add up to 99/);
 });
 
-test('action: works with the shallow clone of actions/checkout', () => {
-  const { status, body, stderr } = run('production: {1-25-2: 100}\n', { shallow: true });
-  assert.equal(status, 0, stderr);
-  assert.match(body, /2 of 2 namespaces move/);
+test('action: works with the shallow clone of actions/checkout, and with a complete one without credentials', () => {
+  for (const runner of [{ shallow: true }, { offline: true }]) {
+    const { status, body, stderr } = run('production: {1-25-2: 100}\n', runner);
+    assert.equal(status, 0, stderr);
+    assert.match(body, /2 of 2 namespaces move/);
+  }
 });
 
 test('action: with a read-only token, the plan is only in the summary', () => {
