@@ -77,9 +77,9 @@ function missing(root: SpecNode, { path }: Issue, located: Located): Problem {
 function unknownKeys(root: SpecNode, { path, keys = [] }: Issue, located: Located): Problem[] {
   const map = find(root, path);
   const legal = validKeys(asObject(located.schema), path);
+  const places = new Map(map?.kind === 'map' ? map.entries.map(({ key }) => [key.text, key.at]) : []);
   return keys.map((key) => {
-    const place: Place =
-      (map?.kind === 'map' ? map.entries.find((entry) => entry.key.text === key)?.key.at : undefined) ?? root.at;
+    const place: Place = places.get(key) ?? root.at;
     const near = closest(key, legal);
     const hint = near === undefined ? `valid keys are ${legal.join(', ')}` : `did you mean ${near}?`;
     return problemAt(
