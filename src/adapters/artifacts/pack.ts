@@ -67,11 +67,15 @@ export async function packArtifact(
   await mkdir(folder, { recursive: true });
   const temporary = join(folder, `.artifact-${process.pid}.tmp`);
   const hash = createHash('sha256');
-  // Envoy: 30.0 MB in 7 s. Level 16 gives 28.7 MB in 44 s.
-  const compress = createZstdCompress({ params: { [constants.ZSTD_c_compressionLevel]: 9 } });
   const archive = pack();
   try {
-    const written = pipeline(archive, compress, hashingInto(hash), createWriteStream(temporary, { flush: true }));
+    const written = pipeline(
+      archive,
+      chunksOf,
+      compressor(),
+      hashingInto(hash),
+      createWriteStream(temporary, { flush: true }),
+    );
     await Promise.all([addEntries(archive, entries, manifest), written]);
     const path = join(folder, `${hash.digest('hex')}.tar.zst`);
     await rename(temporary, path);
@@ -80,6 +84,18 @@ export async function packArtifact(
     await rm(temporary, { force: true });
     throw error;
   }
+}
+
+/** After a generator, `pipeline` ends the next stream only when that has drained. */
+async function* chunksOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield* source;
+}
+
+/** It has no buffer, because Node appends an empty frame if the stream ends while a chunk waits. The bytes would then depend on timing. */
+function compressor(): Transform {
+  // Envoy: 30.0 MB in 7 s. Level 16 gives 28.7 MB in 44 s.
+  const options = { params: { [constants.ZSTD_c_compressionLevel]: 9 }, writableHighWaterMark: 0 };
+  return createZstdCompress(options);
 }
 
 function hashingInto(hash: Hash): Transform {
