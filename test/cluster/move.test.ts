@@ -215,6 +215,7 @@ const refusedChanges: readonly (readonly [what: string, path: string, body: obje
   ],
   ['the control plane to a socket', `${pods}/web`, withAddress('unix:///a'), /must be HOST:PORT/],
   ['the control plane to a CA without TLS', `${pods}/config-0`, withAddress('x.test:15010'), /must be HOST:PORT/],
+  ['the same port with a leading zero', `${pods}/config-0`, withAddress('x.test:015010'), /must be HOST:PORT/],
   ['a finalizer', `${pods}/web`, { metadata: { finalizers: ['example.test/a'] } }, /pod's metadata/],
   ['the deadline of a pod', `${pods}/web`, { spec: { activeDeadlineSeconds: 1 } }, /pod's spec/],
   ['the selector of a Service', `${services}/web`, { spec: { selector: { app: 'other' } } }, /Service's spec/],

@@ -6,7 +6,7 @@ import { addedVariables, configFields, startReference, startVariable } from './b
 const hostAndPort = String.raw`([-\w.]+|\[[0-9a-fA-F:.]+\]):[0-9]+`;
 const matches = (text: string, pattern: string): string => `${text}.matches(${JSON.stringify(pattern)})`;
 /** Agents send the token to such a CA without TLS, or verify it with public roots (Istio's plugins.go and security.go). */
-const isUnverifiedCa = (text: string): string => matches(text, String.raw`:15010\b|googleapis\.com`);
+const isUnverifiedCa = (text: string): string => matches(text, String.raw`:0*15010\b|googleapis\.com`);
 /** Without CA_ADDR, the control plane is also the CA of the proxy `p`. */
 const hasOwnCa = 'p.?env.orValue([]).exists(e, e.name == "CA_ADDR" && e.?value.orValue("") != "")';
 const isAddress = (text: string): string => matches(text, `^${hostAndPort}$`);

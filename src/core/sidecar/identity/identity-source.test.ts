@@ -67,6 +67,7 @@ const rows: readonly (readonly [
   ],
   ['IPv6', { caAddress: '[fd00::1]:15012' }, [root], `ca | ca | fd00::1:15012 as fd00::1 by ${root}`],
   ['port 15010 is plain text', { caAddress: 'istiod:15010' }, [], 'ca | ca | istiod:15010'],
+  ['015010 is not', { caAddress: 'istiod:015010' }, [root], `ca | ca | istiod:15010 as istiod by ${root}`],
   ['no port', { caAddress: 'istiod' }, [root], 'CA_ADDR "istiod" is not host:port'],
   ['a port too large', { caAddress: 'istiod:70000' }, [root], 'CA_ADDR "istiod:70000" is not host:port'],
   [

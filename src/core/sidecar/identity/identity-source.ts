@@ -149,8 +149,8 @@ function caTarget(settings: SourceSettings, facts: SourceFacts, problems: Proble
     problems.push(problem(`CA_ADDR "${address}" is not host:port`));
     return undefined;
   }
-  // In Istio, port 15010 is plain text.
-  if (port === 15_010) return { host, port, tls: undefined };
+  // In Istio, port 15010 is plain text. It compares the text, and so does the admission policy of moves.
+  if (address.endsWith(':15010')) return { host, port, tls: undefined };
   const rootFile = caRoot(settings, facts, problems);
   const serverName = caAddress === '' && settings.istiodSan !== '' ? settings.istiodSan : expectedName(host);
   const clientFiles = provCert === '' ? undefined : filesIn(provCert);
