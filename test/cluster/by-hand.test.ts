@@ -189,6 +189,7 @@ test('take-over needs --force if istiod has a fixed kind of sidecar', async () =
   kubectl(['-n', 'istio-system', 'delete', 'deployment/istiod']);
   assert.match(plain.stderr, /istio-system\/Deployment\/istiod never injects native sidecars/);
   assert.deepEqual([plain.status, plain.stdout, forced.status], [2, '', 0]);
+  assert.match(forced.stderr, /^note: .* add --force-conflicts/);
   await fairway('admission', 'give-back', revision);
 });
 

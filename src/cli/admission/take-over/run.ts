@@ -21,6 +21,9 @@ import { requireSameSidecars } from './same-sidecars.ts';
 import { requireTemplates } from './templates.ts';
 
 const collection = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
+/** The patch makes Fairway the field manager of the selectors. */
+const upgradeNote =
+  'note: to upgrade this istiod with Helm 4 or by server-side apply, add --force-conflicts, and then run take-over again';
 
 /** @throws UsageError if Fairway does not inject all pods that istiod's injector does: these would start without a sidecar */
 export async function switchInjector(
@@ -43,6 +46,7 @@ export async function switchInjector(
     const switched = what === 'take-over' ? takeOver : giveBack;
     for (const configuration of istiods) await change(cluster, configuration, switched(configuration), io);
     if (what === 'give-back') warnOfOwn(all, revision, flags, io);
+    else writeLine(io.stderr, upgradeNote);
   } finally {
     cluster.close();
   }
