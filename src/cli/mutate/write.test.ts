@@ -49,6 +49,17 @@ test('if a file was changed meanwhile, all files keep their content', async () =
   assert.deepEqual(contents(), { 'a.yaml': 'a.yaml', 'b.yaml': 'b.yaml', 'c.yaml': 'edited' });
 });
 
+test('an interrupted run does not restore a file that another program has written since', async () => {
+  const { rewrites, contents } = scene('overwritten');
+  const checkSignal = async (): Promise<void> => {
+    if (contents()['b.yaml'] !== 'B.YAML') return;
+    writeFileSync(rewrites[0]?.path ?? '', 'edited again');
+    throw new Error('stop');
+  };
+  await assert.rejects(writeAll(rewrites, checkSignal), /stop/);
+  assert.deepEqual(contents(), { 'a.yaml': 'edited again', 'b.yaml': 'b.yaml', 'c.yaml': 'c.yaml' });
+});
+
 test('without an interruption all files are written, and the signal handlers are removed', async () => {
   const { rewrites, contents } = scene('whole');
   const listeners = process.listenerCount('SIGINT');

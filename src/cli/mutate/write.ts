@@ -2,7 +2,17 @@
 // changed meanwhile, or the run is interrupted, it restores the files that were already renamed. A second link keeps each old file until the end,
 // so that this needs no space. It first removes temporary files of killed runs from these folders.
 
-import { closeSync, fsyncSync, linkSync, openSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  fsyncSync,
+  linkSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import type { Piece } from '../../core/formats/manifest/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
@@ -21,6 +31,8 @@ interface StagedRewrite extends Staged {
   readonly rewrite: Rewrite;
   /** A second link to the old file; undefined if the file system has no links. */
   readonly old: string | undefined;
+  /** Of the new file. */
+  readonly version: string;
 }
 
 /** Removes what killed runs have left beside these files. */
@@ -35,7 +47,7 @@ export async function writeAll(rewrites: readonly Rewrite[], checkSignal: CheckS
   try {
     for (const rewrite of rewrites) {
       const file = stage(rewrite.path, blocksOf(rewrite.pieces));
-      staged.push({ rewrite, ...file, old: secondLink(file.target) });
+      staged.push({ rewrite, ...file, old: secondLink(file.target), version: versionOf(file.temporary) });
       await checkSignal();
     }
     for (const file of staged) {
@@ -54,9 +66,16 @@ export async function writeAll(rewrites: readonly Rewrite[], checkSignal: CheckS
   }
 }
 
+/** A file that another program has written since keeps that content. */
 function restore(renamed: readonly StagedRewrite[]): void {
-  for (const { rewrite, target, old } of renamed)
-    renameSync(old ?? stage(target, blocksOf([rewrite.before])).temporary, target);
+  for (const { rewrite, target, old, version } of renamed)
+    if (versionOf(target) === version) renameSync(old ?? stage(target, blocksOf([rewrite.before])).temporary, target);
+}
+
+/** A rename does not change it. */
+function versionOf(path: string): string {
+  const { size, mtimeNs } = statSync(path, { bigint: true, throwIfNoEntry: false }) ?? {};
+  return `${size} ${mtimeNs}`;
 }
 
 function secondLink(target: string): string | undefined {
