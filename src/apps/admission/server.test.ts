@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { Server as HttpsServer } from 'node:https';
 import { Socket } from 'node:net';
 import { mock, test } from 'node:test';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
@@ -17,7 +18,7 @@ interface Server {
   readonly open: (options?: ConnectionOptions) => Promise<TLSSocket>;
 }
 
-type Options = Pick<ListenOptions, 'timeLimits' | 'onCut'> & Pick<Certificate, 'clientCa'>;
+type Options = Pick<ListenOptions, 'bodyMs' | 'onCut'> & Pick<Certificate, 'clientCa'>;
 
 /** Listens until `use` has ended; reads requests, but does not answer them. */
 async function whileListening(use: (server: Server) => Promise<void>, options: Options = {}): Promise<void> {
@@ -74,8 +75,16 @@ test('a body that does not end in time gets 408', () =>
       assert.match(answer.toString(), /^HTTP\/1\.1 408 /);
       await once(client, 'close');
     },
-    { timeLimits: { headersTimeout: 20, requestTimeout: 20, connectionsCheckingInterval: 10 } },
+    { bodyMs: 20 },
   ));
+
+test('a connection without a request stays open for longer than API servers keep it', () => {
+  const on = mock.method(HttpsServer.prototype, 'on');
+  return whileListening(async () => {
+    const { headersTimeout, requestTimeout, keepAliveTimeout } = on.mock.calls.at(-1)?.this as HttpsServer;
+    assert.ok(Math.min(headersTimeout, requestTimeout, keepAliveTimeout) > 90_000);
+  }).finally(() => mock.restoreAll());
+});
 
 for (const [what, text, cause = 'input'] of [
   ['requests without a host', 'GET / HTTP/1.1\r\n\r\n'.repeat(3), 'pipelining'],

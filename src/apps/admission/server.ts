@@ -11,6 +11,7 @@ import { limitConnections } from '../../core/std/limit-connections.ts';
 import { limitPipelining } from '../../core/std/limit-pipelining.ts';
 import type { Address } from '../shared/health.ts';
 import { limitInput } from './limit-input.ts';
+import { limitBodyTime, timeLimits } from './limit-time.ts';
 
 export interface Certificate {
   /** PEM, the leaf first. */
@@ -34,30 +35,19 @@ export interface ListenOptions {
   readonly onRequest: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** Called when a connection closes because of a limit. */
   readonly onCut?: (because: 'connections' | 'pipelining' | 'input' | 'certificate') => void;
-  readonly timeLimits?: Partial<typeof defaultTimeLimits>;
+  /** Replaces the time for the body of a request. */
+  readonly bodyMs?: number;
 }
 
-const defaultTimeLimits = {
-  handshakeTimeout: 5000,
-  headersTimeout: 5000,
-  /** Until the end of the body. API servers wait 10 s at most, for an injector. */
-  requestTimeout: 10_000,
-  connectionsCheckingInterval: 1000,
-  /**
-   * API servers close idle connections after 90 s. The server must not close them earlier, or it could cut off a
-   * request that was just sent.
-   */
-  keepAliveTimeout: 120_000,
-};
 /** An API server opens one for each review that it waits for. Each needs up to 100 KB. */
 const maxConnections = 1000;
 
 export async function listen(options: ListenOptions): Promise<Listener> {
-  const { address, certificate, onRequest, onCut, timeLimits } = options;
+  const { address, certificate, onRequest, onCut, bodyMs } = options;
   requireValid(certificate);
   const requestCert = certificate.clientCa !== undefined;
   const server = createServer(
-    { ...tlsOptions(certificate), ...defaultTimeLimits, ...timeLimits, requestCert, requireHostHeader: false },
+    { ...tlsOptions(certificate), ...timeLimits, requestCert, requireHostHeader: false },
     limitPipelining(answerWith(onRequest), () => onCut?.('pipelining')),
   );
   // Node would answer requests without a host or with an unknown expectation by itself, so that no limit would count them.
@@ -65,6 +55,7 @@ export async function listen(options: ListenOptions): Promise<Listener> {
   // An answer could otherwise wait up to 40 ms for an acknowledgement of the handshake.
   server.on('connection', (socket: Socket) => void socket.setNoDelay());
   limitConnections(server, maxConnections, () => onCut?.('connections'));
+  limitBodyTime(server, bodyMs);
   limitInput(server, () => onCut?.('input'));
   if (requestCert) server.on('tlsClientError', () => onCut?.('certificate'));
   const unused = trackUnused(server);
