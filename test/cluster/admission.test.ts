@@ -430,14 +430,22 @@ test("the server's account may change only the caBundle of its configurations", 
   const added = { name: 'a.test.dev', clientConfig: { url }, sideEffects: 'None', admissionReviewVersions: ['v1'] };
   assert.match(await patch(added), refused);
   assert.match(await patch({}, { labels: { 'istio.io/rev': 'a-1' } }), refused);
+  const create = async (plural: string, body: object): Promise<string> => {
+    const path = `/api/v1/namespaces/fairway-system/${plural}?dryRun=All`;
+    return JSON.stringify((await account.send({ method: 'POST', path, body })).body);
+  };
   const metadata = { name: 'token', annotations: { 'kubernetes.io/service-account.name': 'default' } };
-  const body = { metadata, type: 'kubernetes.io/service-account-token' };
-  const created = await account.send({
-    method: 'POST',
-    path: '/api/v1/namespaces/fairway-system/secrets?dryRun=All',
-    body,
-  });
-  assert.match(JSON.stringify(created.body), /must have the type Opaque/);
+  assert.match(
+    await create('secrets', { metadata, type: 'kubernetes.io/service-account-token' }),
+    /must have the type Opaque/,
+  );
+  for (const [plural, release] of [
+    ['secrets', { name: 'sh.helm.release.v1.fairway.v99' }],
+    ['secrets', { name: 'fairway-admission-ca', labels: { owner: 'helm' } }],
+    ['configmaps', { name: 'fairway-config' }],
+  ] as const)
+    assert.match(await create(plural, { metadata: release }), /must have its usual name/);
+  assert.doesNotMatch(await create('configmaps', { metadata: { name: 'fairway-first-sights' } }), /Forbidden|Invalid/);
   account.close();
 });
 

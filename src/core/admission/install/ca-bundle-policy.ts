@@ -1,9 +1,9 @@
-// Limits what the server's account may write into its webhook configurations and Secrets, because RBAC cannot limit fields. With the
+// Limits what the server's account may write into its webhook configurations, Secrets and ConfigMaps, because RBAC cannot limit fields. With the
 // whole configurations, the account could read and change every object of the cluster.
 import { accountPolicy, isMetadataSame, isSame, minAccountPolicyMinor } from '../../std/account-policy.ts';
 import { namespaceNameKey, uninjectedNamespaces } from '../../workload/index.ts';
 import { declaredWebhooksKey } from './declared-webhooks.ts';
-import { appName, type InstallOptions, type KubeObject, ownLabels } from './options.ts';
+import { appName, caSecretName, firstSeenName, type InstallOptions, type KubeObject, ownLabels } from './options.ts';
 
 /** Empty if the account may not write configurations, and for clusters without such policies. */
 export function caBundlePolicy({ mode, namespace, tlsSecret, kubernetesMinor }: InstallOptions): readonly KubeObject[] {
@@ -16,17 +16,24 @@ export function caBundlePolicy({ mode, namespace, tlsSecret, kubernetesMinor }: 
     resources: {
       apiGroups: ['', 'admissionregistration.k8s.io'],
       operations: ['CREATE', 'UPDATE'],
-      resources: ['mutatingwebhookconfigurations', 'secrets'],
+      resources: ['mutatingwebhookconfigurations', 'secrets', 'configmaps'],
     },
     rules: {
-      [`only the caBundle of webhooks may change, and webhooks that ${declaredWebhooksKey} declares`]: `${isSecret} || ${onlyCaBundles(namespace)}`,
+      [`only the caBundle of webhooks may change, and webhooks that ${declaredWebhooksKey} declares`]: `${isOwnState} || ${onlyCaBundles(namespace)}`,
       'a Secret must have the type Opaque': `!(${isSecret}) || variables.after.type == "Opaque"`,
+      'a Secret or ConfigMap must have its usual name, and no label `owner`': `!(${isOwnState}) || ${isNoRelease}`,
     },
   });
 }
 
 /** Kubernetes fills a Secret of the type service-account-token with the token of any account of the namespace. */
 const isSecret = 'request.resource.resource == "secrets"';
+const isOwnState = 'request.resource.group == ""';
+/** RBAC cannot limit `create` by name. Helm takes any object with its labels for a release, and would run its hooks with an administrator's rights. */
+const isNoRelease = [
+  `variables.after.metadata.name == (${isSecret} ? "${caSecretName}" : "${firstSeenName}")`,
+  '!("owner" in variables.after.metadata.?labels.orValue({}))',
+].join(' && ');
 
 const webhooks = (configuration: string): string => `variables.${configuration}.?webhooks.orValue([])`;
 const isSameWebhook = [

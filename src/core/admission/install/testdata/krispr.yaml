@@ -28,6 +28,7 @@ spec:
         resources:
           - mutatingwebhookconfigurations
           - secrets
+          - configmaps
         apiVersions:
           - v1
   matchConditions:
@@ -39,11 +40,14 @@ spec:
     - name: after
       expression: dyn(object)
   validations:
-    - expression: request.resource.resource == "secrets" || [variables.before.metadata, variables.after.metadata].all(m, m.all(k, k in ["labels","annotations","generation","managedFields","resourceVersion"] || variables.before.metadata[?k] == variables.after.metadata[?k])) && [variables.before.metadata.?labels.orValue({}), variables.after.metadata.?labels.orValue({})].all(m, m.all(k, variables.before.metadata.?labels.orValue({})[?k] == variables.after.metadata.?labels.orValue({})[?k])) && [variables.before.metadata.?annotations.orValue({}), variables.after.metadata.?annotations.orValue({})].all(m, m.all(k, variables.before.metadata.?annotations.orValue({})[?k] == variables.after.metadata.?annotations.orValue({})[?k])) && ("fairway.dev/webhooks" in variables.after.metadata.?annotations.orValue({}) || variables.after.?webhooks.orValue([]).size() == variables.before.?webhooks.orValue([]).size()) && variables.after.?webhooks.orValue([]).all(w, variables.before.?webhooks.orValue([]).exists(o, [w, o].all(m, m.all(k, k in ["clientConfig"] || w[?k] == o[?k])) && [w.clientConfig, o.clientConfig].all(m, m.all(k, k in ["caBundle"] || w.clientConfig[?k] == o.clientConfig[?k]))) || "fairway.dev/webhooks" in variables.after.metadata.?annotations.orValue({}) && w.clientConfig.?service.?name.orValue("") == "fairway-admission" && w.clientConfig.?service.?namespace.orValue("") == "fairway-system" && w.?rules.orValue([]).all(r, r.operations == ["CREATE"] && r.resources == ["pods"]) && w.?namespaceSelector.?matchExpressions.orValue([]).exists(e, e.key == "kubernetes.io/metadata.name" && e.operator == "NotIn" && ["kube-system","kube-public","kube-node-lease","local-path-storage","fairway-system"].all(n, n in e.values)))
+    - expression: request.resource.group == "" || [variables.before.metadata, variables.after.metadata].all(m, m.all(k, k in ["labels","annotations","generation","managedFields","resourceVersion"] || variables.before.metadata[?k] == variables.after.metadata[?k])) && [variables.before.metadata.?labels.orValue({}), variables.after.metadata.?labels.orValue({})].all(m, m.all(k, variables.before.metadata.?labels.orValue({})[?k] == variables.after.metadata.?labels.orValue({})[?k])) && [variables.before.metadata.?annotations.orValue({}), variables.after.metadata.?annotations.orValue({})].all(m, m.all(k, variables.before.metadata.?annotations.orValue({})[?k] == variables.after.metadata.?annotations.orValue({})[?k])) && ("fairway.dev/webhooks" in variables.after.metadata.?annotations.orValue({}) || variables.after.?webhooks.orValue([]).size() == variables.before.?webhooks.orValue([]).size()) && variables.after.?webhooks.orValue([]).all(w, variables.before.?webhooks.orValue([]).exists(o, [w, o].all(m, m.all(k, k in ["clientConfig"] || w[?k] == o[?k])) && [w.clientConfig, o.clientConfig].all(m, m.all(k, k in ["caBundle"] || w.clientConfig[?k] == o.clientConfig[?k]))) || "fairway.dev/webhooks" in variables.after.metadata.?annotations.orValue({}) && w.clientConfig.?service.?name.orValue("") == "fairway-admission" && w.clientConfig.?service.?namespace.orValue("") == "fairway-system" && w.?rules.orValue([]).all(r, r.operations == ["CREATE"] && r.resources == ["pods"]) && w.?namespaceSelector.?matchExpressions.orValue([]).exists(e, e.key == "kubernetes.io/metadata.name" && e.operator == "NotIn" && ["kube-system","kube-public","kube-node-lease","local-path-storage","fairway-system"].all(n, n in e.values)))
       message: only the caBundle of webhooks may change, and webhooks that fairway.dev/webhooks declares
       reason: Forbidden
     - expression: '!(request.resource.resource == "secrets") || variables.after.type == "Opaque"'
       message: a Secret must have the type Opaque
+      reason: Forbidden
+    - expression: '!(request.resource.group == "") || variables.after.metadata.name == (request.resource.resource == "secrets" ? "fairway-admission-ca" : "fairway-first-sights") && !("owner" in variables.after.metadata.?labels.orValue({}))'
+      message: a Secret or ConfigMap must have its usual name, and no label `owner`
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
