@@ -430,6 +430,12 @@ test("the server's account may change only the caBundle of its configurations", 
   const added = { name: 'a.test.dev', clientConfig: { url }, sideEffects: 'None', admissionReviewVersions: ['v1'] };
   assert.match(await patch(added), refused);
   assert.match(await patch({}, { labels: { 'istio.io/rev': 'a-1' } }), refused);
+  account.close();
+});
+
+test("the server's account may create no token and no Helm release", async () => {
+  const kubeconfig = kubeconfigOf('fairway-system', 'fairway-admission');
+  const account = await connect({ kubeconfig, nowMs: Date.now, log: () => {} });
   const create = async (plural: string, body: object): Promise<string> => {
     const path = `/api/v1/namespaces/fairway-system/${plural}?dryRun=All`;
     return JSON.stringify((await account.send({ method: 'POST', path, body })).body);

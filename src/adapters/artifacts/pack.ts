@@ -69,13 +69,8 @@ export async function packArtifact(
   const hash = createHash('sha256');
   const archive = pack();
   try {
-    const written = pipeline(
-      archive,
-      chunksOf,
-      compressor(),
-      hashingInto(hash),
-      createWriteStream(temporary, { flush: true }),
-    );
+    const file = createWriteStream(temporary, { flush: true });
+    const written = pipeline(chunksOf(archive), compressor(), hashingInto(hash), file);
     await Promise.all([addEntries(archive, entries, manifest), written]);
     const path = join(folder, `${hash.digest('hex')}.tar.zst`);
     await rename(temporary, path);
@@ -87,7 +82,7 @@ export async function packArtifact(
 }
 
 /** After a generator, `pipeline` ends the next stream only when that has drained. */
-async function* chunksOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* chunksOf(source: AsyncIterable<unknown>): AsyncGenerator<unknown> {
   yield* source;
 }
 
