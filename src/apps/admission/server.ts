@@ -42,8 +42,7 @@ export interface ListenOptions {
 /** An API server opens one for each review that it waits for. Each needs up to 100 KB. */
 const maxConnections = 1000;
 
-export async function listen(options: ListenOptions): Promise<Listener> {
-  const { address, certificate, onRequest, onCut, bodyMs } = options;
+export async function listen({ address, certificate, onRequest, onCut, bodyMs }: ListenOptions): Promise<Listener> {
   requireValid(certificate);
   const requestCert = certificate.clientCa !== undefined;
   const server = createServer(
