@@ -71,7 +71,8 @@ function parseTemplates(texts: JsonObject): ReadonlyMap<string, Template> {
 
 function parseInjectionTemplate(name: string, text: string): Template {
   try {
-    return parseTemplate(text, { name: 'inject', functions: injectionFunctions, steady: steadyInput });
+    const source = text.replaceAll(nativeVariable, () => 'printf "%t" $.NativeSidecars');
+    return parseTemplate(source, { name: 'inject', functions: injectionFunctions, steady: steadyInput });
   } catch (error) {
     if (error instanceof GoTemplateError) throw new InjectError(`template ${name}: ${error.message}`);
     throw error;
@@ -93,3 +94,6 @@ function deepFreeze<T>(value: T): T {
   for (const inner of Object.values(value)) deepFreeze(inner);
   return value;
 }
+
+/** Before Istio 1.27, templates read the kind of sidecar from the environment of istiod. */
+const nativeVariable = /\benv "ENABLE_NATIVE_SIDECARS" "\w*"/g;

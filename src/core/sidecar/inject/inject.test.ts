@@ -794,3 +794,12 @@ test("the statusPort of a pod's ProxyConfig gets the probes, and is not intercep
   assert.match(JSON.stringify(specOf(pod).containers), /"port":16020/);
   assert.deepEqual(run(pod).pod, pod);
 });
+
+test('a template that reads ENABLE_NATIVE_SIDECARS, as before Istio 1.27, gives the requested kind of sidecar', () => {
+  const line = '$native := eq (env "ENABLE_NATIVE_SIDECARS" "false") "true" }}';
+  const text = defaultConfigText().replace(/\$native := .*/, () => line);
+  const old = parseInjector({ config: text, values: JSON.stringify(config.values), mesh: '' });
+  const containers = (nativeSidecars: boolean) =>
+    names(specOf(run(podOf({}), { config: old, nativeSidecars }).pod).containers);
+  assert.deepEqual([text.includes(line), containers(true), containers(false)], [true, ['app'], ['app', 'istio-proxy']]);
+});
