@@ -1,7 +1,7 @@
 // Webhooks of istiod that are switched off because Fairway's injector replaces them: their mark, and the selectors that
 // they had before.
 import { parseObject } from '../../std/json.ts';
-import type { Labels, Selector } from '../../workload/index.ts';
+import { injectionKey, injectKey, type Labels, revisionKey, type Selector } from '../../workload/index.ts';
 
 export interface Selectors {
   readonly namespaceSelector: Selector;
@@ -35,18 +35,40 @@ export function isSwitchedOff({ namespaceSelector, objectSelector }: Partial<Sel
   return [namespaceSelector, objectSelector].some((each) => each?.matchLabels?.[mark.key] === mark.value);
 }
 
-/**
- * The selectors to restore: those that its owner has merged in since, or the saved ones. Undefined if there are
- * neither.
- */
+/** The selectors of an injector contain at least one of these. */
+export const meshLabels: ReadonlySet<string> = new Set([revisionKey, injectionKey, injectKey]);
+
+/** The selectors to restore. Undefined if none were saved, and its owner has not merged any in since. */
 export function selectorsBefore(
   webhook: Partial<Selectors> & { readonly name: string },
   saved: SavedSelectors,
 ): Selectors | undefined {
-  const { namespaceSelector = {}, objectSelector = {} } = webhook;
-  const merged = { namespaceSelector: withoutMark(namespaceSelector), objectSelector: withoutMark(objectSelector) };
-  const hasMerged = Object.values(merged).some((each) => Object.keys(each).length > 0);
-  return hasMerged ? merged : saved[webhook.name];
+  const [namespaces, pods] = [withoutMark(webhook.namespaceSelector ?? {}), withoutMark(webhook.objectSelector ?? {})];
+  const own = saved[webhook.name];
+  if (own === undefined && [namespaces, pods].flatMap(meshTerms).length === 0) return undefined;
+  return {
+    namespaceSelector: restored(namespaces, own?.namespaceSelector ?? {}),
+    objectSelector: restored(pods, own?.objectSelector ?? {}),
+  };
+}
+
+/**
+ * An upgrade of the chart writes the whole selector. Other programs, such as the admissions enforcer of AKS, only add exclusions. These alone would
+ * select nearly every pod, so they are added to the saved selector.
+ */
+function restored(since: Selector, saved: Selector): Selector {
+  const [needed, present] = [meshTerms(saved), meshTerms(since)];
+  if (present.length > 0 && needed.every((term) => present.includes(term))) return since;
+  const matchLabels = { ...since.matchLabels, ...saved.matchLabels };
+  const all = [...(saved.matchExpressions ?? []), ...(since.matchExpressions ?? [])];
+  const matchExpressions = [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
+  return { ...(Object.keys(matchLabels).length > 0 && { matchLabels }), ...(all.length > 0 && { matchExpressions }) };
+}
+
+/** The key and the operator of each condition on a label of the mesh. */
+function meshTerms({ matchLabels = {}, matchExpressions = [] }: Selector): readonly string[] {
+  const terms = [...Object.keys(matchLabels).map((key) => ({ key, operator: 'In' })), ...matchExpressions];
+  return terms.filter(({ key }) => meshLabels.has(key)).map(({ key, operator }) => `${key} ${operator}`);
 }
 
 function withoutMark({ matchLabels = {}, ...rest }: Selector): Selector {

@@ -16,6 +16,17 @@ for (const [what, configuration, result] of configurations)
   test(`missing webhooks of a configuration ${what}`, () =>
     assert.deepEqual(missingWebhooks(configuration, 'CA'), result));
 
+test('exclusions that another program has appended to a namespaceSelector stay', () => {
+  const webhookWith = (...keys: string[]) => ({
+    ...webhook,
+    namespaceSelector: { matchExpressions: keys.map((key) => ({ key })) },
+  });
+  const annotations = { [declaredWebhooksKey]: JSON.stringify([webhookWith('a')]) };
+  const isMissing = (...keys: string[]) =>
+    missingWebhooks({ metadata: { annotations }, webhooks: [webhookWith(...keys)] }, 'CA') !== undefined;
+  assert.deepEqual([isMissing('a', 'aks'), isMissing('aks'), isMissing()], [false, true, true]);
+});
+
 const complete = { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2 };
 const statuses: readonly (readonly [what: string, status: object | undefined, result: boolean])[] = [
   ['complete', complete, true],

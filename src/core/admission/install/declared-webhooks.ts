@@ -27,12 +27,18 @@ export function missingWebhooks(configuration: unknown, caBundle: string): reado
   }));
 }
 
-/** Whether `actual` is `expected`, or has further fields: API servers add defaults. */
-function includes(actual: unknown, expected: Json): boolean {
+/** Whether `actual` is `expected`, or has further fields: API servers add defaults, and AKS appends exclusions to each `namespaceSelector`. */
+function includes(actual: unknown, expected: Json, mayGrow = false): boolean {
   if (typeof expected !== 'object' || expected === null) return actual === expected;
   if (typeof actual !== 'object' || actual === null) return false;
-  if (Array.isArray(expected) && (actual as readonly unknown[]).length !== expected.length) return false;
-  return Object.entries(expected).every(([key, value]) => includes((actual as Record<string, unknown>)[key], value));
+  if (Array.isArray(expected) && !mayGrow && (actual as readonly unknown[]).length !== expected.length) return false;
+  return Object.entries(expected).every(([key, value]) =>
+    includes(
+      (actual as Record<string, unknown>)[key],
+      value,
+      key === 'namespaceSelector' || (mayGrow && key === 'matchExpressions'),
+    ),
+  );
 }
 
 interface Deployment {

@@ -86,12 +86,24 @@ test('selectors that a chart restored are replaced again, and give-back restores
 test('selectors that a chart merged in do not switch the webhook on, and give-back keeps them without the mark', () => {
   const [first, second] = off.webhooks;
   const expressions = [{ key: 'istio.io/rev', operator: 'In', values: ['a-1'] }];
-  const merged = { ...first, objectSelector: { ...never, matchExpressions: expressions } };
+  const merged = { ...first, namespaceSelector: { ...never, matchExpressions: expressions } };
   const after = { ...off, webhooks: [merged, second] } as typeof off;
   assert.deepEqual(takeOver(after), { kind: 'unchanged' });
   const [restored] = apply(after, changed(giveBack(after))).webhooks;
-  assert.deepEqual([restored?.namespaceSelector, restored?.objectSelector], [{}, { matchExpressions: expressions }]);
+  assert.deepEqual([restored?.namespaceSelector, restored?.objectSelector], [{ matchExpressions: expressions }, {}]);
 });
+
+for (const key of ['kubernetes.azure.com/managedby', 'istio.io/rev'])
+  test(`an exclusion by ${key} that was added since does not replace the saved selectors`, () => {
+    const matchExpressions = [{ key, operator: 'NotIn', values: ['aks'] }];
+    const webhooks = off.webhooks.map((each) => ({ ...each, namespaceSelector: { ...never, matchExpressions } }));
+    const after = { ...off, webhooks } as unknown as typeof off;
+    const [first, second] = configuration.webhooks;
+    assert.deepEqual(apply(after, changed(giveBack(after))).webhooks, [
+      { ...first, namespaceSelector: { ...first?.namespaceSelector, matchExpressions } },
+      { ...second, namespaceSelector: { matchExpressions } },
+    ]);
+  });
 
 test('unknown selectors are an error', () => {
   for (const annotations of [{}, { 'fairway.dev/selectors-before-take-over': 'no JSON' }])
