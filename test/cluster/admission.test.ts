@@ -451,7 +451,8 @@ test("the server's account may create no token and no Helm release", async () =>
     ['configmaps', { name: 'fairway-config' }],
   ] as const)
     assert.match(await create(plural, { metadata: release }), /must have its usual name/);
-  assert.doesNotMatch(await create('configmaps', { metadata: { name: 'fairway-first-sights' } }), /Forbidden|Invalid/);
+  const own = { name: 'fairway-first-sights', labels: { owner: 'platform' } };
+  assert.doesNotMatch(await create('configmaps', { metadata: own }), /Forbidden|Invalid/);
   account.close();
 });
 

@@ -1,6 +1,7 @@
 // Reads and writes the Secret with the certificates of the server's own certificate authority. A certificate that cannot
 // be read, or has no key of its own, counts as absent, so that the server replaces it.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { asObject, textAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Certificate } from './server.ts';
 
@@ -89,12 +90,13 @@ export async function writeSecret(
   const collection = `/api/v1/namespaces/${namespace}/secrets`;
   const metadata = { name, namespace, ...(version === undefined ? {} : { resourceVersion: version }) };
   const body = { apiVersion: 'v1', kind: 'Secret', type: 'Opaque', metadata, data: Object.fromEntries(data) };
-  const { status } = await cluster.send(
+  const { status, body: answer } = await cluster.send(
     version === undefined
       ? { method: 'POST', path: collection, body }
       : { method: 'PUT', path: `${collection}/${name}`, body },
   );
-  if (status >= 300) throw new Error(`writing the Secret: HTTP ${status}`);
+  if (status >= 300)
+    throw new Error(`writing the Secret: HTTP ${status} ${textAt(asObject(answer), 'message') ?? ''}`.trim());
 }
 
 function base64(text: string): string {

@@ -21,7 +21,7 @@ export function caBundlePolicy({ mode, namespace, tlsSecret, kubernetesMinor }: 
     rules: {
       [`only the caBundle of webhooks may change, and webhooks that ${declaredWebhooksKey} declares`]: `${isOwnState} || ${onlyCaBundles(namespace)}`,
       'a Secret must have the type Opaque': `!(${isSecret}) || variables.after.type == "Opaque"`,
-      'a Secret or ConfigMap must have its usual name, and no label `owner`': `!(${isOwnState}) || ${isNoRelease}`,
+      'a Secret or ConfigMap must have its usual name, and not the label owner=helm': `!(${isOwnState}) || ${isNoRelease}`,
     },
   });
 }
@@ -32,7 +32,7 @@ const isOwnState = 'request.resource.group == ""';
 /** RBAC cannot limit `create` by name. Helm takes any object with its labels for a release, and would run its hooks with an administrator's rights. */
 const isNoRelease = [
   `variables.after.metadata.name == (${isSecret} ? "${caSecretName}" : "${firstSeenName}")`,
-  '!("owner" in variables.after.metadata.?labels.orValue({}))',
+  'variables.after.metadata.?labels.?owner.orValue("") != "helm"',
 ].join(' && ');
 
 const webhooks = (configuration: string): string => `variables.${configuration}.?webhooks.orValue([])`;

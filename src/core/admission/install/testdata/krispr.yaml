@@ -46,8 +46,8 @@ spec:
     - expression: '!(request.resource.resource == "secrets") || variables.after.type == "Opaque"'
       message: a Secret must have the type Opaque
       reason: Forbidden
-    - expression: '!(request.resource.group == "") || variables.after.metadata.name == (request.resource.resource == "secrets" ? "fairway-admission-ca" : "fairway-first-sights") && !("owner" in variables.after.metadata.?labels.orValue({}))'
-      message: a Secret or ConfigMap must have its usual name, and no label `owner`
+    - expression: '!(request.resource.group == "") || variables.after.metadata.name == (request.resource.resource == "secrets" ? "fairway-admission-ca" : "fairway-first-sights") && variables.after.metadata.?labels.?owner.orValue("") != "helm"'
+      message: a Secret or ConfigMap must have its usual name, and not the label owner=helm
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
