@@ -39,7 +39,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
     const lost = workloads.flatMap((each) => lostObjectKeys(each, to)).filter(counts);
     const selecting = losingAfterChange({ namespace, to }, cluster).filter(counts);
     return (
-      revisionStep(to, cluster) ??
+      revisionStep({ namespace, to }, cluster) ??
       lostPodsStep(lost, to) ??
       agentStep(workloads, { from: labelled, to }, cluster) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
@@ -81,8 +81,10 @@ function losingAfterChange(
 }
 
 /** Without an injector, new pods have no sidecar. */
-function revisionStep(to: string, { inventory, silent = [] }: ClusterState): string | undefined {
+function revisionStep({ namespace, to }: Change, { inventory, silent = [] }: ClusterState): string | undefined {
   if (!inventory.revisions.has(to)) return overridingLabelHint;
+  if (inventory.revisions.get(to)?.skips?.includes(namespace))
+    return `first let the injector of ${to} select the namespace`;
   if (!silent.includes(to)) return undefined;
   return `first start the control plane of ${to}, or its injector: \`fairway doctor\` shows which one is down`;
 }

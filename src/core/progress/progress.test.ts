@@ -207,6 +207,20 @@ test('the label of a namespace does not change to a revision whose control plane
   assert.match(remedyWith([to]), /^first start the control plane of 1-26-0/);
 });
 
+test('the label of a namespace does not change to a revision whose injector skips it', () => {
+  const inventory = {
+    ...oldLabel,
+    revisions: new Map([
+      ['1-25-2', {}],
+      [to, { skips: ['shop'] }],
+    ]),
+  };
+  assert.match(
+    progress({ workload: arrived, inventory }).stragglers[0]?.remedy ?? '',
+    /^first let the injector of 1-26-0 select/,
+  );
+});
+
 test('pods that keep the classic proxy of their template have not moved', () => {
   const workload = { ...arrived, kindDependence: 'injected', templateProxy: '1-25-2', injected: to } as const;
   const stragglersWith = (isNative: boolean) =>

@@ -75,6 +75,11 @@ const ambientPods = (revision?: string) => {
   const own = pods('Deployment/db', revision);
   return { ambientTemplates: [{ ...own, labels: { ...own.labels, ...ambient } }] };
 };
+const limited = injectors.map((each) =>
+  each.revision === '1-26-0'
+    ? { ...each, namespaceSelector: { ...each.namespaceSelector, matchLabels: { canary: 'yes' } } }
+    : each,
+);
 const rows: readonly (readonly [
   what: string,
   labels: object,
@@ -83,6 +88,12 @@ const rows: readonly (readonly [
 ])[] = [
   ['nothing in the mesh', {}, { templates: [pods('Deployment/web')] }, undefined],
   ['injection is off', { 'istio-injection': 'disabled' }, { templates: [labelled] }, undefined],
+  [
+    'an injector for other namespaces',
+    enabled,
+    { injectors: limited, templates: [pods('Deployment/web', '1-25-2')] },
+    'cover',
+  ],
   ['ambient', ambient, { templates: [labelled] }, undefined],
   ['ambient with sidecars', { ...ambient, ...enabled }, { templates: [labelled] }, 'ambient'],
   [

@@ -55,7 +55,7 @@ function adoptionOf(
   const revisionsThen = revisionsIn(after, facts.injectors);
   const namespaceLabels = overridingKeys.flatMap((key) => (labels[key] === undefined ? [] : [`${key}=${labels[key]}`]));
   const isLabelled = namespaceLabels.length > 0;
-  const coverage = coverageOf(name, facts);
+  const coverage = coverageOf(name, after, facts);
   // Unless the namespace or Krispr gives each pod a sidecar, only workloads that request one belong to the mesh.
   const isAllIn = isLabelled || coverage.kind !== 'off';
   const templates = candidates.filter((each) => isAllIn || hasRevision(each) || revisionsNow(each).length > 0);

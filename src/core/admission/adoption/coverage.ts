@@ -1,5 +1,6 @@
 // Whether Krispr labels the pods that have no label. Only a dry run proves it, because Krispr can be down or use other files.
-import { assignsServed, type Injector, type RuleFacts } from '../injectors/index.ts';
+import type { Labels } from '../../workload/index.ts';
+import { assignsServed, type Injector, type RuleFacts, skipsNamespace } from '../injectors/index.ts';
 
 /** The result of creating a pod without labels by server-side dry run. */
 export type DryRun =
@@ -21,7 +22,7 @@ export type Coverage =
   | { readonly kind: 'covered' }
   | { readonly kind: 'off' | 'untried' | 'failing'; readonly remedy: string };
 
-export function coverageOf(namespace: string, facts: CoverageFacts): Coverage {
+export function coverageOf(namespace: string, labels: Labels, facts: CoverageFacts): Coverage {
   const { rules, hasKrispr, dryRuns } = facts;
   if (rules?.labelsUnlabelled(namespace) !== true) {
     const setting = `admission: {unlabelled: {${namespace}: label}}`;
@@ -32,6 +33,8 @@ export function coverageOf(namespace: string, facts: CoverageFacts): Coverage {
   if (!hasKrispr) return failing('install Krispr: `fairway admission manifests` prints its manifests');
   if (!assignsServed(namespace, facts))
     return failing(`install ${revision}, or choose another revision in rollouts.yml`);
+  if (skipsNamespace(facts.injectors, labels, revision))
+    return failing(`let the injector of ${revision} select the namespace, or choose another revision in rollouts.yml`);
   return checkDryRun(dryRuns.get(namespace), revision);
 }
 

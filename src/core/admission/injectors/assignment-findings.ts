@@ -3,7 +3,8 @@ import { skippedProblem, unservedProblem } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { membershipOf, overridingLabel, selectableLabels } from '../../workload/index.ts';
 import type { RuleFacts } from './aging.ts';
-import { type Injector, namedRevisions, skipsNamespace } from './configuration.ts';
+import { type Injector, namedRevisions } from './configuration.ts';
+import { skipsNamespace } from './limited.ts';
 import type { LabelledNamespace } from './namespace-findings.ts';
 
 /** One for each revision. A label of a namespace that decides about its pods protects them. */

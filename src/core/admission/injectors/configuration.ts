@@ -2,8 +2,6 @@
 // contain one of the mesh's labels.
 import { compareCodePoints } from '../../std/order.ts';
 import {
-  injectionKey,
-  injectKey,
   keysOf,
   type Labels,
   revisionKey,
@@ -12,7 +10,7 @@ import {
   selectableLabels,
   selects,
 } from '../../workload/index.ts';
-import { isDeactivated, isSwitchedOff } from './switched-off.ts';
+import { isDeactivated, isSwitchedOff, meshLabels } from './switched-off.ts';
 
 /** The fields of a MutatingWebhookConfiguration that are used here. */
 export interface Configuration {
@@ -51,9 +49,10 @@ export interface Injector {
   readonly tag: string | undefined;
   readonly namespaceSelector: Selector | undefined;
   readonly objectSelector: Selector | undefined;
+  /** The namespace of the Service that it calls. */
+  readonly server?: string | undefined;
 }
 
-const meshLabels: ReadonlySet<string> = new Set([revisionKey, injectionKey, injectKey]);
 const krisprName = 'krispr.fairway.dev';
 
 /** The injectors, in the order in which API servers call them. */
@@ -62,13 +61,14 @@ export function injectorsOf(configurations: readonly Configuration[]): readonly 
   return ordered.flatMap(({ metadata, webhooks = [] }) => {
     const revision = metadata.labels?.[revisionKey] ?? metadata.labels?.['fairway.dev/revision'];
     const own = webhooks.filter((webhook) => revision !== undefined || isOfRevision(webhook));
-    return own.filter(isInjector).map(({ name, namespaceSelector, objectSelector }) => ({
+    return own.filter(isInjector).map(({ name, namespaceSelector, objectSelector, clientConfig }) => ({
       configuration: metadata.name,
       webhook: name,
       revision: revision ?? metadata.name,
       tag: metadata.labels?.[revisionTagKey],
       namespaceSelector,
       objectSelector,
+      server: clientConfig?.service?.namespace,
     }));
   });
 }
@@ -93,12 +93,6 @@ export function matching(injectors: readonly Injector[], namespace: Labels, pod:
   return injectors.filter(
     ({ namespaceSelector, objectSelector }) => selects(namespaceSelector, namespace) && selects(objectSelector, pod),
   );
-}
-
-/** Whether pods of a namespace get a sidecar with some revision label, but not with this one, as if its injector is limited to other namespaces. */
-export function skipsNamespace(injectors: readonly Injector[], namespace: Labels, revision: string): boolean {
-  const getsSidecar = (label: string): boolean => matching(injectors, namespace, { [revisionKey]: label }).length > 0;
-  return !getsSidecar(revision) && namedRevisions(injectors).some(getsSidecar);
 }
 
 /** The revision that Fairway's injector gives to pods that request a sidecar without naming one (`--default-revision`). */

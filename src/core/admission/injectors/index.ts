@@ -14,11 +14,11 @@ export {
   matching,
   namedRevisions,
   ownDefaultRevision,
-  skipsNamespace,
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';
 export { lifecycleFindings } from './lifecycle-findings.ts';
+export { skipsNamespace } from './limited.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
 export {
   differsFromAuto,
