@@ -81,6 +81,14 @@ test('a login program that fails silently is named in the error', async () => {
   await assert.rejects(config.applyToHTTPSOptions({}), /login program of the kubeconfig failed/);
 });
 
+test('the prompt of a login program that waits is shown', async (t) => {
+  const script = `echo 'enter ABC' >&2; for i in $(seq 600); do [ -e ${path('entered')} ] && exit 1; sleep 0.1; done`;
+  write('waits', 'one', 'waits', { exec: { apiVersion: 'v', command: 'sh', args: ['-c', script] } });
+  t.mock.method(process.stderr, 'write', (text: string) => text.includes('ABC') && writeFileSync(path('entered'), ''));
+  const config = await loadKubeconfig({ kubeconfig: path('waits') });
+  await assert.rejects(config.applyToHTTPSOptions({}), /enter ABC/);
+});
+
 test('an error does not quote the output of a login program', async () => {
   write('bare', 'one', 'bare', { exec: { apiVersion: 'v', command: 'echo', args: ['secret'] } });
   const config = await loadKubeconfig({ kubeconfig: path('bare') });

@@ -1,5 +1,6 @@
 // The library's KubeConfig with what kubectl also supports: empty files, `tokenFile`, all fields of impersonation, and the
-// relative path and the input of a login program.
+// relative path, the input and the prompt of a login program.
+import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { OutgoingHttpHeaders } from 'node:http';
@@ -14,6 +15,13 @@ interface FullUser extends User {
 }
 
 export class KubectlConfig extends KubeConfig {
+  constructor() {
+    super();
+    // The library has no option for this.
+    const { authenticators } = this as unknown as { readonly authenticators: readonly object[] };
+    for (const each of authenticators) if ('execFn' in each) each.execFn = spawnWithPrompt;
+  }
+
   override loadFromFile(path: string): void {
     const [file] = loadAll(readFileSync(path, 'utf8'));
     if (file === undefined || file === null) return;
@@ -33,6 +41,20 @@ export class KubectlConfig extends KubeConfig {
     const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };
     Object.assign((options.headers ??= {}), user?.headers, authorization);
   }
+}
+
+const promptAfterMs = 2000;
+
+/** A login program may ask on stderr for a device code, and wait. The library shows that text only after a failure. */
+function spawnWithPrompt(command: string, args: readonly string[] = [], options: SpawnOptionsWithoutStdio = {}) {
+  const child = spawn(command, args, options);
+  let early = '';
+  child.stderr.on('data', (text: string) => (early += text));
+  const timer = setTimeout(() => {
+    process.stderr.write(early);
+    child.stderr.on('data', (text: string) => process.stderr.write(text));
+  }, promptAfterMs);
+  return child.on('close', () => clearTimeout(timer));
 }
 
 /** The error of JSON.parse quotes the text, which may be a token. */
