@@ -200,6 +200,12 @@ const invalid: readonly (readonly [values: string, message: RegExp])[] = [
   [`${required} --set 'mover.enabled=true,mover.machines={ec2:a}'`, /tag mesh-cluster/],
   [`${required} --set replicas=3`, /replicas/],
 ];
+test('without hooks for the uninstallation, the chart has each injector once', async () => {
+  const values = `${required} --set 'inject={a-1},uninstallHooks=false'`;
+  const { stdout } = await run(withHelm('Helm 4', `helm template fairway ${chart} ${values}`));
+  assert.equal(stdout.match(/^ {2}name: fairway-2-inject-a-1$/gm)?.length, 1);
+});
+
 test('the chart reports invalid values', async () => {
   for (const [values, message] of invalid) {
     const { status, stderr } = await run(withHelm('Helm 4', `helm template fairway ${chart} ${values}`));

@@ -1,5 +1,5 @@
 {{- /* Helm 3 deletes webhook configurations last, after the server that they call. So these hooks replace them by empty ones first, which Helm deletes at once. */}}
-{{- range .Values.inject }}
+{{- range ternary .Values.inject list .Values.uninstallHooks }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
