@@ -193,6 +193,20 @@ test('take-over needs --force if istiod has a fixed kind of sidecar', async () =
   await fairway('admission', 'give-back', revision);
 });
 
+test('after AKS has added its exclusion to an injector that is switched off, give-back restores the saved selectors', async () => {
+  const name = `mutatingwebhookconfiguration/istio-sidecar-injector-${revision}`;
+  const selector = (of: string): string => kubectl(['get', name, '-o', `jsonpath={.webhooks[0].${of}Selector}`]);
+  const [namespaces, pods] = [JSON.parse(selector('namespace')) as { matchExpressions: object[] }, selector('object')];
+  assert.equal((await fairway('admission', 'take-over', revision)).status, 0);
+  const value = [{ key: 'kubernetes.azure.com/managedby', operator: 'NotIn', values: ['aks'] }];
+  const patch = [{ op: 'add', path: '/webhooks/0/namespaceSelector/matchExpressions', value }];
+  kubectl(['patch', name, '--type=json', '-p', JSON.stringify(patch)]);
+  assert.equal((await fairway('admission', 'give-back', revision)).status, 0);
+  assert.deepEqual(JSON.parse(selector('namespace')), { matchExpressions: [...namespaces.matchExpressions, ...value] });
+  assert.equal(selector('object'), pods);
+  injector.configure(revision);
+});
+
 test('take-over also works after an upgrade of istiod; an injector without a replacement is a finding', async () => {
   const find = async (): Promise<readonly string[]> =>
     (await doctorFinds({ folder, namespace: 'shop' }, ['double-injection', 'taken-over-unserved'])).map(

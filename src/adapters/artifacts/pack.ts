@@ -82,7 +82,7 @@ export async function packArtifact(
 }
 
 /** After a generator, `pipeline` ends the next stream only when that has drained. */
-async function* chunksOf(source: AsyncIterable<unknown>): AsyncGenerator<unknown> {
+async function* chunksOf(source: AsyncIterable<unknown>): AsyncGenerator {
   yield* source;
 }
 

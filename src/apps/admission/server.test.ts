@@ -81,7 +81,7 @@ test('a body that does not end in time gets 408', () =>
 test('a connection without a request stays open for longer than API servers keep it', () => {
   const on = mock.method(HttpsServer.prototype, 'on');
   return whileListening(async () => {
-    const { headersTimeout, requestTimeout, keepAliveTimeout } = on.mock.calls.at(-1)?.this as HttpsServer;
+    const { headersTimeout, requestTimeout, keepAliveTimeout } = (on.mock.calls.at(-1)?.this ?? {}) as HttpsServer;
     assert.ok(Math.min(headersTimeout, requestTimeout, keepAliveTimeout) > 90_000);
   }).finally(() => mock.restoreAll());
 });
