@@ -12,7 +12,7 @@ cluster: "" # the name of this cluster in fairway.yml; required if a cluster the
 inject: [] # revisions whose pods Fairway injects, for example [1-26-0]
 defaultRevision: "" # the one of them that also serves istio-injection=enabled and sidecar.istio.io/inject=true
 everyNamespace: false # inject defaultRevision into pods of all other namespaces, too
-uninstallHooks: true # false for Argo CD, which would take them for the injectors of the same names
+uninstallHooks: true # set it to false with Argo CD: the hooks have the names of the injectors, and would replace them
 
 replicaCount: 2
 resources: # the server's heap has 512 MB, so the limit must be higher

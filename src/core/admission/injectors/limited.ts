@@ -9,8 +9,8 @@ import {
 import { type Injector, injectConfigurationName, matching, namedRevisions } from './configuration.ts';
 
 /**
- * Whether pods of a namespace get a sidecar with some revision, but not with this one. If the namespace has a label that decides, the revision
- * must work both as that label and as the label of pods.
+ * Whether pods of a namespace get a sidecar with some revision, but not with this one. In a namespace with a revision or injection
+ * label, it checks the revision as the label of the namespace too.
  */
 export function skipsNamespace(injectors: readonly Injector[], namespace: Labels, revision: string): boolean {
   const plain = withoutOverriding(namespace);

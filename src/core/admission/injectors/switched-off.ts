@@ -38,7 +38,7 @@ export function isSwitchedOff({ namespaceSelector, objectSelector }: Partial<Sel
 /** The selectors of an injector contain at least one of these. */
 export const meshLabels: ReadonlySet<string> = new Set([revisionKey, injectionKey, injectKey]);
 
-/** The selectors to restore. Undefined if none were saved, and its owner has not merged any in since. */
+/** The selectors to restore. Undefined if none were saved, and no upgrade of the chart has written new ones. */
 export function selectorsBefore(
   webhook: Partial<Selectors> & { readonly name: string },
   saved: SavedSelectors,

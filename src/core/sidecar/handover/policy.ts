@@ -13,7 +13,7 @@ export interface HandoverPolicy {
   readonly trialMs: number;
   /** How long the pod's own proxy must be ready after its restart before the bridge closes its ports and Services are restored. */
   readonly settleMs: number;
-  /** How long it must be ready before a bridge that was slow closes its ports. */
+  /** How long the pod's own proxy must be ready before a bridge that was slow closes its ports. */
   readonly catchUpMs: number;
   /**
    * If no request begins for this time, all clients have reconnected to the other proxy. On a busy node, Envoy reads requests seconds after
