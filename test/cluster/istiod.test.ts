@@ -16,7 +16,7 @@ import { clone } from '../../src/core/std/json.ts';
 import { podOf } from '../istio/golden.ts';
 import { workload } from '../istio/pods.ts';
 import { install } from './install.ts';
-import { apply, clusterDown, clusterUp, kubectl, runRig, until } from './kube.ts';
+import { apply, clusterDown, clusterUp, fairway, kubectl, runRig, until } from './kube.ts';
 import { startReplica, stopReplicas } from './replica.ts';
 
 const revision = '1-25-2';
@@ -45,7 +45,7 @@ before(async () => {
   const { port } = await startReplica(...served, '--compat', 'istio');
   const istiod = runRig('istiod', revision).trim();
   webhooks.push(await connectTo(`https://${istiod}:15017/inject`, `istio-sidecar-injector-${revision}`));
-  webhooks.push(await connectTo(`https://127.0.0.1:${port}/inject/${revision}`, `fairway-2-inject-${revision}`));
+  webhooks.push(await connectTo(`https://127.0.0.1:${port}/inject/${revision}`, `istio-fairway-inject-${revision}`));
 });
 after(async () => {
   for (const { close } of webhooks) close();
@@ -109,6 +109,21 @@ function encoded(pod: JsonObject): JsonObject {
 }
 
 test('300 random pods with native sidecars are injected as by istiod', () => compare(pods(3)));
+
+test('a pod with its own status port keeps its metrics if istiod injects it after Fairway', async () => {
+  const annotations = { 'status.sidecar.istio.io/port': '16020', 'prometheus.io/port': '9090' };
+  const spec = { containers: [{ name: 'app', image: 'app:1' }] };
+  const file = join(folder, 'pod.json');
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'own', annotations }, spec }));
+  const { stdout, stderr } = await fairway('inject', '--proxy-image', 'proxyv2:1.25.2', '--revision', revision, file);
+  const pod = encoded(
+    JSON.parse(kubectl(['create', '--dry-run=client', '-o', 'json', '-f', '-'], stdout)) as JsonObject,
+  );
+  const verdict = await webhooks[0]?.review(pod);
+  assert.ok(verdict?.allowed, stderr + verdict?.message);
+  const scraped = JSON.stringify(result(pod, verdict)).match(/(?<=ISTIO_PROMETHEUS_ANNOTATIONS[^}]*)\d{4,}/g);
+  assert.deepEqual(scraped, ['9090']);
+});
 
 test('300 random pods with classic sidecars, because of an old node, are injected as by istiod', async () => {
   apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'old' } });

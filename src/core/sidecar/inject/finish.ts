@@ -22,7 +22,7 @@ import type { InjectRequest } from './params.ts';
 import { podWarnings } from './pod-warnings.ts';
 import { annotationsOf } from './previous-injection.ts';
 import { rewriteProbes } from './probes.ts';
-import { addSecurePort, mergePrometheus, prometheusPort } from './prometheus.ts';
+import { addSecurePort, mergePrometheus, preventSecondMerge, prometheusPort } from './prometheus.ts';
 
 interface Stage {
   readonly pod: JsonObject;
@@ -53,7 +53,9 @@ function mergeMetrics(pod: JsonObject, context: Context): void {
   // `mergePrometheus` would reject the port of the mesh as reserved.
   if (prometheusPort(annotationsOf(pod)) === String(statusPortOf(mesh))) return;
   const port = context.isFairway ? agentPort(pod, context) : statusPortOf(mesh);
-  if (port !== 0) mergePrometheus(pod, mesh.config, port);
+  if (port === 0) return;
+  mergePrometheus(pod, mesh.config, port);
+  if (port !== statusPortOf(mesh)) preventSecondMerge(annotationsOf(pod), port);
 }
 
 function rewrite(context: Context, pod: JsonObject, original: JsonObject): readonly string[] {

@@ -21,6 +21,7 @@ interface Target {
 }
 
 const agentPath = '/stats/prometheus';
+const mergeKey = 'prometheus.istio.io/merge-metrics';
 const copy = { of: 'the targets for Prometheus', into: 'ISTIO_PROMETHEUS_ANNOTATIONS', maxBytes: maxVariableBytes };
 
 /** The label name that Prometheus makes of an annotation. All spellings of `prometheus.io/port` have the same one. */
@@ -78,13 +79,21 @@ export function mergePrometheus(pod: JsonObject, mesh: JsonObject, statusPort: n
   annotations['prometheus.io/scrape'] = 'true';
 }
 
+/**
+ * istiod recognizes merged metrics only by the status port of the mesh. If it injects the pod again, it takes any other
+ * port for the application's, and the agent refuses to scrape itself.
+ */
+export function preventSecondMerge(annotations: JsonObject, statusPort: number): void {
+  if (prometheusPort(annotations) === String(statusPort)) annotations[mergeKey] = 'false';
+}
+
 function isScraped(annotations: JsonObject): boolean {
   const value = valueOf(annotations, names.scrape);
   return value === undefined || (parseGoBool(value) ?? true);
 }
 
 function isMerged(mesh: JsonObject, annotations: JsonObject): boolean {
-  const annotation = annotations['prometheus.istio.io/merge-metrics'];
+  const annotation = annotations[mergeKey];
   const isRequested = typeof annotation === 'string' ? parseGoBool(annotation) : undefined;
   return isRequested ?? mesh['enablePrometheusMerge'] !== false;
 }
@@ -138,11 +147,12 @@ function checkPort(port: string, statusPort: string, { what, noun }: Wording): v
     throw new InjectError(`${prefix}${noun} ${port} is reserved for Istio (${reason}) and cannot be scraped`);
 }
 
-/** Reverts `mergePrometheus` with the environment variable that it set. */
+/** Reverts `mergePrometheus`, with the environment variable that it set, and `preventSecondMerge`. */
 export function restorePrometheus(annotations: JsonObject, variable: string, statusPort: number): void {
   const ours = valueOf(annotations, names.path) === agentPath && valueOf(annotations, names.scrape) === 'true';
   const wasMerged = variable !== '' || prometheusPort(annotations) === String(statusPort);
   if (!ours || !wasMerged) return;
+  if (prometheusPort(annotations) !== String(statusPort) && mergeKey in annotations) annotations[mergeKey] = 'true';
   clearPrometheus(annotations);
   const scrape = parseObject(variable) ?? {};
   for (const key of ['scrape', 'path', 'port']) {

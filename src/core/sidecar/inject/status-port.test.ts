@@ -27,6 +27,7 @@ for (const [source, annotations, mesh] of [
   test(`the status port of ${source} is scraped and not intercepted, also after a second injection`, () => {
     const pod = injected(podWith({ ...annotations, 'prometheus.io/port': '9090' }), mesh);
     assert.equal(annotationsOf(pod)['prometheus.io/port'], '16020');
+    assert.equal(annotationsOf(pod)['prometheus.istio.io/merge-metrics'], mesh === '' ? 'false' : undefined);
     assert.match(JSON.stringify(pod), /"-d","[\d,]*16020.*ISTIO_PROMETHEUS_ANNOTATIONS[^}]*9090/);
     assert.deepEqual(injected(pod, mesh), pod);
   });
