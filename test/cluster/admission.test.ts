@@ -480,7 +480,7 @@ test("Fairway's injector replaces istiod's: the API server accepts its pods, and
   await serveAlone('--inject', 'b-2');
   const tooEarly = await fairway('admission', 'take-over', 'b-2');
   assert.equal(tooEarly.status, 2);
-  assert.match(tooEarly.stderr, /fairway-2-inject-b-2 is not ready/);
+  assert.match(tooEarly.stderr, /istio-fairway-inject-b-2 is not ready/);
   kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], webhooks.stdout);
   await until(
     'the take-over',
@@ -503,7 +503,7 @@ test("Fairway's injector replaces istiod's: the API server accepts its pods, and
     annotations: { 'fairway.dev/proxy-lifecycle': 'x' },
   });
   await assert.rejects(rejected, /fairway\.dev\/proxy-lifecycle/);
-  kubectl(['delete', 'mutatingwebhookconfiguration', 'fairway-2-inject-b-2']);
+  kubectl(['delete', 'mutatingwebhookconfiguration', 'istio-fairway-inject-b-2']);
   assert.equal((await fairway('admission', 'give-back', 'b-2')).stdout, 'istio-sidecar-injector-b-2: changed\n');
   await until(
     "istiod's injector again",

@@ -220,7 +220,7 @@ test('take-over also works after an upgrade of istiod; an injector without a rep
   assert.match((await find()).join(), /double-injection/);
   assert.match(await take(), /: changed/);
   assert.deepEqual(await find(), []);
-  kubectl(['delete', 'mutatingwebhookconfiguration', `fairway-2-inject-${revision}`]);
+  kubectl(['delete', 'mutatingwebhookconfiguration', `istio-fairway-inject-${revision}`]);
   assert.deepEqual(await find(), [`taken-over-unserved istio-sidecar-injector-${revision}`]);
   assert.match((await fairway('admission', 'give-back', revision)).stdout, /: changed/);
   assert.deepEqual(await find(), []);
@@ -232,7 +232,7 @@ test("take-over fails if Fairway's injector does not answer", async () => {
   await until('the error', async () => {
     const { status, stderr } = await fairway('admission', 'take-over', revision);
     if (status === 0) await fairway('admission', 'give-back', revision);
-    return status === 69 && /fairway-2-inject-b-2 does not respond/.test(stderr);
+    return status === 69 && /istio-fairway-inject-b-2 does not respond/.test(stderr);
   });
   setEndpoints(replica);
   await until('a pod reaches it', async () => (await createdRevision()) === revision);

@@ -301,7 +301,7 @@ test('a webhook configuration without a server is a finding, because no pod of i
   const finding =
     /^injector-silent rev\.object\.inject\.fairway\.dev: a dry-run pod with istio\.io\/rev=z-9 was rejected: [^]*$/;
   await until('the finding', async () => finding.test(await silent()));
-  kubectl(['delete', 'mutatingwebhookconfiguration', 'fairway-2-inject-z-9']);
+  kubectl(['delete', 'mutatingwebhookconfiguration', 'istio-fairway-inject-z-9']);
   await until('no finding', async () => (await silent()) === '');
 });
 

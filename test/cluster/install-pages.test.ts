@@ -86,7 +86,7 @@ const injectors = (): string =>
 async function uninstall(version: HelmVersion, line: string): Promise<void> {
   const { stderr } = await runHelm(version, `HELM_DEBUG=true ${line}`);
   const [first] = stderr.split('\n').filter((each) => /starting delete/i.test(each));
-  assert.ok(first?.includes(`fairway-2-inject-${revision}`), stderr);
+  assert.ok(first?.includes(`istio-fairway-inject-${revision}`), stderr);
   assert.equal(injectors(), '');
 }
 
@@ -108,7 +108,7 @@ test('the commands of install-with-helm.md work, and an injector has no webhooks
   assert.deepEqual(Object.keys(JSON.parse(config) as object), ['fairway.yml', 'rollouts.lock', 'rollouts.yml']);
   const [upgrade = '', wait = '', take = ''] = inject;
   await runHelm('Helm 4', upgrade);
-  assert.equal(injectors(), `fairway-2-inject-${revision}:`);
+  assert.equal(injectors(), `istio-fairway-inject-${revision}:`);
   await runHelm('Helm 4', wait);
   await until('the take-over', async () => (await run(take)).status === 0);
   await runHelm('Helm 4', ...edit);
@@ -132,7 +132,7 @@ const chart = 'RELEASE/fairway-chart.tgz --namespace fairway-system';
 const required = '--set image.repository=registry.example/fairway --set-file rollouts=rollouts.yml';
 
 test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async () => {
-  const name = `fairway-2-inject-${revision}`;
+  const name = `istio-fairway-inject-${revision}`;
   await runHelm('Helm 3', `helm install fairway ${chart} --create-namespace ${required} --set 'inject={${revision}}'`);
   assert.equal(injectors(), `${name}:`);
   const service = { namespace: 'fairway-system', name: 'fairway-admission' };
@@ -203,7 +203,7 @@ const invalid: readonly (readonly [values: string, message: RegExp])[] = [
 test('without hooks for the uninstallation, the chart has each injector once', async () => {
   const values = `${required} --set 'inject={a-1},uninstallHooks=false'`;
   const { stdout } = await run(withHelm('Helm 4', `helm template fairway ${chart} ${values}`));
-  assert.equal(stdout.match(/^ {2}name: fairway-2-inject-a-1$/gm)?.length, 1);
+  assert.equal(stdout.match(/^ {2}name: istio-fairway-inject-a-1$/gm)?.length, 1);
 });
 
 test('the chart reports invalid values', async () => {

@@ -177,7 +177,7 @@ test("after give-back, istiod's own injectors inject again", async () => {
   for (const revision of revisions) {
     const { status, stderr } = await fairway('admission', 'give-back', revision);
     assert.equal(status, 0, stderr);
-    kubectl(['delete', 'mutatingwebhookconfiguration', `fairway-2-inject-${revision}`]);
+    kubectl(['delete', 'mutatingwebhookconfiguration', `istio-fairway-inject-${revision}`]);
   }
   kubectl(['-n', namespace, 'rollout', 'restart', ...names.map((name) => `deployment/${name}`)]);
   await expectAllOn(older, 'istiod');

@@ -45,7 +45,7 @@
 {{- $saved := dig "annotations" "fairway.dev/selectors-before-take-over" "" .metadata }}
 {{- /* A revision tag has a copy of the annotations, but is switched off only if it has the name of its revision. */}}
 {{- if and $saved (eq (dig "labels" "istio.io/tag" $revision .metadata) $revision) }}
-{{- $own := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" (printf "fairway-2-inject-%s" $revision) }}
+{{- $own := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" (printf "istio-fairway-inject-%s" $revision) }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $own) $.Release.Name }}
 {{- if not (has $revision $.Values.inject) }}
 {{- fail (printf "without %s in inject, its new pods would start without a sidecar: run `fairway admission give-back %s` first" $revision $revision) }}
@@ -63,7 +63,7 @@
 {{- /* Helm deletes a webhook configuration at once, but the server moves the webhooks of the default revision only after its roll-out. */}}
 {{- $default := .Values.defaultRevision }}
 {{- range $own := $all }}
-{{- $old := trimPrefix "fairway-2-inject-" .metadata.name }}
+{{- $old := trimPrefix "istio-fairway-inject-" .metadata.name }}
 {{- $isOurs := eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name }}
 {{- if and $isOurs (not $istiodIsDefault) (ne $old $default) (contains `"namespace.inject.fairway.dev"` (toJson .webhooks)) }}
 {{- /* As `injectorConfigMaps` in src/core/admission/install/injector-config-maps.ts. */}}

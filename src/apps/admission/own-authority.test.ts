@@ -79,7 +79,7 @@ function replicas(...names: readonly string[]) {
     if (request.path.endsWith('/secrets/fairway-admission-ca') && request.method === 'GET') reads++;
     return objects.answer(request);
   };
-  const start = (name: string, configuration = 'fairway-2-inject-not-applied'): OwnAuthority => {
+  const start = (name: string, configuration = 'istio-fairway-inject-not-applied'): OwnAuthority => {
     const cluster = fakeCluster(answer);
     const elector = createLeaderElector({
       cluster,
@@ -200,7 +200,7 @@ describe('the authority', () => {
     setStatus({ ...counts, availableReplicas: 1 });
     await runs(3);
     assert.deepEqual(webhooks(), []);
-    unserved.add('fairway-2-inject-not-applied');
+    unserved.add('istio-fairway-inject-not-applied');
     setStatus(counts);
     await runs(4);
     assert.deepEqual(webhooks(), []);

@@ -113,10 +113,10 @@ async function start(isLeader: () => boolean = () => true, intervalMs = neverMs)
 test('the controller does not replace a server whose injector API servers still call', async (t) => {
   const { cluster, running } = await start();
   t.after(running.stop);
-  cluster.put('mutatingwebhookconfigurations', injector('fairway-2-inject-a-1'));
+  cluster.put('mutatingwebhookconfigurations', injector('istio-fairway-inject-a-1'));
   cluster.sync();
   assert.equal(running.isReady(), false);
-  cluster.remove('mutatingwebhookconfigurations', 'fairway-2-inject-a-1');
+  cluster.remove('mutatingwebhookconfigurations', 'istio-fairway-inject-a-1');
   assert.equal(running.isReady(), true);
 });
 

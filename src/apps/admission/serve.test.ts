@@ -243,7 +243,7 @@ test('events that the API server did not send are a metric', async () => {
 test('a new server is not ready while API servers call an injector that it does not have, and logs that once', async () => {
   let nowMs = now;
   const { server, cluster, lines } = await start(undefined, undefined, { nowMs: () => nowMs });
-  const name = 'fairway-2-inject-gone';
+  const name = 'istio-fairway-inject-gone';
   cluster.put('mutatingwebhookconfigurations', injector(name));
   cluster.sync();
   assert.equal(server.isReady(), false);

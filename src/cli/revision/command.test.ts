@@ -363,7 +363,7 @@ test('revision check suggests adopt for an ambient namespace with sidecars', asy
 
 test("revision check finds the default revision of Fairway's injector", async () => {
   const [injector, tag] = injectors as readonly [object, { readonly webhooks: readonly object[] }];
-  const metadata = { name: 'fairway-2-inject-1-25-2', labels: { 'fairway.dev/revision': '1-25-2' } };
+  const metadata = { name: 'istio-fairway-inject-1-25-2', labels: { 'fairway.dev/revision': '1-25-2' } };
   const own = { ...tag, metadata, webhooks: [{ ...tag.webhooks[0], name: 'namespace.inject.fairway.dev' }] };
   const others = [namespace('cart', { 'istio-injection': 'enabled' }), pod('shop/a', 'Job/a', '1-26-0')];
   const { code, stdout } = await check('1-25-2', injector, own, ...others);

@@ -9,7 +9,7 @@ const webhook = {
   namespaceSelector: { matchExpressions: [{ key: 'istio-injection', operator: 'DoesNotExist' }] },
   objectSelector: { matchLabels: { 'istio.io/rev': 'a' } },
 };
-const own = { metadata: { name: 'fairway-2-inject-a', labels: { 'istio.io/rev': 'a' } }, webhooks: [webhook] };
+const own = { metadata: { name: 'istio-fairway-inject-a', labels: { 'istio.io/rev': 'a' } }, webhooks: [webhook] };
 const items = [
   { metadata: { name: 'default', labels: { 'istio-injection': 'enabled' } } },
   { metadata: { name: 'shop' } },

@@ -10,12 +10,12 @@ import { capture } from '../../testing/capture.ts';
 
 const istiods = { metadata: { name: 'istio-sidecar-injector-a', labels: { 'istio.io/rev': 'a' } }, webhooks: [] };
 const own = (revision: string, webhooks: readonly object[]): object => ({
-  metadata: { name: `fairway-2-inject-${revision}` },
+  metadata: { name: `istio-fairway-inject-${revision}` },
   webhooks,
 });
 
 const rows: readonly (readonly [what: string, configuration: object, stderr: RegExp])[] = [
-  ['warns of the', own('a', [{ name: 'x' }]), /kubectl delete mutatingwebhookconfiguration fairway-2-inject-a\b/],
+  ['warns of the', own('a', [{ name: 'x' }]), /kubectl delete mutatingwebhookconfiguration istio-fairway-inject-a\b/],
   ['ignores an empty', own('a', []), /^$/],
   ["ignores another revision's", own('b', [{ name: 'x' }]), /^$/],
 ];

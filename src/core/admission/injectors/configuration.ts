@@ -144,9 +144,12 @@ function isInjector(webhook: Webhook): boolean {
   );
 }
 
-/** The webhook configuration of Fairway's injector for a revision. */
+/**
+ * The webhook configuration of Fairway's injector for a revision. Its name sorts directly before those of Istio's injectors,
+ * so that other webhooks, such as Gatekeeper's, still run before the injection.
+ */
 export function injectConfigurationName(revision: string): string {
-  return `fairway-2-inject-${revision}`;
+  return `istio-fairway-inject-${revision}`;
 }
 
 /** The revisions whose sidecars Fairway's own injector adds. istiod adds those of the others. */

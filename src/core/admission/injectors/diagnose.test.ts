@@ -490,7 +490,7 @@ for (const [name, changes, found] of severities)
 
 test("running proxies need an istiod, also while Fairway's injector answers", () => {
   const planes = {
-    injectors: injectorsOf([{ ...injector, metadata: { ...injector.metadata, name: 'fairway-2-inject-a-1' } }]),
+    injectors: injectorsOf([{ ...injector, metadata: { ...injector.metadata, name: 'istio-fairway-inject-a-1' } }]),
     isRetired: () => false,
   };
   const counts = [[], ['a-1']].map(

@@ -62,7 +62,7 @@ test('the installed configurations select no pod twice and no control plane', ()
 test('two default revisions select the same pods', () => {
   const [problem] = classFindings(injectorsOf([...installed('a-1', true), ...installed('b-2', true)]));
   assert.equal(problem?.code, 'double-injection');
-  assert.match(problem.path ?? '', /fairway-2-inject-a-1.* and fairway-2-inject-b-2/);
+  assert.match(problem.path ?? '', /istio-fairway-inject-a-1.* and istio-fairway-inject-b-2/);
 });
 
 test('an injector for all namespaces is only a warning, because istiod switches injection off', () => {
@@ -84,7 +84,7 @@ for (const [name, count] of [
 test('Krispr after an injector is a finding', () => {
   const late = installed('a-1', false).map((each) => ({
     ...each,
-    metadata: { ...each.metadata, name: each.metadata.name.replace('1-krispr', '9-krispr') },
+    metadata: { ...each.metadata, name: each.metadata.name.replace('fairway-1-krispr', 'krispr') },
   }));
   assert.deepEqual(orderFindings(krisprsOf(installed('a-1', false)), injectorsOf(installed('a-1', false))), []);
   assert.deepEqual(codes(orderFindings(krisprsOf(late), injectorsOf(late))), ['krispr-too-late']);
@@ -186,9 +186,9 @@ test('an injector that is switched off and not replaced is a finding', () => {
   assert.deepEqual(found(...installed('a-1', true)), []);
   assert.match(
     found(...installed('a-1', false)).join(),
-    /^off-fairway-2-inject-a-1: .*no other injector selects a pod with /,
+    /^off-istio-fairway-inject-a-1: .*no other injector selects a pod with /,
   );
-  assert.match(found().join(), /^off-fairway-2-inject-a-1: /);
+  assert.match(found().join(), /^off-istio-fairway-inject-a-1: /);
   const [webhook] = installed('a-1', false)[1]?.webhooks ?? [];
   const saved = JSON.stringify({ [webhook?.name ?? '']: webhook });
   const replaced = (annotations: Readonly<Record<string, string>>): Configuration => ({

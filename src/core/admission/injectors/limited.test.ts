@@ -28,7 +28,7 @@ const rows: readonly (readonly [
   ['an excluded namespace', 'istio-b', 'shop', { [name]: 'shop' }, true],
   ['an excluded namespace with the label of another revision', 'istio-b', 'shop', { [name]: 'shop', [rev]: 'a' }, true],
   ['a namespace that all revisions exclude', 'istio-b', 'never', { [name]: 'never' }, false],
-  ["the namespace of Fairway's server", 'fairway-2-inject-b', 'system', { [name]: 'system' }, false],
+  ["the namespace of Fairway's server", 'istio-fairway-inject-b', 'system', { [name]: 'system' }, false],
 ];
 for (const [what, configuration, excluded, namespace, isSkipped] of rows)
   test(`${what} ${isSkipped ? 'counts' : 'does not count'} as skipped`, () => {

@@ -58,6 +58,12 @@ test('API servers call Krispr before all injectors of Fairway and Istio', () => 
   assert.deepEqual([...istio, ...ours].sort(compareCodePoints).slice(0, ours.length), ours);
 });
 
+test("other webhooks run on the same side of Fairway's injector as of Istio's", () => {
+  const others = ['gatekeeper-mutating-webhook-configuration', 'gmp-operator', 'hnc-mutating', 'kyverno-resource'];
+  const before = (injector: string) => others.filter((name) => compareCodePoints(name, injector) < 0);
+  assert.deepEqual(before(injectConfigurationName('a')), before('istio-sidecar-injector-a'));
+});
+
 test('istiod does not treat the configurations as its own', () => {
   for (const configuration of configurations) {
     assert.equal(labelsOf(configuration)['istio.io/rev'], undefined);

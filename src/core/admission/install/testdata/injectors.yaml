@@ -158,8 +158,8 @@ rules:
       - mutatingwebhookconfigurations
     resourceNames:
       - fairway-1-krispr
-      - fairway-2-inject-1-25-2
-      - fairway-2-inject-1-26-0
+      - istio-fairway-inject-1-25-2
+      - istio-fairway-inject-1-26-0
     verbs:
       - get
       - patch
@@ -729,7 +729,7 @@ webhooks:
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
-  name: fairway-2-inject-1-25-2
+  name: istio-fairway-inject-1-25-2
   labels:
     app.kubernetes.io/name: fairway-admission
     app.kubernetes.io/part-of: fairway
@@ -984,7 +984,7 @@ webhooks:
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
-  name: fairway-2-inject-1-26-0
+  name: istio-fairway-inject-1-26-0
   labels:
     app.kubernetes.io/name: fairway-admission
     app.kubernetes.io/part-of: fairway
