@@ -1,7 +1,6 @@
 // Finds the revisions of a cluster in the webhook configurations of their injectors.
 import {
   type Configuration,
-  type Injector,
   injectorsOf,
   type LabelledNamespace,
   namedRevisions,
@@ -9,7 +8,7 @@ import {
 } from '../../core/admission/injectors/index.ts';
 import type { InstalledRevision } from '../../core/rollout/inventory/index.ts';
 import { withoutUndefined } from '../../core/std/json.ts';
-import { selectableLabels } from '../../core/workload/index.ts';
+import { revisionKey, selectableLabels } from '../../core/workload/index.ts';
 
 /** Sorted by name. */
 export function installedRevisions(
@@ -25,7 +24,7 @@ export function installedRevisions(
       const skips = checked.filter((each) => skipsNamespace(all, selectableLabels(each), revision));
       const facts = {
         tags: unlessEmpty(tags),
-        discoveryAddress: discoveryAddressOf(own, configurations),
+        discoveryAddress: discoveryAddressOf(revision, configurations),
         skips: unlessEmpty(skips.map(({ name }) => name)),
       };
       return [revision, withoutUndefined(facts)];
@@ -35,13 +34,10 @@ export function installedRevisions(
 
 const unlessEmpty = (names: readonly string[]): readonly string[] | undefined => (names.length > 0 ? names : undefined);
 
-function discoveryAddressOf(
-  injectors: readonly Injector[],
-  configurations: readonly Configuration[],
-): string | undefined {
-  const names = new Set(injectors.map(({ configuration }) => configuration));
+/** istiod's configuration still names its Service after `take-over` has switched it off. */
+function discoveryAddressOf(revision: string, configurations: readonly Configuration[]): string | undefined {
   const services = configurations
-    .filter(({ metadata }) => names.has(metadata.name))
+    .filter(({ metadata }) => (metadata.labels?.[revisionKey] ?? metadata.name) === revision)
     .flatMap(({ webhooks = [] }) => webhooks.flatMap(({ clientConfig }) => clientConfig?.service ?? []));
   const istiod = services.find(({ name = '' }) => name.startsWith('istiod'));
   return istiod && `${istiod.name}.${istiod.namespace}.svc:15012`;
