@@ -105,7 +105,7 @@ async function performSteps(
   for (;;) {
     const step = nextStep(authorityOf(certificates, isTrusted, options), policy, nowMs());
     if (step === undefined) return certificates;
-    log.info({ step }, 'certificate authority updated');
+    log.info({ step }, 'updating the certificate authority');
     certificates = await perform(certificates, step, options);
     isTrusted = isTrusted && step !== 'make-next';
   }

@@ -12,6 +12,14 @@ interface Reason {
   readonly remedy: string;
 }
 
+/** A revision, and what the rules say about the namespace of a workload. */
+interface Situation {
+  readonly revision: string;
+  readonly isHeld: boolean;
+  /** The template names the revision, and `fairway mutate` would leave it unchanged. */
+  readonly isSkipped: boolean;
+}
+
 const byMutate = 'deploy it with `fairway mutate`';
 const byHand = `change the label ${revisionKey} of its template yourself, because rollouts.yml does not apply to its namespace`;
 
@@ -19,50 +27,46 @@ export function workloadUses(revision: string, cluster: ClusterState): readonly 
   const [holds, resolve] = [effectiveHolds(cluster), resolverOf(cluster)];
   return cluster.inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
-    const use = workloadUse(revision, workload, isHeld);
-    if (use === undefined) return [];
     const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
-    return [
-      { by: workloadKey(workload), ...use, ...(isSkipped && use.remedy.includes(byMutate) && { remedy: byHand }) },
-    ];
+    const use = workloadUse(workload, { revision, isHeld, isSkipped });
+    return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
 }
 
 /** Running pods first, because they fail at once without their control plane. */
-function workloadUse(revision: string, workload: InventoryWorkload, isHeld: boolean) {
-  const ofPods = runningUse(revision, workload, isHeld) ?? templateUse(revision, workload);
-  return ofPods ?? installationUse(revision, workload) ?? unfinishedUse(workload);
+function workloadUse(workload: InventoryWorkload, situation: Situation) {
+  const ofPods = runningUse(workload, situation) ?? templateUse(workload, situation);
+  return ofPods ?? installationUse(situation.revision, workload) ?? unfinishedUse(workload);
 }
 
-function runningUse(revision: string, workload: InventoryWorkload, isHeld: boolean): Reason | undefined {
+function runningUse(workload: InventoryWorkload, situation: Situation): Reason | undefined {
+  const { revision, isSkipped } = situation;
   const { running = {}, renewing = {} } = workload;
   const pods = running[revision] ?? 0;
-  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, revision, isHeld) };
+  if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, situation) };
   const moved = renewing[revision] ?? 0;
-  if (moved > 0)
-    return {
-      how: `${pluralize(moved, 'moved pod')} with certificates from it`,
-      remedy:
-        workload.revision === revision
-          ? `${byMutate}, because new pods still request this revision`
-          : replaceHint(workload),
-    };
-  return undefined;
+  if (moved === 0) return undefined;
+  const redeploy = isSkipped ? byHand : `${byMutate}, because new pods still request this revision`;
+  return {
+    how: `${pluralize(moved, 'moved pod')} with certificates from it`,
+    remedy: workload.revision === revision ? redeploy : replaceHint(workload),
+  };
 }
 
-function templateUse(revision: string, workload: InventoryWorkload): Reason | undefined {
+function templateUse(workload: InventoryWorkload, situation: Situation): Reason | undefined {
+  const { revision, isSkipped } = situation;
   const { outsideMesh } = workload;
   if (workload.templateProxy === revision)
     return {
       how: 'its template contains the proxy',
       remedy: outsideMesh
-        ? remedyFor(workload, revision)
+        ? remedyFor(workload, situation)
         : 'inject it again with another revision, and replace all its pods',
     };
   if (workload.hasAmbientProxy === true && workload.revision === revision)
     return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
   if (outsideMesh) return undefined;
-  if (workload.revision === revision) return { how: 'new pods request it', remedy: byMutate };
+  if (workload.revision === revision) return { how: 'new pods request it', remedy: isSkipped ? byHand : byMutate };
   return workload.injected === revision
     ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
     : undefined;
@@ -83,11 +87,12 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): R
 }
 
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
-function remedyFor(workload: InventoryWorkload, revision: string, isHeld = false): string {
+function remedyFor(workload: InventoryWorkload, { revision, isHeld, isSkipped }: Situation): string {
   const { namespace, kind, outsideMesh, injected } = workload;
   if (kind === 'Gateway') return unreachedHint('gateway');
   if (outsideMesh) return unreachedHint('own-proxy');
   if (isHeld) return `wait for the end of the hold, or ask its owner to run: ${releaseCommand(namespace)}`;
+  if (isSkipped && injected === revision) return byHand;
   // New pods may get the same revision again.
   return `fairway move -n ${namespace}, or ${injected === revision ? byMutate : 'replace the pods'}`;
 }

@@ -1,5 +1,5 @@
 // Findings about revisions that rollouts.yml assigns but the cluster does not serve.
-import { skippedProblem, unservedProblem } from '../../rollout/reach/index.ts';
+import { injectorProblems } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { membershipOf, overridingLabel, selectableLabels } from '../../workload/index.ts';
 import type { RuleFacts } from './aging.ts';
@@ -20,10 +20,8 @@ export function assignmentFindings(
   const groups = Map.groupBy(affected, ({ name }) => rules?.revisionOf(name));
   return [...groups].flatMap(([revision, found]) => {
     if (revision === undefined || served.length === 0) return [];
-    if (!served.includes(revision)) return [unservedProblem(revision, found.map(nameOf))];
-    const skipped = found.filter((each) => skipsNamespace(injectors, selectableLabels(each), revision));
-    return skipped.length === 0 ? [] : [skippedProblem(revision, skipped.map(nameOf))];
+    const labels = new Map(found.map((each) => [each.name, selectableLabels(each)]));
+    const skips = (name: string): boolean => skipsNamespace(injectors, labels.get(name) ?? {}, revision);
+    return injectorProblems(revision, [...labels.keys()], served.includes(revision) ? skips : undefined);
   });
 }
-
-const nameOf = ({ name }: LabelledNamespace): string => name;

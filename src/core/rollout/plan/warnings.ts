@@ -7,7 +7,7 @@ import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, workloadKey } from '../inventory/index.ts';
-import { skippedProblem, unassignedProblems, unreachedProblems, unservedProblem } from '../reach/index.ts';
+import { injectorProblems, unassignedProblems, unreachedProblems } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import { lostPodWarnings } from './lost-pods.ts';
 import type { Move } from './moves.ts';
@@ -97,10 +97,8 @@ export function unservedWarnings({ following, revisions }: Pick<Findings, 'follo
   const assigned = [...following.values()].filter((one) => one.kind === 'assigned');
   const problems = [...Map.groupBy(assigned, ({ revision }) => revision)].flatMap(([revision, some]) => {
     const names = some.map(({ namespace }) => namespace);
-    if (!served.includes(revision)) return [unservedProblem(revision, names)];
     const skips = new Set(revisions.get(revision)?.skips);
-    const skipped = names.filter((name) => skips.has(name));
-    return skipped.length === 0 ? [] : [skippedProblem(revision, skipped)];
+    return injectorProblems(revision, names, served.includes(revision) ? (name) => skips.has(name) : undefined);
   });
   return problems.map((problem) => ({ ...problem, severity: 'warning' }));
 }

@@ -14,10 +14,21 @@ export function unservedProblem(revision: string, names: readonly string[]): Pro
 }
 
 /** The revision is installed, but its injector is limited to other namespaces. */
-export function skippedProblem(revision: string, names: readonly string[]): Problem {
+function skippedProblem(revision: string, names: readonly string[]): Problem {
   return {
     ...unservedProblem(revision, names),
     message: `rollouts.yml gives this revision to namespaces that its injector does not select, so pods that CI labels start without a proxy: ${listNames(names)}`,
     hint: "extend the selectors of the revision's MutatingWebhookConfiguration first, or give these namespaces another revision",
   };
+}
+
+/** @param skips whether the revision's injector leaves a namespace out; undefined if no injector serves the revision */
+export function injectorProblems(
+  revision: string,
+  names: readonly string[],
+  skips: ((namespace: string) => boolean) | undefined,
+): readonly Problem[] {
+  if (skips === undefined) return [unservedProblem(revision, names)];
+  const skipped = names.filter(skips);
+  return skipped.length === 0 ? [] : [skippedProblem(revision, skipped)];
 }
