@@ -188,7 +188,7 @@ describe('the authority', () => {
   test('webhooks of a Helm release are added when the Deployment is rolled out and has their templates, and restored', async () => {
     const { kept, all, runs, unserved } = replicas('a');
     await all[0]?.certificate();
-    const path = configurationPath.replace('1-krispr', '2-inject-not-applied');
+    const path = configurationPath.replace('fairway-1-krispr', 'istio-fairway-inject-not-applied');
     const declared = JSON.stringify([{ name: 'rev', clientConfig: { service } }]);
     kept.put(path, { metadata: { annotations: { 'fairway.dev/webhooks': declared } } });
     const webhooks = (): readonly Webhook[] => (kept.get(path)?.['webhooks'] ?? []) as readonly Webhook[];
