@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../std/json.ts';
-import { defaultConfigText, defaultValuesText, inject, ownerOf, parseInjector } from './index.ts';
+import { defaultConfigText, defaultValuesText, inject, injectWorkload, ownerOf, parseInjector } from './index.ts';
 import { annotationsOf } from './previous-injection.ts';
 
 const values = defaultValuesText({ image: 'proxy:1.26.0', discovery: 'istiod:15012', revision: 'new' });
@@ -31,6 +31,14 @@ for (const [source, annotations, mesh] of [
     assert.match(JSON.stringify(pod), /"-d","[\d,]*16020.*ISTIO_PROMETHEUS_ANNOTATIONS[^}]*9090/);
     assert.deepEqual(injected(pod, mesh), pod);
   });
+
+test('a pod in a file gets the same annotations for the status port of its ProxyConfig', () => {
+  const pod = podWith({ 'proxy.istio.io/config': 'statusPort: 16020' });
+  const config = parseInjector({ config: defaultConfigText(), values, mesh: '' });
+  const result = injectWorkload({ ...context, config, object: { apiVersion: 'v1', kind: 'Pod', ...pod } });
+  assert.ok(result.kind === 'injected');
+  assert.deepEqual(annotationsOf(result.object), annotationsOf(injected(pod)));
+});
 
 test('a second injection follows a new status port', () => {
   const pod = injected(podWith({ 'status.sidecar.istio.io/port': '16020', 'prometheus.io/port': '9090' }));

@@ -69,7 +69,7 @@ export function injectWorkload(request: WorkloadRequest): WorkloadResult {
   const where = compat === 'istio' ? (textAt(objectAt(pod, 'metadata'), 'namespace') ?? '') : namespace;
   const decision = decide(filePolicy, pod, where, compat);
   if (!decision.inject) return { kind: 'skipped', because: decision.because, warnings: decision.warnings };
-  const config = withOwnProxyConfig(request.config, pod);
+  const config = compat === 'istio' ? withOwnProxyConfig(request.config, pod) : request.config;
   const target = { metadata: { ...objectAt(pod, 'metadata'), namespace } };
   const layers = podLayers(compat === 'istio' ? undefined : request.proxyConfigs, target, request);
   const result = inject({
@@ -91,7 +91,7 @@ export function injectWorkload(request: WorkloadRequest): WorkloadResult {
 /** The policy and the selectors of an injector's configuration choose pods at admission. In files every workload is injected that does not opt out. */
 const filePolicy: InjectionPolicy = { policy: 'enabled', neverInject: [], alwaysInject: [] };
 
-/** For workloads in files, the annotation overrides the settings of the mesh. */
+/** For workloads in files, Istio applies the annotation to the settings of the mesh. Fairway treats it as at admission. */
 function withOwnProxyConfig(config: InjectorConfig, pod: JsonObject): InjectorConfig {
   const annotation = textAt(objectAt(objectAt(pod, 'metadata'), 'annotations'), 'proxy.istio.io/config');
   return annotation === undefined ? config : { ...config, mesh: withProxyConfig(config.mesh, annotation) };
