@@ -38,7 +38,7 @@ test('revision check names everything that uses a revision, with the way out', a
 revision tag default  stands for it                                    istioctl tag set default --revision REVISION --overwrite
 namespace cart        istio-injection=enabled                          \`fairway adopt\` shows the next safe step
 shop/Deployment/web   new pods request it                              deploy it with \`fairway mutate\`
-cart/Deployment/cart  new pods get it from the label of the namespace  \`fairway adopt\` shows the next safe step
+cart/Deployment/cart  new pods get it from a namespace label or a tag  \`fairway adopt\` shows the next safe step
 shop/StatefulSet/db   1 running pod                                    fairway move -n shop, or replace the pods
 shop/Job/moved        1 moved pod with certificates from it            deploy it with \`fairway mutate\`, because new pods still request this revision
 `,

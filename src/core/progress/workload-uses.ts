@@ -68,7 +68,7 @@ function templateUse(workload: InventoryWorkload, situation: Situation): Reason 
   if (outsideMesh) return undefined;
   if (workload.revision === revision) return { how: 'new pods request it', remedy: isSkipped ? byHand : byMutate };
   return workload.injected === revision
-    ? { how: 'new pods get it from the label of the namespace', remedy: adoptHint }
+    ? { how: 'new pods get it from a namespace label or a tag', remedy: adoptHint }
     : undefined;
 }
 
