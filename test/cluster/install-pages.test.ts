@@ -148,6 +148,23 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
 
+test('Helm does not delete an injector with the earlier name', async () => {
+  const name = `fairway-2-inject-${revision}`;
+  const url = 'https://127.0.0.1:1';
+  const webhooks = [{ name: 'a.b.c', clientConfig: { url }, sideEffects: 'None', admissionReviewVersions: ['v1'] }];
+  const earlier = { apiVersion: 'admissionregistration.k8s.io/v1', kind: 'MutatingWebhookConfiguration', webhooks };
+  await run('mkdir -p earlier/templates');
+  writeFileSync(file('earlier/Chart.yaml'), '{apiVersion: v2, name: fairway, version: 0.0.1}');
+  writeFileSync(file('earlier/templates/injector.yaml'), JSON.stringify({ ...earlier, metadata: { name } }));
+  await runHelm('Helm 4', 'helm install fairway ./earlier --namespace fairway-system --create-namespace');
+  const upgrade = `helm upgrade fairway ${chart} ${required} --set 'inject={${revision}}'`;
+  const { stderr } = await run(withHelm('Helm 4', upgrade));
+  await runHelm('Helm 4', /gets a new name.*`(kubectl annotate .*)`/.exec(stderr)?.[1] ?? assert.fail(stderr), upgrade);
+  kubectl(['delete', 'mutatingwebhookconfiguration', name]);
+  await uninstall('Helm 4', 'helm uninstall fairway --namespace fairway-system');
+  kubectl(['delete', 'namespace', 'fairway-system']);
+});
+
 /** Makes the injector look like the only default one. */
 async function keepsDefault(name: string): Promise<void> {
   const rename = [{ op: 'replace', path: '/webhooks/0/name', value: 'namespace.inject.fairway.dev' }];

@@ -33,6 +33,13 @@
 {{- end }}
 {{- /* `helm template` has no cluster to look at. */}}
 {{- $all := (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
+{{- /* Helm would delete an injector with the earlier name before the server has added the webhooks of the new one. */}}
+{{- range $all }}
+{{- $annotations := default dict .metadata.annotations }}
+{{- if and .webhooks (hasPrefix "fairway-2-inject-" .metadata.name) (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name) (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+{{- fail (printf "%s gets a new name, so new pods would start without a sidecar: run `kubectl annotate mutatingwebhookconfiguration %s helm.sh/resource-policy=keep` first, and delete it when the new one has webhooks" .metadata.name .metadata.name) }}
+{{- end }}
+{{- end }}
 {{- /* A revision whose istiod no longer injects needs Fairway's injector. */}}
 {{- $istiodIsDefault := false }}
 {{- range $all }}
