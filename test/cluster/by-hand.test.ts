@@ -193,6 +193,17 @@ test('take-over needs --force if istiod has a fixed kind of sidecar', async () =
   await fairway('admission', 'give-back', revision);
 });
 
+test("take-over fails if istiod's injector leaves out some pods", async () => {
+  const name = `mutatingwebhookconfiguration/istio-sidecar-injector-${revision}`;
+  const value = { key: 'spark-role', operator: 'DoesNotExist' };
+  const patch = [{ op: 'add', path: '/webhooks/0/objectSelector/matchExpressions/-', value }];
+  kubectl(['patch', name, '--type=json', '-p', JSON.stringify(patch)]);
+  const { status, stderr } = await fairway('admission', 'take-over', revision);
+  injector.configure(revision);
+  assert.equal(status, 2);
+  assert.match(stderr, /istiod's injector is limited \(pods with spark-role DoesNotExist\)/);
+});
+
 test('after AKS has added its exclusion to an injector that is switched off, give-back restores the saved selectors', async () => {
   const name = `mutatingwebhookconfiguration/istio-sidecar-injector-${revision}`;
   const selector = (of: string): string => kubectl(['get', name, '-o', `jsonpath={.webhooks[0].${of}Selector}`]);

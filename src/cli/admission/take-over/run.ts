@@ -1,6 +1,12 @@
 // `fairway admission take-over` and `give-back`: patch the webhook configurations of istiod's injector.
 
-import { type Configuration, findUncovered, injectorsOf, isAlias } from '../../../core/admission/injectors/index.ts';
+import {
+  addedConditions,
+  type Configuration,
+  findUncovered,
+  injectorsOf,
+  isAlias,
+} from '../../../core/admission/injectors/index.ts';
 import {
   giveBack,
   injectConfigurationName,
@@ -39,7 +45,7 @@ export async function switchInjector(
     if (istiods.length === 0) throw noIstiod(revision);
     if (what === 'take-over') {
       await requireTemplates(cluster, revision);
-      if (flags.force !== true) await requireSameSidecars(cluster, revision);
+      if (flags.force !== true) await requireSameSidecars(cluster, revision, addedConditions(istiods, all));
       requireOwn(all, istiods, revision);
       await requireAnswer(cluster, all, revision);
     }

@@ -10,6 +10,7 @@ const usual = {
   revision: 'a',
   isOpenShift: false,
   more: [] as readonly object[],
+  conditions: [] as readonly string[],
 };
 
 function clusterOf({ istio, kubelet, setting, revision, isOpenShift, more }: typeof usual): ApiServer {
@@ -38,6 +39,7 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
   [{ setting: 'false', kubelet: 'v1.32.0' }, /never injects .* ENABLE_NATIVE_SIDECARS/],
   [{ setting: 'true', kubelet: 'v1.32.0' }, /always injects/],
   [{ isOpenShift: true }, /OpenShift/],
+  [{ conditions: ['pods with a Exists'] }, /is limited \(pods with a Exists\)/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }] }, /has COMPLIANCE_POLICY/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }], revision: 'b' }, undefined],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: '' }] }, undefined],
@@ -49,6 +51,6 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
 ];
 for (const [facts, error] of cases)
   test(`take-over ${error === undefined ? 'continues' : 'fails'} with ${JSON.stringify(facts)}`, async () => {
-    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a');
+    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a', facts.conditions ?? []);
     await (error === undefined ? assert.doesNotReject(checked) : assert.rejects(checked, error));
   });

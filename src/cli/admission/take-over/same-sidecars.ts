@@ -1,4 +1,5 @@
-// Checks the settings that only istiod's injector follows: the user ids of OpenShift, a fixed kind of sidecar, and two variables of istiod.
+// Checks the settings that only istiod's injector follows: the user ids of OpenShift, a fixed kind of sidecar, two variables of istiod,
+// and conditions that were added to its webhooks.
 import { differsFromAuto, type NativeSidecarSetting } from '../../../core/admission/injectors/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
@@ -28,14 +29,20 @@ const unreadVariables = {
 
 /**
  * Reports all differences at once, because `--force` skips all of them.
+ * @param conditions the result of `addedConditions`
  * @throws UsageError if new pods of the revision would get other sidecars than from istiod
  */
-export async function requireSameSidecars(cluster: ApiServer, revision: string): Promise<void> {
+export async function requireSameSidecars(
+  cluster: ApiServer,
+  revision: string,
+  conditions: readonly string[],
+): Promise<void> {
   const [istiods, nodes] = await Promise.all([readIstiods(cluster), readNodes(cluster)]);
   const fixed = settingsOfRevision(istiods, revision).find((setting) => differsFromAuto(setting, nodes));
   const differences = [
     ...((await isOpenShift(cluster)) ? [openShift] : []),
     ...(fixed === undefined ? [] : [nativeDifference(fixed)]),
+    ...(conditions.length === 0 ? [] : [conditionDifference(conditions)]),
     ...Object.entries(unreadVariables)
       .filter(([name]) => hasVariable(istiods, revision, name))
       .map(([name, remedy]) => ({ message: `istiod has ${name}, which Fairway's injector does not read`, remedy })),
@@ -51,6 +58,13 @@ function nativeDifference({ injector, mode, isExplicit }: NativeSidecarSetting):
   return {
     message: `${injector} ${mode} injects native sidecars because of ${cause}, but Fairway's injector does so when all nodes have 1.${stableNativeSidecarMinor} or later`,
     remedy: `annotate the pods that must not change with ${nativeSidecarKey}: "${mode === 'always'}"`,
+  };
+}
+
+function conditionDifference(conditions: readonly string[]): Difference {
+  return {
+    message: `istiod's injector is limited (${conditions.join(', ')}), but Fairway's also gives the other pods a sidecar`,
+    remedy: 'exclude them with neverInjectSelector or the namespace label istio-injection=disabled',
   };
 }
 

@@ -22,6 +22,7 @@ export interface Webhook {
   readonly name: string;
   readonly namespaceSelector?: Selector;
   readonly objectSelector?: Selector;
+  readonly matchConditions?: readonly { readonly name: string }[];
   readonly failurePolicy?: string;
   readonly rules?: readonly {
     readonly operations?: readonly string[];
@@ -127,7 +128,7 @@ export function isIstioWebhook(name: string): boolean {
   return name.endsWith('sidecar-injector.istio.io');
 }
 
-function isInjector(webhook: Webhook): boolean {
+export function isInjector(webhook: Webhook): boolean {
   const { name, rules = [], namespaceSelector, objectSelector } = webhook;
   const forPods = rules.some(
     ({ operations = [], resources = [] }) =>

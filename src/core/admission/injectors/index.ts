@@ -1,4 +1,5 @@
 // Public API of injectors: which injector selects which pod, and the findings of `fairway doctor`.
+export { addedConditions } from './added-conditions.ts';
 export type { RuleFacts, WorkloadFacts } from './aging.ts';
 export { findUncovered } from './classes.ts';
 export {
