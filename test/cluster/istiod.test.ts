@@ -9,6 +9,7 @@ import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import * as fc from 'fast-check';
 import type { Connection } from '../../src/adapters/kube/connect.ts';
+import { asNewPod, type Pod } from '../../src/core/sidecar/handover/index.ts';
 import { applyPatch, type JsonObject, type PatchOperation } from '../../src/core/sidecar/inject/index.ts';
 import { normalize } from '../../src/core/sidecar/inject/schema/normalize.ts';
 import { wholePod } from '../../src/core/sidecar/inject/schema/schema.ts';
@@ -124,6 +125,27 @@ test('a pod with its own status port keeps its metrics if istiod injects it afte
   const scraped = JSON.stringify(result(pod, verdict)).match(/(?<=ISTIO_PROMETHEUS_ANNOTATIONS[^}]*)\d{4,}/g);
   assert.deepEqual(scraped, ['9090']);
 });
+
+for (const wasNative of [false, true])
+  test(`the dry run of a move gets one new proxy if the pod has a ${wasNative ? 'native' : 'classic'} sidecar and new pods do not`, async () => {
+    const key = 'sidecar.istio.io/nativeSidecar';
+    const inject = async (pod: object): Promise<Pod> => {
+      const sent = encoded(JSON.parse(JSON.stringify(pod)) as JsonObject);
+      return result(sent, await (webhooks[0] as Webhook).review(sent)) as unknown as Pod;
+    };
+    const proxiesOf = ({ spec }: Pod) =>
+      [...spec.containers, ...(spec.initContainers ?? [])].filter(({ name }) => name === 'istio-proxy');
+    const metadata = { name: 'web', annotations: { [key]: String(wasNative) } };
+    const running = await inject({ metadata, spec: { containers: [{ name: 'app', image: 'app:1' }] } });
+    const images = proxiesOf(running).map(({ image }) => image);
+    Object.assign(proxiesOf(running)[0] ?? {}, { image: 'proxyv2:old' });
+    Object.assign(running.metadata.annotations ?? {}, { [key]: String(!wasNative) });
+    const next = proxiesOf(await inject(asNewPod(running, revision)));
+    assert.deepEqual(
+      next.map(({ image }) => image),
+      images,
+    );
+  });
 
 test('300 random pods with classic sidecars, because of an old node, are injected as by istiod', async () => {
   apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'old' } });

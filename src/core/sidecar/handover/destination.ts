@@ -8,16 +8,17 @@ import {
   unsupportedProbers,
 } from '../../workload/index.ts';
 import { proxyDefaults } from '../mesh/index.ts';
+import { withoutInjectedProxy } from './injected-proxy.ts';
 import { type Container, configOf, type Pod, proxyName, proxyOf, variableOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
-import { withoutInjectedVariables } from './settings.ts';
 
 /**
  * The pod as a new one, for a dry run.
  * @param revision undefined: as its owner would create it now
  */
 export function asNewPod(pod: Pod, revision: string | undefined): object {
-  const { generateName, name, labels = {}, annotations = {}, ownerReferences = [] } = pod.metadata;
+  const { metadata, spec } = withoutInjectedProxy(pod);
+  const { generateName, name, labels = {}, annotations = {}, ownerReferences = [] } = metadata;
   const from = recordOf(pod)?.from;
   const label = revision ?? (from === undefined ? labels[revisionKey] : from.label);
   const original = { ...annotations, [addressKey]: from === undefined ? annotations[addressKey] : from.address };
@@ -31,7 +32,7 @@ export function asNewPod(pod: Pod, revision: string | undefined): object {
       annotations: { ...original, [recordKey]: revision === undefined ? undefined : '{}', ...unanswered(annotations) },
       ownerReferences: ownerReferences.map((owner) => ({ ...owner, blockOwnerDeletion: false })),
     },
-    spec: withoutResolved(withoutInjectedVariables(pod)),
+    spec: withoutResolved(spec),
   };
 }
 
@@ -69,7 +70,7 @@ export function asCreated(pod: Pod): Pod {
   return { ...pod, spec };
 }
 
-/** A revision that no injector has. Injectors replace it, and remove the old proxy that the rest of the annotation describes. */
+/** A revision that no injector has. Injectors replace it, and remove the old containers that the rest of the annotation describes. */
 export const noInjector = 'fairway-no-injector';
 
 function unanswered(annotations: Readonly<Record<string, string>>): Readonly<Record<string, string>> {

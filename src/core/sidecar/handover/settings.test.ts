@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { asNewPod } from './destination.ts';
-import { type Pod, proxyOf, type Variable } from './pod.ts';
+import { type Pod, type Variable } from './pod.ts';
 import { stayingSettings } from './settings.ts';
 import { injectedPod } from './testing/pod.ts';
 
@@ -9,17 +8,13 @@ const set = (name: string, value = 'a'): Variable => ({ name, value });
 const config = (fields: object): Variable => set('PROXY_CONFIG', JSON.stringify(fields));
 const cpus = { name: 'GOMAXPROCS', valueFrom: { resourceFieldRef: { resource: 'limits.cpu' } } };
 
-function podWith(env: readonly Variable[], list = 'initContainers'): Pod {
+function podWith(env: readonly Variable[]): Pod {
   const annotations = {
-    'sidecar.istio.io/status': JSON.stringify({ [list]: ['istio-proxy'] }),
     'proxy.istio.io/overrides': JSON.stringify({ containers: [{ name: 'istio-proxy', env: [set('OWN')] }] }),
   };
   const app = { name: 'app', env: [set('DD_ENV'), set('GOMAXPROCS', '9')] };
   const proxy = { name: 'istio-proxy', env };
-  const spec =
-    list === 'containers'
-      ? { containers: [app, proxy], initContainers: [] }
-      : { containers: [app], initContainers: [proxy] };
+  const spec = { containers: [app], initContainers: [proxy] };
   return injectedPod('a', { metadata: { name: 'web-1', annotations }, spec });
 }
 
@@ -40,12 +35,3 @@ for (const [what, before, after, expected] of [
     const [warning] = stayingSettings(podWith(before), podWith(after), 'shop');
     assert.equal(warning?.message.split(' values for ')[1], expected);
   });
-
-test('a dry run has only those variables of an injected proxy that the workload sets', () => {
-  const kept = [set('OWN')];
-  const env = [cpus, set('GOMAXPROCS', '2'), set('ISTIO_KUBE_APP_PROBERS'), ...kept];
-  const sent = (list: string) => proxyOf(asNewPod(podWith(env, list), 'b') as Pod)?.env;
-  assert.deepEqual(sent('containers'), kept);
-  assert.deepEqual(sent('initContainers'), kept);
-  assert.deepEqual(sent('none'), env);
-});

@@ -1,7 +1,8 @@
 // The settings of a proxy: its variables, and the fields of its PROXY_CONFIG. Kubernetes cannot change them in a running pod, so a moved pod keeps them.
 import type { Problem } from '../../std/errors.ts';
-import { asList, type JsonObject, nameOf, objectsAt, parseObject, sameJson } from '../../std/json.ts';
-import { injectionStatusKey, overridesKey, probersVariable } from '../../workload/index.ts';
+import { type JsonObject, nameOf, objectsAt, sameJson } from '../../std/json.ts';
+import { probersVariable } from '../../workload/index.ts';
+import { savedProxy } from './injected-proxy.ts';
 import { type Container, configOf, type Pod, proxyName, proxyOf } from './pod.ts';
 
 /** They describe the pod, or contain addresses. PROXY_CONFIG is compared by its fields. */
@@ -18,7 +19,6 @@ const ignoredVariables = [
 ];
 /** A move changes the first two. Each entry of the last one is also a variable. */
 const ignoredFields = ['discoveryAddress', 'image', 'proxyMetadata'];
-const lists = ['containers', 'initContainers'] as const;
 
 /**
  * A warning if a new pod gets other settings. It has no values, because they can be secret.
@@ -43,32 +43,12 @@ export function stayingSettings(pod: Pod, injected: Pod, namespace: string): rea
   ];
 }
 
-/**
- * The pod's spec without the variables that its injector added. istiod merges its template into a proxy that is already there. So variables of the
- * old revision would remain, and one that the template has twice would get both `value` and `valueFrom`, which is invalid.
- * Any variable that remains causes the latter.
- */
-export function withoutInjectedVariables(pod: Pod): Pod['spec'] {
-  const status = annotationOf(pod, injectionStatusKey);
-  const kept = new Set(ownVariables(pod));
-  const cleaned = (each: Container): Container =>
-    each.name === proxyName ? { ...each, env: (each.env ?? []).filter(({ name }) => kept.has(name)) } : each;
-  const list = lists.find((each) => asList(status[each]).includes(proxyName));
-  return list === undefined ? pod.spec : { ...pod.spec, [list]: pod.spec[list]?.map(cleaned) };
-}
-
 /** The variables of the workload's own container istio-proxy. They are the same with each revision. */
 function ownVariables(pod: Pod): readonly string[] {
-  const saved = annotationOf(pod, overridesKey);
-  const proxy = lists.flatMap((list) => objectsAt(saved, list)).find((each) => nameOf(each) === proxyName);
-  return objectsAt(proxy ?? {}, 'env').map(nameOf);
+  return objectsAt(savedProxy(pod) ?? {}, 'env').map(nameOf);
 }
 
-function annotationOf({ metadata }: Pod, key: string): JsonObject {
-  return parseObject(metadata.annotations?.[key] ?? '') ?? {};
-}
-
-/** Other webhooks add these to all containers. In a dry run, even those that run before the injector find a proxy. */
+/** Other webhooks add these to all containers. */
 function commonVariables(pod: Pod): readonly string[] {
   const values = valuesOf(proxyOf(pod));
   const others = pod.spec.containers.flatMap(({ name, env = [] }) => (name === proxyName ? [] : env));
