@@ -45,7 +45,7 @@ export async function switchInjector(
     if (istiods.length === 0) throw noIstiod(revision);
     if (what === 'take-over') {
       await requireTemplates(cluster, revision);
-      if (flags.force !== true) await requireSameSidecars(cluster, revision, addedConditions(istiods, all));
+      if (!flags.force) await requireSameSidecars(cluster, revision, addedConditions(istiods, ownOf(all, revision)));
       requireOwn(all, istiods, revision);
       await requireAnswer(cluster, all, revision);
     }
@@ -63,6 +63,10 @@ function isIstiods(configuration: Configuration, revision: string): boolean {
   return configuration.metadata.labels?.[revisionKey] === revision && !isAlias(configuration);
 }
 
+function ownOf(all: readonly Configuration[], revision: string): Configuration | undefined {
+  return all.find(({ metadata }) => metadata.name === injectConfigurationName(revision));
+}
+
 function noIstiod(revision: string): UsageError {
   return new UsageError(`istiod has no webhook configuration for revision ${revision}`, {
     hint: '`kubectl get mutatingwebhookconfigurations -L istio.io/rev` lists them',
@@ -72,7 +76,7 @@ function noIstiod(revision: string): UsageError {
 /** Fairway's configuration must exist, have a CA bundle, and select every pod that istiod's configuration selects. */
 function requireOwn(all: readonly Configuration[], istiods: readonly Configuration[], revision: string): void {
   const name = injectConfigurationName(revision);
-  const own = all.find(({ metadata }) => metadata.name === name);
+  const own = ownOf(all, revision);
   const webhooks = own?.webhooks ?? [];
   const isTrusted = ({ clientConfig }: (typeof webhooks)[number]): boolean => (clientConfig?.caBundle ?? '') !== '';
   if (webhooks.length === 0 || !webhooks.every(isTrusted))
@@ -115,7 +119,7 @@ async function change(cluster: Cluster, { metadata }: Configuration, wanted: Swi
 /** API servers call Fairway's injector before istiod's, so switching istiod's on does not end an outage of the server. */
 function warnOfOwn(all: readonly Configuration[], revision: string, flags: ClusterAccess, io: Io): void {
   const name = injectConfigurationName(revision);
-  if (!all.some(({ metadata, webhooks = [] }) => metadata.name === name && webhooks.length > 0)) return;
+  if ((ownOf(all, revision)?.webhooks ?? []).length === 0) return;
   const access = shellFlag('kubeconfig', flags.kubeconfig) + shellFlag('context', flags.context);
   writeLine(io.stderr, `warning: ${name} still injects pods of ${revision}, and rejects them while its server is down`);
   writeLine(io.stderr, `  hint: kubectl delete mutatingwebhookconfiguration ${name}${access}`);

@@ -13,7 +13,8 @@ const usual: Webhook = {
 const without = (key: string, ...values: string[]) => ({
   namespaceSelector: { matchExpressions: [{ key, operator: 'NotIn', values }] },
 });
-const krispr = { metadata: { name: 'krispr' }, webhooks: [{ name: 'krispr.fairway.dev', ...without('by', 'aks') }] };
+const own = { metadata: { name: 'own' }, webhooks: [{ name: 'rev.object.inject.fairway.dev', ...without('by', 'a') }] };
+const optIn = { objectSelector: { matchLabels: { 'sidecar.istio.io/inject': 'true' } } };
 const noSpark = { ...usual.objectSelector, matchExpressions: [{ key: 'spark-role', operator: 'DoesNotExist' }] };
 
 const rows: readonly (readonly [what: string, change: Partial<Webhook>, conditions: readonly string[]])[] = [
@@ -22,11 +23,14 @@ const rows: readonly (readonly [what: string, change: Partial<Webhook>, conditio
   ['a label of namespaces', { namespaceSelector: { matchLabels: { team: 'a' } } }, ['namespaces with team In a']],
   ['excluded pods', { objectSelector: noSpark }, ['pods with spark-role DoesNotExist']],
   ['a match condition', { matchConditions: [{ name: 'no-jobs' }] }, ['the match condition no-jobs']],
-  ['an exclusion that the platform adds to all webhooks', without('by', 'aks'), []],
+  ['the exclusion of AKS', without('kubernetes.azure.com/managedby', 'aks'), []],
+  ["an exclusion that Fairway's injector has too", without('by', 'a', 'b'), ['namespaces with by NotIn b']],
+  ['an added opt-in', optIn, ['pods with sidecar.istio.io/inject In true']],
+  ["the chart's opt-in", { ...optIn, name: 'object.sidecar-injector.istio.io' }, []],
   ['an injector that is switched off', switchedOff, []],
 ];
 for (const [what, change, conditions] of rows)
   test(`added conditions of ${what}`, () => {
     const istiods = { metadata: { name: 'istiods' }, webhooks: [usual, { ...usual, ...change }] };
-    assert.deepEqual(addedConditions([istiods], [istiods, krispr]), conditions);
+    assert.deepEqual(addedConditions([istiods], own), conditions);
   });

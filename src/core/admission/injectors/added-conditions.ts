@@ -1,17 +1,42 @@
 // Conditions that an administrator has added to an injector's webhooks. Fairway's injector does not have them.
-import { namespaceNameKey, type Selector, uninjectedNamespaces } from '../../workload/index.ts';
+import {
+  injectionKey,
+  injectKey,
+  namespaceNameKey,
+  revisionKey,
+  type Selector,
+  uninjectedNamespaces,
+} from '../../workload/index.ts';
 import { type Configuration, isInjector, type Webhook } from './configuration.ts';
-import { meshLabels } from './switched-off.ts';
+
+/** Those of Istio's chart, and those that the admissions enforcer of AKS adds to every webhook. */
+const usualConditions = [
+  `namespaces with ${revisionKey} DoesNotExist`,
+  `namespaces with ${injectionKey} DoesNotExist`,
+  `namespaces with ${injectionKey} In enabled`,
+  ...uninjectedNamespaces.map((name) => `namespaces with ${namespaceNameKey} NotIn ${name}`),
+  `pods with ${revisionKey} DoesNotExist`,
+  `pods with ${injectKey} DoesNotExist`,
+  `pods with ${injectKey} NotIn false`,
+  'namespaces with kubernetes.azure.com/managedby NotIn aks',
+  'namespaces with control-plane NotIn true',
+  'namespaces with control-plane DoesNotExist',
+];
 
 /**
- * Describes the conditions of the injectors in `istiods`, apart from those of Istio's chart. A condition that one of Fairway's webhooks in `all`
- * has too is left out: platforms such as AKS add theirs to every webhook.
+ * Describes the unusual conditions of the injectors in `istiods`.
+ * @param own Fairway's injector of the revision, if it is installed. Conditions that its webhook of the same name has too are left out
  */
-export function addedConditions(istiods: readonly Configuration[], all: readonly Configuration[]): readonly string[] {
-  const own = all.flatMap(({ webhooks = [] }) => webhooks).filter(({ name }) => name.endsWith('.fairway.dev'));
-  const shared = new Set(own.flatMap(conditionsOf));
+export function addedConditions(istiods: readonly Configuration[], own: Configuration | undefined): readonly string[] {
   const injectors = istiods.flatMap(({ webhooks = [] }) => webhooks).filter(isInjector);
-  return [...new Set(injectors.flatMap(conditionsOf))].filter((each) => !shared.has(each));
+  const added = injectors.flatMap((webhook) => {
+    const ownName = webhook.name.replace('sidecar-injector.istio.io', 'inject.fairway.dev');
+    const shared = own?.webhooks?.filter(({ name }) => name === ownName).flatMap(conditionsOf) ?? [];
+    const optIn = webhook.name.startsWith('object.') ? [`pods with ${injectKey} In true`] : [];
+    const known = new Set([...usualConditions, ...optIn, ...shared]);
+    return conditionsOf(webhook).filter((each) => !known.has(each));
+  });
+  return [...new Set(added)];
 }
 
 function conditionsOf({ namespaceSelector, objectSelector, matchConditions = [] }: Webhook): readonly string[] {
@@ -22,12 +47,12 @@ function conditionsOf({ namespaceSelector, objectSelector, matchConditions = [] 
   ];
 }
 
+/** Without the term that names the revision. */
 function termsOf({ matchLabels = {}, matchExpressions = [] }: Selector = {}): readonly string[] {
   const labels = Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] }));
   return [...labels, ...matchExpressions].flatMap(({ key, operator, values = [] }) => {
-    if (meshLabels.has(key)) return [];
-    if (operator !== 'NotIn') return [`${key} ${operator} ${values.join(',')}`.trim()];
-    const added = values.filter((value) => key !== namespaceNameKey || !uninjectedNamespaces.includes(value));
-    return added.map((value) => `${key} NotIn ${value}`);
+    if (key === revisionKey && operator === 'In') return [];
+    if (operator === 'NotIn') return values.map((value) => `${key} NotIn ${value}`);
+    return [`${key} ${operator} ${values.join(',')}`.trim()];
   });
 }
