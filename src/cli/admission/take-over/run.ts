@@ -1,12 +1,6 @@
 // `fairway admission take-over` and `give-back`: patch the webhook configurations of istiod's injector.
 
-import {
-  addedConditions,
-  type Configuration,
-  findUncovered,
-  injectorsOf,
-  isAlias,
-} from '../../../core/admission/injectors/index.ts';
+import { type Configuration, findUncovered, injectorsOf, isAlias } from '../../../core/admission/injectors/index.ts';
 import {
   giveBack,
   injectConfigurationName,
@@ -45,7 +39,7 @@ export async function switchInjector(
     if (istiods.length === 0) throw noIstiod(revision);
     if (what === 'take-over') {
       await requireTemplates(cluster, revision);
-      if (!flags.force) await requireSameSidecars(cluster, revision, addedConditions(istiods, ownOf(all, revision)));
+      if (!flags.force) await requireSameSidecars(cluster, revision, { istiods, own: ownOf(all, revision) });
       requireOwn(all, istiods, revision);
       await requireAnswer(cluster, all, revision);
     }

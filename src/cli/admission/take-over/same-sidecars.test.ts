@@ -10,7 +10,7 @@ const usual = {
   revision: 'a',
   isOpenShift: false,
   more: [] as readonly object[],
-  conditions: [] as readonly string[],
+  webhook: {} as object,
 };
 
 function clusterOf({ istio, kubelet, setting, revision, isOpenShift, more }: typeof usual): ApiServer {
@@ -30,6 +30,12 @@ function clusterOf({ istio, kubelet, setting, revision, isOpenShift, more }: typ
   };
 }
 
+const injector = {
+  name: 'rev.object.sidecar-injector.istio.io',
+  rules: [{ operations: ['CREATE'], resources: ['pods'] }],
+  objectSelector: { matchLabels: { 'istio.io/rev': 'a' } },
+};
+
 const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] = [
   [{}, undefined],
   [{ setting: 'auto' }, undefined],
@@ -39,7 +45,10 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
   [{ setting: 'false', kubelet: 'v1.32.0' }, /never injects .* ENABLE_NATIVE_SIDECARS/],
   [{ setting: 'true', kubelet: 'v1.32.0' }, /always injects/],
   [{ isOpenShift: true }, /OpenShift/],
-  [{ conditions: ['pods with a Exists'] }, /is limited \(pods with a Exists\)/],
+  [{ webhook: { matchConditions: [{ name: 'a' }] } }, /is limited \(the match condition a\)/],
+  [{ webhook: { clientConfig: { service: { path: '/inject' } } } }, undefined],
+  [{ webhook: { clientConfig: { service: { path: '/inject/net/n2' } } } }, /the path \/inject\/net\/n2,/],
+  [{ webhook: { clientConfig: { url: 'https://istiod/inject/cluster/east' } } }, /the path \/inject\/cluster\/east,/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }] }, /has COMPLIANCE_POLICY/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }], revision: 'b' }, undefined],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: '' }] }, undefined],
@@ -51,6 +60,7 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
 ];
 for (const [facts, error] of cases)
   test(`take-over ${error === undefined ? 'continues' : 'fails'} with ${JSON.stringify(facts)}`, async () => {
-    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a', facts.conditions ?? []);
+    const istiods = [{ metadata: { name: 'istiods' }, webhooks: [{ ...injector, ...facts.webhook }] }];
+    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a', { istiods, own: undefined });
     await (error === undefined ? assert.doesNotReject(checked) : assert.rejects(checked, error));
   });

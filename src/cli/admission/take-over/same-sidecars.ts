@@ -1,6 +1,11 @@
 // Checks the settings that only istiod's injector follows: the user ids of OpenShift, a fixed kind of sidecar, two variables of istiod,
-// and conditions that were added to its webhooks.
-import { differsFromAuto, type NativeSidecarSetting } from '../../../core/admission/injectors/index.ts';
+// and the conditions and paths of its webhooks.
+import {
+  addedConditions,
+  type Configuration,
+  differsFromAuto,
+  type NativeSidecarSetting,
+} from '../../../core/admission/injectors/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
@@ -13,6 +18,13 @@ interface Difference {
   readonly message: string;
   /** What makes it harmless. */
   readonly remedy: string;
+}
+
+/** The configurations of the revision's injectors. */
+interface Webhooks {
+  readonly istiods: readonly Configuration[];
+  /** Undefined until Fairway's is installed. */
+  readonly own: Configuration | undefined;
 }
 
 const openShift: Difference = {
@@ -29,20 +41,16 @@ const unreadVariables = {
 
 /**
  * Reports all differences at once, because `--force` skips all of them.
- * @param conditions the result of `addedConditions`
  * @throws UsageError if new pods of the revision would get other sidecars than from istiod
  */
-export async function requireSameSidecars(
-  cluster: ApiServer,
-  revision: string,
-  conditions: readonly string[],
-): Promise<void> {
+export async function requireSameSidecars(cluster: ApiServer, revision: string, webhooks: Webhooks): Promise<void> {
   const [istiods, nodes] = await Promise.all([readIstiods(cluster), readNodes(cluster)]);
   const fixed = settingsOfRevision(istiods, revision).find((setting) => differsFromAuto(setting, nodes));
   const differences = [
     ...((await isOpenShift(cluster)) ? [openShift] : []),
     ...(fixed === undefined ? [] : [nativeDifference(fixed)]),
-    ...(conditions.length === 0 ? [] : [conditionDifference(conditions)]),
+    ...conditionDifferences(webhooks),
+    ...pathDifferences(webhooks),
     ...Object.entries(unreadVariables)
       .filter(([name]) => hasVariable(istiods, revision, name))
       .map(([name, remedy]) => ({ message: `istiod has ${name}, which Fairway's injector does not read`, remedy })),
@@ -61,11 +69,20 @@ function nativeDifference({ injector, mode, isExplicit }: NativeSidecarSetting):
   };
 }
 
-function conditionDifference(conditions: readonly string[]): Difference {
-  return {
-    message: `istiod's injector is limited (${conditions.join(', ')}), but Fairway's also gives the other pods a sidecar`,
-    remedy: 'exclude them with neverInjectSelector or the namespace label istio-injection=disabled',
-  };
+function conditionDifferences({ istiods, own }: Webhooks): readonly Difference[] {
+  const conditions = addedConditions(istiods, own);
+  const message = `istiod's injector is limited (${conditions.join(', ')}), but Fairway's also gives the other pods a sidecar`;
+  const remedy = 'exclude them with neverInjectSelector or the namespace label istio-injection=disabled';
+  return conditions.length === 0 ? [] : [{ message, remedy }];
+}
+
+/** The parameters of a path such as /inject/cluster/east/net/n2 become variables of the proxy. */
+function pathDifferences({ istiods }: Webhooks): readonly Difference[] {
+  const called = istiods.flatMap(({ webhooks = [] }) => webhooks.map(({ clientConfig }) => clientConfig));
+  const [path] = called.flatMap((each) => /\/inject\/.+/.exec(each?.service?.path ?? each?.url ?? '') ?? []);
+  const message = `istiod's injector gets settings from the path ${path}, but Fairway's does not`;
+  const remedy = "set them in the revision's values, such as global.multiCluster.clusterName and global.network";
+  return path === undefined ? [] : [{ message, remedy }];
 }
 
 async function isOpenShift(cluster: ApiServer): Promise<boolean> {
