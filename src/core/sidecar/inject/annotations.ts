@@ -2,9 +2,9 @@
 // pkg/kube/inject/validate.go).
 
 import { parseGoBool } from '../../std/go-bool.ts';
-import { type JsonObject, textAt } from '../../std/json.ts';
 import { InjectError } from './error.ts';
 import { parseMesh, proxyConfigOf, withProxyConfig } from './mesh.ts';
+import { proxyConfigProblem } from './mesh-problem.ts';
 import { canonicalQuantity } from './schema/quantity.ts';
 
 /** Returns what is wrong with a value, or undefined. */
@@ -114,23 +114,9 @@ function quantity(text: string): string | undefined {
 
 function proxyConfig(yaml: string): string | undefined {
   try {
-    return checkProxyConfig(proxyConfigOf(withProxyConfig(parseMesh(''), yaml)));
+    return proxyConfigProblem(proxyConfigOf(withProxyConfig(parseMesh(''), yaml)));
   } catch (error) {
     if (error instanceof InjectError) return error.message;
     throw error;
   }
-}
-
-/** Reports values with which the agent would not start. */
-function checkProxyConfig(config: JsonObject): string | undefined {
-  for (const name of ['configPath', 'binaryPath', 'discoveryAddress']) if (!config[name]) return `${name} must be set`;
-  if (!config['serviceCluster'] && config['tracingServiceName'] === undefined) return 'serviceCluster must be set';
-  if (!/^.+:\d+$/.test(textAt(config, 'discoveryAddress') ?? '')) return 'discoveryAddress: want host:port';
-  for (const name of ['proxyAdminPort', 'statusPort']) {
-    const number = Number(config[name] ?? 0);
-    if (number < 1 || number > 65535) return `${name}: want a port from 1 to 65535`;
-  }
-  const drain = textAt(config, 'drainDuration') ?? '';
-  if (!/^[1-9]\d*s$/.test(drain)) return 'drainDuration: want whole seconds, at least one';
-  return undefined;
 }

@@ -5,6 +5,7 @@ import { clone, isObject, type JsonObject, type JsonValue, objectAt } from '../.
 import { controlPlaneNamespace } from '../../workload/index.ts';
 import { applyMessage, mergeProxyConfig, meshType, proxyDefaults, type ReportInvalid } from '../mesh/index.ts';
 import { InjectError } from './error.ts';
+import { meshProblem } from './mesh-problem.ts';
 import type { ProxyConfigLayers } from './proxy-configs.ts';
 
 /** Istio's default MeshConfig (pkg/config/mesh). */
@@ -48,7 +49,10 @@ export function parseMesh(yaml: string): Mesh {
   const config = applyMessage(meshType('MeshConfig'), clone(meshDefaults), rest, { path: '', reportInvalid });
   config['extensionProviders'] = mergeProviders(meshDefaults['extensionProviders'] ?? [], extensionProviders ?? null);
   const proxy = isObject(defaultConfig) ? mergeProxyConfig(proxyDefaults, defaultConfig, reportInvalid) : proxyDefaults;
-  return { config: { ...config, defaultConfig: proxy } };
+  config['defaultConfig'] = proxy;
+  const problem = meshProblem(config);
+  if (problem !== undefined) throw new InjectError(`the mesh configuration is invalid: ${problem}`);
+  return { config };
 }
 
 /** The effective ProxyConfig of a mesh. */

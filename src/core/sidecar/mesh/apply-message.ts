@@ -66,7 +66,10 @@ function convertMessage(type: Type, value: JsonObject, at: At): JsonValue {
 function convertMap(item: Kind, value: JsonObject, at: At): JsonValue {
   const result: JsonObject = {};
   for (const key of Object.keys(value).sort()) {
-    const converted = convert(item, value[key] ?? null, { ...at, path: `${at.path}.${key}` });
+    const converted = convert(item, value[key] ?? (item.of === 'string' ? '' : null), {
+      ...at,
+      path: `${at.path}.${key}`,
+    });
     if (converted !== undefined) put(result, key, converted);
   }
   return result;
@@ -89,12 +92,18 @@ function convertScalar(scalar: string, value: JsonValue, at: At): JsonValue | un
     case 'int64':
       return parseInteger(value)?.toFixed(0) ?? reject(at, 'a whole number', value);
     case 'float':
-      return typeof value === 'number' ? value : reject(at, 'a number', value);
+      return parseNumber(value) ?? reject(at, 'a number', value);
     case 'duration':
       return durationText(value) ?? reject(at, 'a duration such as 5s', value);
     default:
       return value;
   }
+}
+
+/** Protobuf's JSON allows quoted numbers, and `helm --set` quotes fractions. */
+function parseNumber(value: JsonValue): number | undefined {
+  const number = typeof value === 'string' && /^-?\d+(?:\.\d+)?(?:e[-+]?\d+)?$/i.test(value) ? Number(value) : value;
+  return typeof number === 'number' && Number.isFinite(number) ? number : undefined;
 }
 
 function parseInteger(value: JsonValue): number | undefined {
