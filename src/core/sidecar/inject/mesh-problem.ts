@@ -1,6 +1,7 @@
 // Values of the mesh configuration that Istio rejects (istio/istio pkg/config/validation/agent). Its agent does not start with them.
 // Load balancing and TLS of the mesh are not checked, because they do not reach a pod.
 import { parseDurationMs } from '../../std/duration.ts';
+import { hostPort } from '../../std/host-port.ts';
 import { asList, isObject, type JsonObject, objectAt, textAt, valueAt } from '../../std/json.ts';
 
 /** What is wrong with a MeshConfig that has its defaults; undefined if nothing. */
@@ -62,8 +63,8 @@ function keyProviderProblem({ privateKeyProvider }: JsonObject): string | undefi
 }
 
 function isAddress(text: string): boolean {
-  const [, host = '', port] = /^(.*):(\d+)$/.exec(text) ?? [];
-  return isPort(Number(port)) && (/^\[.+\]$/.test(host) || isDomain(host));
+  const { address = '', port } = hostPort(text) ?? {};
+  return isPort(port) && (address.includes(':') || isDomain(address));
 }
 
 function isDomain(text: unknown): boolean {
