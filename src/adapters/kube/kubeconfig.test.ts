@@ -89,6 +89,13 @@ test('the prompt of a login program that waits is shown', async (t) => {
   await assert.rejects(config.applyToHTTPSOptions({}), /enter ABC/);
 });
 
+test('a login program that reads its input fails instead of waiting', async () => {
+  const script = 'timeout 20 cat && echo no input >&2; exit 1';
+  write('reads', 'one', 'reads', { exec: { apiVersion: 'v', command: 'sh', args: ['-c', script] } });
+  const config = await loadKubeconfig({ kubeconfig: path('reads') });
+  await assert.rejects(config.applyToHTTPSOptions({}), /no input/);
+});
+
 test('an error does not quote the output of a login program', async () => {
   write('bare', 'one', 'bare', { exec: { apiVersion: 'v', command: 'echo', args: ['secret'] } });
   const config = await loadKubeconfig({ kubeconfig: path('bare') });

@@ -48,6 +48,8 @@ const promptAfterMs = 2000;
 /** A login program may ask on stderr for a device code, and wait. The library shows that text only after a failure. */
 function spawnWithPrompt(command: string, args: readonly string[] = [], options: SpawnOptionsWithoutStdio = {}) {
   const child = spawn(command, args, options);
+  // Otherwise a program that asks for a password would wait forever.
+  child.stdin.end();
   let early = '';
   child.stderr.on('data', (text: string) => (early += text));
   const timer = setTimeout(() => {
