@@ -5,8 +5,8 @@
 import { GoTemplateError, parseTemplate, type Template } from '../../formats/gotemplate/index.ts';
 import { readYaml, YamlError } from '../../formats/yaml/index.ts';
 import { detachJson } from '../../std/detach.ts';
-import { isObject, type JsonObject, type JsonValue, objectAt, textAt } from '../../std/json.ts';
-import type { InjectionPolicy, Selector } from '../../workload/index.ts';
+import { asList, isObject, type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { type InjectionPolicy, type Selector, textMap } from '../../workload/index.ts';
 import { InjectError } from './error.ts';
 import { injectionFunctions } from './functions.ts';
 import { type Mesh, parseMesh } from './mesh.ts';
@@ -42,7 +42,7 @@ export function parseInjector(texts: InjectorTexts): InjectorConfig {
     aliases: new Map(Object.entries(objectAt(config, 'aliases')).map(([name, list]) => [name, textsIn(list, [])])),
     neverInject: selectorsIn(config['neverInjectSelector']),
     alwaysInject: selectorsIn(config['alwaysInjectSelector']),
-    injectedAnnotations: objectAt(config, 'injectedAnnotations') as Record<string, string>,
+    injectedAnnotations: textMap(config['injectedAnnotations']),
     values: deepFreeze(readMap(texts.values, 'the values')),
     mesh: { config: deepFreeze(parseMesh(texts.mesh).config) },
   };
@@ -84,8 +84,12 @@ function textsIn(value: JsonValue | undefined, fallback: readonly string[]): rea
   return value.filter((item) => typeof item === 'string');
 }
 
+/** istiod ignores a selector in which `Exists` has values, or `NotIn` has none. */
 function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
+  const isValid = (term: JsonObject): boolean =>
+    ['In', 'NotIn'].includes(textAt(term, 'operator') ?? '') === asList(term['values']).length > 0;
+  const selectors = Array.isArray(value) ? value.filter(isObject) : [];
+  return selectors.filter((each) => objectsAt(each, 'matchExpressions').every(isValid));
 }
 
 function deepFreeze<T>(value: T): T {

@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseInjector } from './config.ts';
+
+const parsed = (config: string) => parseInjector({ config, values: '', mesh: '' });
+
+test('injected annotations without quotes become strings', () => {
+  assert.deepEqual(parsed('injectedAnnotations: {a: true, b: 80}').injectedAnnotations, { a: 'true', b: '80' });
+});
+
+for (const [term, count] of [
+  ['operator: Exists', 1],
+  ['operator: NotIn, values: [b]', 1],
+  ['operator: Exists, values: [b]', 0],
+  ['operator: NotIn', 0],
+] as const)
+  test(`a selector with ${term} is ${count === 0 ? 'ignored' : 'used'}`, () => {
+    assert.equal(parsed(`neverInjectSelector: [{matchExpressions: [{key: a, ${term}}]}]`).neverInject.length, count);
+  });
