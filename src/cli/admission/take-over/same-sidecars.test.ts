@@ -47,6 +47,7 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
   [{ isOpenShift: true }, /OpenShift/],
   [{ webhook: { matchConditions: [{ name: 'a' }] } }, /is limited \(the match condition a\)/],
   [{ webhook: { clientConfig: { service: { path: '/inject' } } } }, undefined],
+  [{ webhook: { clientConfig: { service: { path: '/inject/a' } } } }, undefined],
   [{ webhook: { clientConfig: { service: { path: '/inject/net/n2' } } } }, /the path \/inject\/net\/n2,/],
   [{ webhook: { clientConfig: { url: 'https://istiod/inject/cluster/east' } } }, /the path \/inject\/cluster\/east,/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }] }, /has COMPLIANCE_POLICY/],

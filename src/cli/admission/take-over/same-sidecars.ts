@@ -79,7 +79,7 @@ function conditionDifferences({ istiods, own }: Webhooks): readonly Difference[]
 /** The parameters of a path such as /inject/cluster/east/net/n2 become variables of the proxy. */
 function pathDifferences({ istiods }: Webhooks): readonly Difference[] {
   const called = istiods.flatMap(({ webhooks = [] }) => webhooks.map(({ clientConfig }) => clientConfig));
-  const [path] = called.flatMap((each) => /\/inject\/.+/.exec(each?.service?.path ?? each?.url ?? '') ?? []);
+  const [path] = called.flatMap((each) => /\/inject\/.+\/.+/.exec(each?.service?.path ?? each?.url ?? '') ?? []);
   const message = `istiod's injector gets settings from the path ${path}, but Fairway's does not`;
   const remedy = "set them in the revision's values, such as global.multiCluster.clusterName and global.network";
   return path === undefined ? [] : [{ message, remedy }];
