@@ -127,7 +127,7 @@ test('a pod with its own status port keeps its metrics if istiod injects it afte
 });
 
 for (const wasNative of [false, true])
-  test(`the dry run of a move gets one new proxy if the pod has a ${wasNative ? 'native' : 'classic'} sidecar and new pods do not`, async () => {
+  test(`the dry run of a move from a ${wasNative ? 'native' : 'classic'} sidecar to the other kind gets one proxy, with the new image`, async () => {
     const key = 'sidecar.istio.io/nativeSidecar';
     const inject = async (pod: object): Promise<Pod> => {
       const sent = encoded(JSON.parse(JSON.stringify(pod)) as JsonObject);

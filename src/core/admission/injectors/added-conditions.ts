@@ -9,7 +9,7 @@ import {
 } from '../../workload/index.ts';
 import { type Configuration, isInjector, type Webhook } from './configuration.ts';
 
-/** Those of Istio's chart, and those that the admissions enforcer of AKS adds to every webhook. */
+/** The conditions in Istio's chart, and those that AKS adds to every webhook. */
 const usualConditions = [
   `namespaces with ${revisionKey} DoesNotExist`,
   `namespaces with ${injectionKey} DoesNotExist`,
@@ -25,7 +25,7 @@ const usualConditions = [
 
 /**
  * Describes the unusual conditions of the injectors in `istiods`.
- * @param own Fairway's injector of the revision, if it is installed. Conditions that its webhook of the same name has too are left out
+ * @param own Fairway's injector of the revision, if it is installed. A condition does not count if this injector has it too
  */
 export function addedConditions(istiods: readonly Configuration[], own: Configuration | undefined): readonly string[] {
   const injectors = istiods.flatMap(({ webhooks = [] }) => webhooks).filter(isInjector);

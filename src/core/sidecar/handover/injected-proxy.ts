@@ -8,8 +8,9 @@ const lists = ['containers', 'initContainers'] as const;
 const appArmorKey = `container.apparmor.security.beta.kubernetes.io/${proxyName}`;
 
 /**
- * The pod with the workload's own container istio-proxy, or without one. istiod merges its template into a proxy that is already there, so old
- * variables and hooks would remain. If the kind of sidecar changes, it keeps the old image, or adds a second proxy.
+ * Removes the injected proxy, and restores the workload's own container istio-proxy if there was one.
+ * Otherwise istiod would merge its template into the old proxy, and keep old variables and hooks. With another kind of sidecar, it would also
+ * keep the old image or add a second proxy.
  */
 export function withoutInjectedProxy(pod: Pod): Pod {
   const status: Record<string, unknown> = annotationOf(pod, injectionStatusKey);

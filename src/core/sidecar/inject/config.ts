@@ -86,8 +86,11 @@ function textsIn(value: JsonValue | undefined, fallback: readonly string[]): rea
 
 /** istiod ignores a selector in which `Exists` has values, or `NotIn` has none. */
 function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
-  const isValid = (term: JsonObject): boolean =>
-    ['In', 'NotIn'].includes(textAt(term, 'operator') ?? '') === asList(term['values']).length > 0;
+  const isValid = (term: JsonObject): boolean => {
+    const needsValues = ['In', 'NotIn'].includes(textAt(term, 'operator') ?? '');
+    const hasValues = asList(term['values']).length > 0;
+    return needsValues === hasValues;
+  };
   const selectors = Array.isArray(value) ? value.filter(isObject) : [];
   return selectors.filter((each) => objectsAt(each, 'matchExpressions').every(isValid));
 }
