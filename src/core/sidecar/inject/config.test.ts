@@ -17,3 +17,16 @@ for (const [term, count] of [
   test(`a selector with ${term} is ${count === 0 ? 'ignored' : 'used'}`, () => {
     assert.equal(parsed(`neverInjectSelector: [{matchExpressions: [{key: a, ${term}}]}]`).neverInject.length, count);
   });
+
+const withCni = (enabled: string) =>
+  parseInjector({ config: '', values: `pilot: {cni: {enabled: ${enabled}}}`, mesh: '' });
+
+for (const enabled of ['"false"', '"true"', '0'])
+  test(`a switch with the value ${enabled} is rejected`, () => {
+    assert.throws(() => withCni(enabled), /the values: pilot\.cni\.enabled: want true or false/);
+  });
+
+for (const enabled of [true, false, null])
+  test(`a switch may be ${enabled}`, () => {
+    assert.deepEqual(withCni(String(enabled)).values, { pilot: { cni: { enabled } } });
+  });

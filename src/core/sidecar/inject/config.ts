@@ -5,7 +5,16 @@
 import { GoTemplateError, parseTemplate, type Template } from '../../formats/gotemplate/index.ts';
 import { readYaml, YamlError } from '../../formats/yaml/index.ts';
 import { detachJson } from '../../std/detach.ts';
-import { asList, isObject, type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import {
+  asList,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from '../../std/json.ts';
 import { type InjectionPolicy, type Selector, textMap } from '../../workload/index.ts';
 import { InjectError } from './error.ts';
 import { injectionFunctions } from './functions.ts';
@@ -43,7 +52,7 @@ export function parseInjector(texts: InjectorTexts): InjectorConfig {
     neverInject: selectorsIn(config['neverInjectSelector']),
     alwaysInject: selectorsIn(config['alwaysInjectSelector']),
     injectedAnnotations: textMap(config['injectedAnnotations']),
-    values: deepFreeze(readMap(texts.values, 'the values')),
+    values: deepFreeze(parseValues(texts.values)),
     mesh: { config: deepFreeze(parseMesh(texts.mesh).config) },
   };
 }
@@ -58,6 +67,28 @@ function readMap(text: string, what: string): JsonObject {
     throw error;
   }
   throw new InjectError(`${what}: not a map`);
+}
+
+/** The Helm values that switch a part of injection on or off (istio/istio operator/pkg/apis/values_types.proto). */
+const switches = [
+  'global.logAsJson',
+  'global.mountMtlsCerts',
+  'global.nativeNftables',
+  'global.proxy.enableCoreDump',
+  'global.proxy.holdApplicationUntilProxyStarts',
+  'global.proxy.privileged',
+  'global.proxy.startupProbe.enabled',
+  'istio_cni.enabled',
+  'pilot.cni.enabled',
+  'sidecarInjectorWebhook.rewriteAppHTTPProbe',
+];
+
+/** istiod rejects a switch that is not a boolean. A template would read the string "false" as true. */
+function parseValues(text: string): JsonObject {
+  const values = readMap(text, 'the values');
+  const invalid = switches.find((path) => typeof (valueAt(values, path.split('.')) ?? false) !== 'boolean');
+  if (invalid) throw new InjectError(`the values: ${invalid}: want true or false, without quotes`);
+  return values;
 }
 
 function parseTemplates(texts: JsonObject): ReadonlyMap<string, Template> {
