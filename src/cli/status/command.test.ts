@@ -293,6 +293,14 @@ test('status warns of a workload that it does not count, because none of its pod
   assert.match(stderr, /no pod has a proxy: .*shop\/Deployment\/web/);
 });
 
+test('status expects no proxy in a namespace that has switched injection off', async () => {
+  const off = [
+    namespace('off', { 'istio-injection': 'disabled' }),
+    deployment('off/web', { 'istio.io/rev': '1-26-0' }),
+  ];
+  assert.doesNotMatch((await status([...pods('1-26-0'), ...off], 1)).stderr, /off\/Deployment\/web/);
+});
+
 test('of many objects of one namespace that lose the pods of a workload, status names ten', async () => {
   const spec = { http: [{ match: [{ sourceLabels: { 'istio.io/rev': '1-25-2' } }] }] };
   const routes = Array.from({ length: 50 }, (_, i) => ({

@@ -8,7 +8,7 @@ import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
-import type { InjectedKinds, Labels, NamespaceSelection } from '../workload/index.ts';
+import { type InjectedKinds, type Labels, mayHaveSidecars, type NamespaceSelection } from '../workload/index.ts';
 import type { MoverState } from './mover-state.ts';
 import type { Progress } from './schema.ts';
 
@@ -93,10 +93,12 @@ const lastingKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet
 
 /** A warning of workloads that are not counted: their pods are rejected, or have started without a proxy. */
 export function uncountedProblems({ name, inventory }: ClusterState): readonly Problem[] {
+  const labels = new Map(inventory.namespaces.map((each) => [each.name, Object.fromEntries(each.labels)]));
   const lost = inventory.workloads.filter(
-    ({ kind, outsideMesh, revision, injected, running, pods }) =>
+    ({ namespace, kind, outsideMesh, revision, injected, running, pods }) =>
       lastingKinds.includes(kind) &&
       !outsideMesh &&
+      mayHaveSidecars({ name: namespace, labels: labels.get(namespace) }) &&
       pods > 0 &&
       (revision ?? injected) !== undefined &&
       running === undefined,
