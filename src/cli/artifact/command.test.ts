@@ -284,6 +284,15 @@ test('init rejects a store that has lost its root but has a list', async () => {
   assert.match((await run('init --store store --keys other', folder)).stderr, /already is a store/);
 });
 
+test('init rejects keys inside the store', async () => {
+  const folder = copy();
+  for (const keys of ['new', 'new/keys']) {
+    const { code, stderr } = await run(`init --store ./new/ --keys ${keys}`, folder);
+    assert.deepEqual([code, /is inside the store/.test(stderr), existsSync(join(folder, 'new'))], [2, true, false]);
+  }
+  await artifact('init --store new --keys new-keys', folder);
+});
+
 test('publish warns before root.json expires, and rotate renews it', async () => {
   const folder = copy();
   const soonMs = Date.now() + 330 * dayMs;

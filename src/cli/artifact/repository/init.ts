@@ -1,6 +1,6 @@
 // `fairway artifact init`: creates keys, root.json and a store without artifacts. An interrupted run can be repeated.
 import { existsSync, renameSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { Metadata, Root } from '@tufjs/models';
 import { UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
@@ -22,6 +22,10 @@ export interface InitFlags extends StoreFlags {
 export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   const store = await storeAt(flags.store, io);
   const folder = resolve(io.cwd, flags.keys);
+  if (`${folder}${sep}`.startsWith(join(store.name, sep)))
+    throw new UsageError(`${flags.keys} is inside the store, where every machine could read the private keys`, {
+      hint: 'choose another folder for --keys',
+    });
   const [rootFile, unfinishedFile] = [join(folder, 'root.json'), join(folder, 'root.json.unfinished')];
   if (existsSync(rootFile)) throw new UsageError(`${flags.keys} already has the keys of a store`);
   const unfinished = existsSync(unfinishedFile) ? await readRootFile(unfinishedFile) : undefined;
