@@ -23,14 +23,18 @@ test('a container has its address, environment, volumes, user and limits, and a 
     'grep -E "NoNewPrivs|Seccomp:" /proc/self/status',
     'touch /mine 2>/dev/null || echo read-only',
     'cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null',
-    'touch /scratch/file && echo written',
+    'touch /settings/scratch/file && echo written',
+    'touch /settings/file 2>&1',
     'echo because >/dev/termination-log',
     'exit 3',
   ];
   const pod = podOf('set-up', script.join('; '), {
     restartPolicy: 'Never',
     securityContext: { runAsUser: 1234, runAsGroup: 2345, fsGroup: 3456 },
-    volumes: [{ name: 'work', emptyDir: {} }],
+    volumes: [
+      { name: 'work', emptyDir: {} },
+      { name: 'settings', configMap: { name: 'settings' } },
+    ],
     main: {
       securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false },
       resources: { limits: { memory: '64Mi', cpu: '500m' } },
@@ -38,7 +42,10 @@ test('a container has its address, environment, volumes, user and limits, and a 
         { name: 'GREETING', valueFrom: { configMapKeyRef: { name: 'settings', key: 'greeting' } } },
         { name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
       ],
-      volumeMounts: [{ name: 'work', mountPath: '/scratch' }],
+      volumeMounts: [
+        { name: 'settings', mountPath: '/settings' },
+        { name: 'work', mountPath: '/settings/scratch' },
+      ],
     },
   });
   const run = runPods([config, pod], [...flags, '-o', 'json', '-q']);
@@ -52,6 +59,7 @@ test('a container has its address, environment, volumes, user and limits, and a 
     /read-only/,
     /67108864/,
     /written/,
+    /settings\/file: Read-only file system/,
   ])
     assert.match(run.stderr(), line);
   assert.match(run.stdout(), /"message": ?"because/);

@@ -86,6 +86,20 @@ test('a volume does not hide one below it that is listed first', () => {
   assert.deepEqual(outputOf({ script: 'cat /srv/data/conf/key', container: { volumeMounts } }), ['value']);
 });
 
+test('a ConfigMap is read-only, but a volume that is mounted inside it is writable', () => {
+  const volumeMounts = [
+    { name: 'config', mountPath: '/srv/conf' },
+    { name: 'empty', mountPath: 'srv/conf/a/cache' },
+  ];
+  const script = 'cd /srv/conf; touch key 2>/dev/null || echo read-only; touch a/cache/x && echo written';
+  assert.deepEqual(outputOf({ script, container: { volumeMounts } }), ['read-only', 'written']);
+});
+
+test('a field without a value is absent, and a key of a ConfigMap without one is empty', () => {
+  const container = { env: null, volumeMounts: null, envFrom: [{ configMapRef: { name: 'config' } }] };
+  assert.deepEqual(outputOf({ script: 'env | grep ^unset', container, spec: { securityContext: null } }), ['unset=']);
+});
+
 /** `script` runs in the container; `before` and `after` run outside of it, in /srv. */
 interface Scenario {
   readonly before?: string;
@@ -96,7 +110,7 @@ interface Scenario {
 }
 
 function outputOf({ before = '', script, container, spec, after = '' }: Scenario): readonly string[] {
-  const config = { kind: 'ConfigMap', metadata: { name: 'config' }, data: { key: 'value\n' } };
+  const config = { kind: 'ConfigMap', metadata: { name: 'config' }, data: { key: 'value\n', unset: null } };
   const volumes = [
     { name: 'config', configMap: { name: 'config' } },
     { name: 'empty', emptyDir: {} },

@@ -15,7 +15,7 @@ test('only the user can read the files of a Secret, and the next run removes the
   mkdirSync(killed, { recursive: true, mode: 0o755 });
   const run = createRunFolders(parents);
   assert.equal(existsSync(killed), false);
-  const volumes = () => ({ found: true, value: [{ kind: 'files', name: 'tls', files }] }) as const;
+  const volumes = () => ({ found: true, value: [{ kind: 'files', folders: [], name: 'tls', files }] }) as const;
   const file = join(writeVolumes(run, { fsGroup: undefined, volumes }).get('tls') ?? '', 'key');
   assert.ok(file.startsWith(run.memory));
   const modes = [parents.memory, parents.state, run.memory, file].map((path) => statSync(path).mode & 0o777);

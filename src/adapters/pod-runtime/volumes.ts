@@ -45,7 +45,10 @@ function writeVolume(plan: VolumePlan, folder: string, fsGroup: number | undefin
     chownSync(folder, -1, fsGroup);
     chmodSync(folder, 0o2777);
   }
-  if (plan.kind === 'files') writeFiles(folder, plan.files, fsGroup);
+  if (plan.kind === 'empty') return folder;
+  writeFiles(folder, plan.files, fsGroup);
+  for (const path of plan.folders)
+    if (!existsSync(join(folder, path))) mkdirSync(join(folder, path), { recursive: true });
   return folder;
 }
 

@@ -9,6 +9,7 @@ import { formatProblem, type Problem, SpecError, UsageError } from '../../../cor
 import { isObject } from '../../../core/std/json.ts';
 import { shellWord } from '../../../core/std/shell-flag.ts';
 import type { Io } from '../../shared/io.ts';
+import { withoutNulls } from '../../shared/without-nulls.ts';
 import { type Fields, fields, type ManifestSource, placed, readManifests } from './manifest-yaml.ts';
 import { nameProblems } from './name-problems.ts';
 
@@ -29,10 +30,11 @@ const runnable: readonly unknown[] = ['Pod', 'Deployment', 'ConfigMap', 'Secret'
  * there is nothing to run
  */
 export async function loadManifests(paths: readonly string[], io: Io, options: ManifestOptions): Promise<Manifests> {
-  const found = (await readManifests(paths, io)).map((source) => ({
-    ...source,
-    object: options.images === 'pulled' ? source.object : (withImages(source.object) as Fields),
-  }));
+  const found = (await readManifests(paths, io)).map((source) => {
+    // In a ConfigMap or a Secret, a key without a value is an empty text.
+    const object = 'spec' in source.object ? withoutNulls(source.object) : source.object;
+    return { ...source, object: (options.images === 'pulled' ? object : withImages(object)) as Fields };
+  });
   const problems = found.flatMap((one) => placed(one, ownProblems(one.object, options)));
   if (problems.some(({ severity }) => severity === 'error')) throw new SpecError(problems);
   for (const problem of problems) io.stderr.write(`${formatProblem(problem)}\n`);
@@ -152,8 +154,8 @@ function keyedFiles(object: Fields): KeyedFiles {
     namespace: typeof metadata['namespace'] === 'string' ? metadata['namespace'] : 'default',
     name: String(metadata['name']),
     data: Object.fromEntries([
-      ...encoded.map(([key, value]) => [key, decoded(String(value))]),
-      ...plain.map(([key, value]) => [key, String(value)]),
+      ...encoded.map(([key, value]) => [key, decoded(String(value ?? ''))]),
+      ...plain.map(([key, value]) => [key, String(value ?? '')]),
     ]),
   };
 }

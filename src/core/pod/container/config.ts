@@ -5,6 +5,7 @@ import { type Environment, environmentOf } from './environment.ts';
 import { expandReferences } from './expand.ts';
 import { type ContainerSetup, containerSetup, type PodSetup, podSetup } from './setup.ts';
 import type { Lookup, Sources } from './sources.ts';
+import { isReadOnlyVolume } from './volumes.ts';
 
 export interface ContainerConfig {
   readonly name: string;
@@ -35,11 +36,12 @@ export interface VolumeMount {
 /** `found: false` is a CreateContainerConfigError with the kubelet's message. */
 export function containerConfig(pod: PodSpec, container: Container, sources: Sources): Lookup<ContainerConfig> {
   const setup = containerSetup(container);
-  const user = userOf(podSetup(pod), setup);
+  const ofPod = podSetup(pod);
+  const user = userOf(ofPod, setup);
   if (!user.found) return user;
   const environment = environmentOf({ ...setup, resources: container.resources }, sources);
   if (!environment.found) return environment;
-  const mounts = mountsOf(setup, environment.value);
+  const mounts = mountsOf(ofPod, setup, environment.value);
   if (!mounts.found) return mounts;
   const expand = (text: string) => expandReferences(text, (name) => environment.value.get(name));
   return {
@@ -58,7 +60,7 @@ export function containerConfig(pod: PodSpec, container: Container, sources: Sou
 }
 
 /** The volume mounts. Each variable in a `subPathExpr` must have a value. */
-function mountsOf(setup: ContainerSetup, environment: Environment): Lookup<readonly VolumeMount[]> {
+function mountsOf(pod: PodSetup, setup: ContainerSetup, environment: Environment): Lookup<readonly VolumeMount[]> {
   const missing = new Set<string>();
   const valueOf = (name: string): string => {
     const value = environment.get(name) ?? '';
@@ -67,9 +69,9 @@ function mountsOf(setup: ContainerSetup, environment: Environment): Lookup<reado
   };
   const mounts = setup.volumeMounts.map(({ name, mountPath, subPath, subPathExpr, readOnly }) => ({
     volume: name,
-    mountPath,
+    mountPath: mountPath.replace(/^\/?/, '/'),
     subPath: subPathExpr === undefined ? subPath : expandReferences(subPathExpr, valueOf),
-    readOnly: readOnly === true,
+    readOnly: readOnly === true || pod.volumes.some((each) => each.name === name && isReadOnlyVolume(each)),
   }));
   if (missing.size === 0) return { found: true, value: mounts };
   return { found: false, message: `missing value for ${[...missing].sort(compareCodePoints).join(', ')}` };

@@ -215,16 +215,17 @@ test('volumes are planned with all their files, and no file is outside its volum
     value: [
       { kind: 'empty', name: 'e' },
       { kind: 'host', name: 'h', path: '/srv', type: 'Directory' },
-      { kind: 'files', name: 'c', files: [{ path: 'etc/k', content: 'v', mode: 0o600 }] },
+      { kind: 'files', folders: [], name: 'c', files: [{ path: 'etc/k', content: 'v', mode: 0o600 }] },
       {
         kind: 'files',
+        folders: [],
         name: 'p',
         files: [
           { path: 'd/t', content: 'secret', mode: 0o644 },
           { path: 'l', content: 'a="say \\"1\\""\nb="2"', mode: 0o644 },
         ],
       },
-      { kind: 'files', name: 'o', files: [] },
+      { kind: 'files', folders: [], name: 'o', files: [] },
     ],
   });
 });

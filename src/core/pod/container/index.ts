@@ -4,4 +4,4 @@ export { portNumber } from './ports.ts';
 export { checkSetup, podSetup } from './setup.ts';
 export type { KeyedFiles, Lookup, PodFields, Sources } from './sources.ts';
 export { expandKnown, probeCommand, staticEnvironment } from './static-environment.ts';
-export { type PlannedFile, type VolumePlan, volumePlans } from './volumes.ts';
+export { isReadOnlyVolume, type PlannedFile, type VolumePlan, volumePlans } from './volumes.ts';

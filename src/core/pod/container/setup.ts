@@ -33,7 +33,7 @@ const envFrom = z.looseObject({
 
 const mount = z.looseObject({
   name: z.string(),
-  mountPath: z.string().startsWith('/', 'must be absolute'),
+  mountPath: z.string().min(1),
   subPath: z.string().optional(),
   subPathExpr: z.string().optional(),
   readOnly: z.boolean().optional(),

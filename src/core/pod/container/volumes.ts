@@ -13,7 +13,13 @@ import {
 export type VolumePlan =
   | { readonly kind: 'empty'; readonly name: string }
   | { readonly kind: 'host'; readonly name: string; readonly path: string; readonly type: string }
-  | { readonly kind: 'files'; readonly name: string; readonly files: readonly PlannedFile[] };
+  | {
+      readonly kind: 'files';
+      readonly name: string;
+      readonly files: readonly PlannedFile[];
+      /** The places of other mounts inside it. A runtime cannot create them, because the volume is read-only. */
+      readonly folders: readonly string[];
+    };
 
 export interface PlannedFile {
   /** Relative to the volume's directory, and always inside it. */
@@ -49,7 +55,22 @@ function planOf(volume: VolumeSpec, pod: PodSetup, sources: Sources): Lookup<Vol
     if (!planned.found) return planned;
     files.push(...planned.value);
   }
-  return { found: true, value: { kind: 'files', name, files } };
+  return { found: true, value: { kind: 'files', name, files, folders: nestedMountPoints(name, pod) } };
+}
+
+/** Whether the kubelet mounts a volume read-only, whatever the mount says. */
+export function isReadOnlyVolume(volume: object): boolean {
+  return ['configMap', 'secret', 'downwardAPI', 'projected', 'image'].some((type) => type in volume);
+}
+
+function nestedMountPoints(volume: string, pod: PodSetup): readonly string[] {
+  return [...pod.initContainers, ...pod.containers].flatMap(({ volumeMounts }) => {
+    const paths = volumeMounts.map(({ mountPath }) => inside(mountPath));
+    const parents = volumeMounts.filter(({ name }) => name === volume).map(({ mountPath }) => `${inside(mountPath)}/`);
+    return parents.flatMap((parent) =>
+      paths.flatMap((path) => (path.startsWith(parent) ? path.slice(parent.length) : [])),
+    );
+  });
 }
 
 interface ObjectPart {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { templateHash } from './hash.ts';
 import { type Decision, type Replica, type ReplicaSet, reconcile } from './reconcile.ts';
-import { type DeploymentSpec, parseDeployment } from './spec.ts';
+import { budgetOf, type DeploymentSpec, parseDeployment } from './spec.ts';
 
 function specOf(fields: object): DeploymentSpec {
   const parsed = parseDeployment({ selector: {}, template: { spec: {} }, ...fields });
@@ -165,6 +165,10 @@ test('the hash of a template does not depend on the order of keys', () => {
   assert.equal(templateHash({ a: 1, b: { c: [1], d: 2 } }), templateHash({ b: { d: 2, c: [1] }, a: 1 }));
   assert.notEqual(templateHash({ a: 1 }), templateHash({ a: 2 }));
   assert.match(templateHash({ a: 1 }), /^[b-z2-9]{10}$/);
+});
+
+test('maxSurge may be above 100%', () => {
+  assert.equal(budgetOf(specOf({ replicas: 2, strategy: { rollingUpdate: { maxSurge: '200%' } } })).maxSurge, 4);
 });
 
 test('all problems of an invalid Deployment are reported', () => {

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Problem } from '../../std/errors.ts';
 
+const surge = z.union([z.int().min(0), z.string().regex(/^\d+%$/, 'must be a whole number or a percentage')]);
 const share = z.union([
   z.int().min(0),
   z.string().regex(/^(100|[1-9]?\d)%$/, 'must be a whole number or a percentage up to 100%'),
@@ -13,7 +14,7 @@ const schema = z.looseObject({
   strategy: z
     .looseObject({
       type: z.enum(['RollingUpdate', 'Recreate']).default('RollingUpdate'),
-      rollingUpdate: z.looseObject({ maxSurge: share.default('25%'), maxUnavailable: share.default('25%') }).optional(),
+      rollingUpdate: z.looseObject({ maxSurge: surge.default('25%'), maxUnavailable: share.default('25%') }).optional(),
     })
     .default({ type: 'RollingUpdate' }),
   selector: z.looseObject({ matchLabels: z.record(z.string(), z.string()).default({}) }),
@@ -58,9 +59,9 @@ interface Budget {
 /** maxSurge is rounded up, maxUnavailable down. If both are 0, one pod may be unavailable, because the update could not continue otherwise. */
 export function budgetOf({ replicas, strategy }: DeploymentSpec): Budget {
   const { maxSurge, maxUnavailable } = strategy.rollingUpdate ?? { maxSurge: '25%', maxUnavailable: '25%' };
-  const surge = Math.ceil(amountOf(maxSurge, replicas));
+  const extra = Math.ceil(amountOf(maxSurge, replicas));
   const unavailable = Math.floor(amountOf(maxUnavailable, replicas));
-  return { maxSurge: surge, maxUnavailable: surge === 0 && unavailable === 0 ? 1 : Math.min(unavailable, replicas) };
+  return { maxSurge: extra, maxUnavailable: extra === 0 && unavailable === 0 ? 1 : Math.min(unavailable, replicas) };
 }
 
 function amountOf(value: number | string, replicas: number): number {

@@ -1,5 +1,6 @@
 // The files of a simulated pod. Files in a volume belong to the pod and remain after a container restarts. All other
 // files belong to one run of a container; its next run starts without them.
+import { isReadOnlyVolume } from '../../../core/pod/container/index.ts';
 import type { Container } from '../../../core/pod/lifecycle/index.ts';
 import { asObject, nameOf, objectAt, objectsAt, textAt } from '../../../core/std/json.ts';
 
@@ -21,13 +22,10 @@ export interface PodFiles {
   onNextChange(call: () => void): void;
 }
 
-/** The kubelet mounts volumes of these types read-only. */
-const readOnlyTypes = ['configMap', 'secret', 'downwardAPI', 'projected', 'image'];
-
 /** A file system without files, for a pod with this spec. */
 export function podFiles(spec: object = {}): PodFiles {
   const volumes = objectsAt(asObject(spec), 'volumes');
-  const readOnly = new Set(volumes.filter((each) => readOnlyTypes.some((type) => type in each)).map(nameOf));
+  const readOnly = new Set(volumes.filter(isReadOnlyVolume).map(nameOf));
   const disk: Disk = { contents: new Map(), folders: new Map(), version: 0, calls: [] };
   return {
     view: (container, instance) => viewOf(disk, locator(container, instance, readOnly)),
