@@ -231,7 +231,9 @@ test('a pod that keeps its own image moves with a warning', async () => {
   const pinned = { ...old.metadata.annotations, 'sidecar.istio.io/proxyImage': destination.image };
   const pod = { ...old, metadata: { ...old.metadata, annotations: pinned } };
   const prepared = await prepare(pod, 'b-2', { isBack: false });
-  assert.deepEqual(prepared.kind === 'moves' && prepared.warnings.map(({ code }) => code), ['proxy-pinned']);
+  assert.deepEqual(prepared.kind === 'moves' && prepared.warnings.map(({ code, path }) => [code, path]), [
+    ['proxy-pinned', `shop/${old.metadata.name}`],
+  ]);
 });
 
 test('a pod whose settings differ from those of new pods moves with a warning', async () => {

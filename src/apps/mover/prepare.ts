@@ -146,8 +146,11 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const rewritten = await tryPatches(cluster, pod, move);
   if (rewritten !== undefined) return refused(rewritten);
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
-  const pinned =
-    pinnedImageOf(pod) === destination.image ? pinnedProblems(destination.image, destination.revision) : [];
+  const keptImage = pinnedImageOf(pod) === destination.image ? destination.image : undefined;
+  const pinned = pinnedProblems(keptImage, destination.revision).map((each) => ({
+    ...each,
+    path: `${namespace}/${name}`,
+  }));
   const obstacle = await readEntryObstacle(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs: wanted.nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
