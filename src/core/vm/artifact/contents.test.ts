@@ -24,6 +24,8 @@ const complete: Readonly<Record<string, SourceFile>> = {
 const rows: readonly (readonly [title: string, change: Readonly<Record<string, SourceFile>>, problem: RegExp])[] = [
   ['an empty file', { 'bootstrap.json': text('') }, /^in\/bootstrap.json: the file is empty$/],
   ['a script that cannot run', { 'start.sh': text('#!/bin/sh\n') }, /^in\/start.sh: the file is not executable$/],
+  ['a script with CRLF', { 'start.sh': { ...text('#!/bin/sh\r\n'), isExecutable: true } }, /line ends of Windows$/],
+  ['an address with CRLF', { 'discovery-address': text('istiod:15012\r\n') }, /line ends of Windows$/],
   ['a program of another platform', { envoy: elf(0xb7) }, /^in\/envoy: the program is not for linux-x64$/],
   ['a certificate in another format', { 'root-cert.pem': text('MII') }, /no PEM certificate$/],
   [

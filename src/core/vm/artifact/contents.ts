@@ -66,6 +66,8 @@ function problemOf(name: string, { isExecutable, start }: SourceFile, platform: 
     return [`the program is not for ${platform}`, 'use the file for this platform, or another --platform'];
   if (name === artifactFiles.rootCertificate && !decodeUtf8(start).includes('-----BEGIN CERTIFICATE-----'))
     return ['the file has no PEM certificate', 'it begins with -----BEGIN CERTIFICATE-----'];
+  if (/^(?:#!.*|\S+:\d+)\r\n/.test(decodeUtf8(start.subarray(0, 512))))
+    return ['the file has the line ends of Windows', `convert it: dos2unix ${name}`];
   if (name === artifactFiles.discoveryAddress && hostPort(addressIn(start)) === undefined)
     return ['the file has no address', 'write HOST:PORT, for example istiod-1-25-2.example.com:15012'];
   return undefined;
