@@ -2,11 +2,15 @@
 // of Deployments.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type IncomingMessage, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
+import { readFrames } from '../../src/apps/pod-runner/frames.ts';
 import { runPods, shellPod } from './run.ts';
 
 test('a container has its environment, volumes, user, network and working directory', async () => {
@@ -247,6 +251,28 @@ function podNames(shown: string): readonly string[] {
   const lines = shown.split('\n\n')[0]?.split('\n').slice(1) ?? [];
   return lines.map((line) => line.split(' ')[0] ?? '').filter((name) => name !== '');
 }
+
+test('get shows a pod with its namespace, and exec gives a slow reader the whole output', async () => {
+  const run = runPods({
+    ...shellPod('web', 'exec sleep 600', { terminationGracePeriodSeconds: 0 }),
+    metadata: { name: 'web', namespace: 'shop' },
+  });
+  await run.saw('Running, 1/1 ready');
+  assert.deepEqual(podNames(run.fairway('get').stdout), ['shop/web']);
+  for (const bytes of [250_000, 350_000, 450_000]) {
+    const path = `/exec?pod=shop/web&command=head&command=-c${bytes}&command=/dev/zero`;
+    const sent = request({ socketPath: join(run.folder, 'sock'), method: 'POST', path, agent: false }).end();
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    await sleep(700);
+    const frames = [];
+    for await (const each of readFrames(response)) frames.push(each);
+    assert.deepEqual(frames.pop()?.map(String), ['exit', '0']);
+    assert.equal(Buffer.concat(frames.map(([, body]) => body)).length, bytes);
+  }
+  run.child.kill('SIGINT');
+  assert.equal(await run.ended, 0);
+  run.remove();
+});
 
 test('the how-to page shows the output of the command', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../docs/how-to/run-a-pod.md'), 'utf8');

@@ -1,5 +1,6 @@
 // Starts the command of a probe, a hook or `pod exec`.
 import { constants } from 'node:os';
+import type { Readable, Writable } from 'node:stream';
 import { signalGroup } from './children.ts';
 import type { ProcessExec, StartedExec } from './isolation.ts';
 import { spawnWithPipes } from './pipes.ts';
@@ -15,7 +16,14 @@ export function startExec(plan: ExecPlan): StartedExec {
   child.stdin?.on('error', () => undefined); // the command may end without reading its input
   if (plan.stdin === undefined || child.stdin === null) child.stdin?.end();
   else plan.stdin.pipe(child.stdin);
-  stdout.pipe(plan.stdout, { end: false });
-  stderr.pipe(plan.stderr, { end: false });
+  const forward = (from: Readable, to: Writable): void => {
+    const write = (chunk: Buffer): boolean => to.write(chunk);
+    from.pipe(to, { end: false });
+    // `exited` does not wait for a slow reader, so the rest of the output is read at once.
+    child.once('exit', () => from.unpipe(to).on('data', write).resume());
+    void exited.then(() => from.off('data', write));
+  };
+  forward(stdout, plan.stdout);
+  forward(stderr, plan.stderr);
   return { pid: child.pid, exited, kill: () => signalGroup(child.pid, constants.signals.SIGKILL) };
 }

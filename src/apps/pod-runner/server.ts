@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import { json } from 'node:stream/consumers';
+import { finished } from 'node:stream/promises';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
 import { frame, frameWriter } from './frames.ts';
 import type { PodHost } from './host.ts';
@@ -138,12 +139,10 @@ async function runExec(host: PodHost, query: URLSearchParams, { request, respons
     );
   response.writeHead(200, { 'content-type': 'application/octet-stream' });
   response.flushHeaders();
-  const code = await runtime.exec(container, {
-    command: query.getAll('command'),
-    stdin: request,
-    stdout: frameWriter(response, 'stdout'),
-    stderr: frameWriter(response, 'stderr'),
-  });
+  const [stdout, stderr] = [frameWriter(response, 'stdout'), frameWriter(response, 'stderr')];
+  const code = await runtime
+    .exec(container, { command: query.getAll('command'), stdin: request, stdout, stderr })
+    .finally(() => Promise.all([finished(stdout.end()), finished(stderr.end())]));
   response.end(frame('exit', String(code)));
 }
 

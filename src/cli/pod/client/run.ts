@@ -1,6 +1,6 @@
 // `fairway pod apply|get|logs|exec|delete`: each sends a request to the socket of a running `fairway pod run` and
 // prints the answer.
-import { runClient } from '../../../apps/pod-runner/index.ts';
+import { keyOf, runClient } from '../../../apps/pod-runner/index.ts';
 import { type Pod, policyOf } from '../../../core/pod/lifecycle/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { apiObject, columnsOf } from '../../../sim/pod/index.ts';
@@ -93,5 +93,5 @@ function named(pods: readonly Pod[], name: string): Pod {
 
 function rowOf(pod: Pod): readonly string[] {
   const { ready, status, restarts } = columnsOf(pod);
-  return [pod.metadata.name, ready, status, String(restarts), pod.status.podIP ?? '<none>'];
+  return [keyOf(pod.metadata), ready, status, String(restarts), pod.status.podIP ?? '<none>'];
 }
