@@ -31,6 +31,8 @@ const hooks: readonly (readonly [command: readonly string[], shortestMs: number,
   [sh('i=0; while [ $i -lt $DRAIN ]; do sleep 1; i=$((i+1)); done'), 0, endless],
   [sh('n=$((DRAIN+1)); until [ ! $n -gt 1 ]; do sleep 1; n=$((n-1)); done'), 0, endless],
   [sh('echo $HOSTNAME; for n in 1 2; do [ $n = 2 ] && sleep 3; done'), 3000, 3000],
+  [sh('> /stop; until [ -f /stop ]; do sleep 1; done; sleep 2'), 2000, 2000],
+  [sh('echo a &> /x; sleep 2'), 2000, endless],
   [sh('set -euo pipefail; sleep 35'), 35_000, 35_000],
 
   [['/bin/sh', '-ec', 'sleep 35'], 35_000, 35_000],

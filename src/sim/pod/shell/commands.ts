@@ -14,6 +14,7 @@ interface Call {
 /** Translates a simple command, such as `touch /x` or `a=1`. Throws UnsupportedSyntax. */
 export function simpleCommand(tokens: readonly Token[], parseScript: Call['parseScript']): Statement {
   const { words, output } = redirected(tokens);
+  if (words.length === 0) return truncated({ output }, 0);
   const assignments = leadingAssignments(words);
   if (assignments.length === words.length) return { kind: 'group', statements: assignments };
   if (assignments.length > 0) throw new UnsupportedSyntax('a variable assignment before a command is not supported');
@@ -39,6 +40,7 @@ function redirected(tokens: readonly Token[]): {
   for (let index = 0; index < tokens.length; index++) {
     const token = tokens[index];
     if (token?.token === 'word') words.push(token);
+    if (token?.token === 'redirect' && token.text === '&>') throw new UnsupportedSyntax('&> depends on the shell');
     if (token?.token !== 'redirect' || token.text.includes('&')) continue;
     const target = tokens[++index];
     if (target?.token !== 'word') throw new UnsupportedSyntax('redirection without a file');
@@ -134,7 +136,7 @@ const commands: ReadonlyMap<string, (call: Call) => Statement> = new Map<string,
   ['ash', nested],
 ]);
 
-function truncated(call: Call, code: number): Statement {
+function truncated(call: Pick<Call, 'output'>, code: number): Statement {
   return call.output === undefined
     ? { kind: 'status', code }
     : { kind: 'write', path: call.output.path, text: word(''), append: call.output.append };
