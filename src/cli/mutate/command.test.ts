@@ -268,7 +268,7 @@ test('a stamp in the future is a warning', async () => {
   assert.doesNotMatch(await stderrAt(Date.UTC(2026, 0, 31, 12)), /future/);
 });
 
-test('--stamp uses the last commit that changed the file, not a later one', async () => {
+test('--stamp uses the last commit that changed the file, or its merge', async () => {
   const cwd = folderWith({ 'a.yaml': deployment, 'b.yaml': 'a: 1\n' });
   const git = (date: string, ...args: readonly string[]) =>
     execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.test', ...args], {
@@ -289,6 +289,12 @@ test('--stamp uses the last commit that changed the file, not a later one', asyn
   rmSync(shallow, { recursive: true });
   assert.deepEqual([cut.code, cut.stdout], [2, '']);
   assert.match(cut.stderr, /too shallow[^]*fetch-depth: 0/);
+  git('', 'switch', '-c', 'review');
+  writeFileSync(join(cwd, 'a.yaml'), `# edited\n${deployment}`);
+  git('2026-03-01T00:00:00Z', 'commit', '-am', 'c');
+  git('', 'switch', '-');
+  git('2026-04-01T00:00:00Z', 'merge', '--no-ff', '--no-edit', 'review');
+  assert.match((await capture([...revision, '--stamp', 'a.yaml'], { cwd })).stdout, /stamped-at: "2026-04-01T/);
 });
 
 test('an empty path does not mean the current folder', async () => {

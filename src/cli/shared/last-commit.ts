@@ -6,7 +6,7 @@ import { UsageError } from '../../core/std/errors.ts';
 import { gitTop, safeFlags } from './git-top.ts';
 
 /**
- * The committer date of the last commit that changed a file, in RFC 3339; '' if none did.
+ * The committer date of the last commit that changed a file, in RFC 3339; '' if none did. A merged change has the date of the merge.
  * @param path absolute
  * @param folder any folder in the file's repository
  * @throws UsageError with `hint` if Git does not know it
@@ -14,7 +14,9 @@ import { gitTop, safeFlags } from './git-top.ts';
 export function lastCommit(path: string, folder: string, hint: string): string {
   try {
     const cwd = gitTop(folder);
-    const [time = '', commit = ''] = git(['log', '-1', '--format=%cI %H', '--', path], cwd).split(' ');
+    const [time = '', commit = ''] = git(['log', '-1', '--first-parent', '--format=%cI %H', '--', path], cwd).split(
+      ' ',
+    );
     if (!isBoundary(commit, cwd)) return time;
   } catch (cause) {
     throw new UsageError(`git cannot find out when ${path} was changed`, { cause, hint });
