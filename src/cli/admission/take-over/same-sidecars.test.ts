@@ -50,6 +50,7 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
   [{ webhook: { clientConfig: { service: { path: '/inject/a' } } } }, undefined],
   [{ webhook: { clientConfig: { service: { path: '/inject/net/n2' } } } }, /the path \/inject\/net\/n2,/],
   [{ webhook: { clientConfig: { url: 'https://istiod/inject/cluster/east' } } }, /the path \/inject\/cluster\/east,/],
+  [{ webhook: { clientConfig: { url: 'https://istiod/inject/:ENV:net=n2' } } }, /the path \/inject\/:ENV:net=n2,/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }] }, /has COMPLIANCE_POLICY/],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: 'fips-140-2' }], revision: 'b' }, undefined],
   [{ more: [{ name: 'COMPLIANCE_POLICY', value: '' }] }, undefined],

@@ -6,6 +6,7 @@ import {
   differsFromAuto,
   type NativeSidecarSetting,
 } from '../../../core/admission/injectors/index.ts';
+import { proxyEnvOfPath } from '../../../core/sidecar/inject/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
@@ -79,7 +80,8 @@ function conditionDifferences({ istiods, own }: Webhooks): readonly Difference[]
 /** The parameters of a path such as /inject/cluster/east/net/n2 become variables of the proxy. */
 function pathDifferences({ istiods }: Webhooks): readonly Difference[] {
   const called = istiods.flatMap(({ webhooks = [] }) => webhooks.map(({ clientConfig }) => clientConfig));
-  const [path] = called.flatMap((each) => /\/inject\/.+\/.+/.exec(each?.service?.path ?? each?.url ?? '') ?? []);
+  const paths = called.map((each) => each?.service?.path ?? URL.parse(each?.url ?? '')?.pathname ?? '');
+  const path = paths.find((each) => Object.keys(proxyEnvOfPath(each)).length > 0);
   const message = `istiod's injector gets settings from the path ${path}, but Fairway's does not`;
   const remedy = "set them in the revision's values, such as global.multiCluster.clusterName and global.network";
   return path === undefined ? [] : [{ message, remedy }];
