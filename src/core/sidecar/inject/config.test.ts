@@ -8,6 +8,13 @@ test('injected annotations without quotes become strings', () => {
   assert.deepEqual(parsed('injectedAnnotations: {a: true, b: 80}').injectedAnnotations, { a: 'true', b: '80' });
 });
 
+test('the values of a selector without quotes become strings', () => {
+  const selector = '{matchLabels: {a: true}, matchExpressions: [{key: b, operator: In, values: [1]}]}';
+  assert.deepEqual(parsed(`alwaysInjectSelector: [${selector}]`).alwaysInject, [
+    { matchLabels: { a: 'true' }, matchExpressions: [{ key: 'b', operator: 'In', values: ['1'] }] },
+  ]);
+});
+
 for (const [term, count] of [
   ['operator: Exists', 1],
   ['operator: NotIn, values: [b]', 1],

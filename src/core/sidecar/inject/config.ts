@@ -15,7 +15,7 @@ import {
   textAt,
   valueAt,
 } from '../../std/json.ts';
-import { type InjectionPolicy, type Selector, textMap } from '../../workload/index.ts';
+import { type InjectionPolicy, type Selector, textMap, workloadSelector } from '../../workload/index.ts';
 import { InjectError } from './error.ts';
 import { injectionFunctions } from './functions.ts';
 import { type Mesh, parseMesh } from './mesh.ts';
@@ -115,7 +115,7 @@ function textsIn(value: JsonValue | undefined, fallback: readonly string[]): rea
   return value.filter((item) => typeof item === 'string');
 }
 
-/** istiod ignores a selector in which `Exists` has values, or `NotIn` has none. */
+/** istiod ignores a selector in which `Exists` has values, or `NotIn` has none. It reads values without quotes as strings. */
 function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
   const isValid = (term: JsonObject): boolean => {
     const needsValues = ['In', 'NotIn'].includes(textAt(term, 'operator') ?? '');
@@ -123,7 +123,9 @@ function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
     return needsValues === hasValues;
   };
   const selectors = Array.isArray(value) ? value.filter(isObject) : [];
-  return selectors.filter((each) => objectsAt(each, 'matchExpressions').every(isValid));
+  return selectors
+    .filter((each) => objectsAt(each, 'matchExpressions').every(isValid))
+    .map((each) => workloadSelector({ ...each, matchLabels: objectAt(each, 'matchLabels') }));
 }
 
 function deepFreeze<T>(value: T): T {
