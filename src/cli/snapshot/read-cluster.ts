@@ -18,7 +18,6 @@ import {
   type Labels,
   managedGatewayKey,
   overridingKeys,
-  ownerOf,
   prunedWith,
   selectableLabels,
 } from '../../core/workload/index.ts';
@@ -160,14 +159,11 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   };
 }
 
-/** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. Its owner reference is not that of a controller. */
+/** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. The Gateways of other implementations have ordinary Deployments. */
 function identityOf(workload: Workload): { readonly kind: string; readonly name: string } {
-  const owner = ownerOf(workload);
   const { name, labels = {} } = workload.metadata;
-  const isGateway = owner?.kind === 'Gateway' || (labels[managedGatewayKey] !== undefined && gatewayNameKey in labels);
-  return isGateway
-    ? { kind: 'Gateway', name: labels[gatewayNameKey] || owner?.name || name }
-    : { kind: workload.kind, name };
+  const gateway = managedGatewayKey in labels ? labels[gatewayNameKey] : undefined;
+  return gateway ? { kind: 'Gateway', name: gateway } : { kind: workload.kind, name };
 }
 
 /** Labels that decide about injection, and the one that names the owner. */

@@ -82,3 +82,12 @@ test('status and plan report a gateway with its own proxy, also with a mover', a
   ])
     assert.match(stdout, /shop\/Deployment\/web +1 +own-proxy/);
 });
+
+test('the Deployment of a Gateway of another implementation is an ordinary workload', async () => {
+  const labels = { 'gateway.networking.k8s.io/gateway-name': 'edge' };
+  const ownerReferences = [{ kind: 'Gateway', name: 'edge', controller: true }];
+  const metadata = { namespace: 'shop', name: 'web', labels, ownerReferences };
+  const { stdout } = await run('snapshot', { ...deployment('shop/web', { 'istio.io/rev': '1-25-2' }), metadata });
+  assert.match(stdout, /"kind": ?"Deployment"/);
+  assert.doesNotMatch(stdout, /gateway/i);
+});
