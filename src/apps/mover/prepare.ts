@@ -146,16 +146,16 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const rewritten = await tryPatches(cluster, pod, move);
   if (rewritten !== undefined) return refused(rewritten);
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
-  const keptImage = pinnedImageOf(pod) === destination.image ? destination.image : undefined;
-  const pinned = pinnedProblems(keptImage, destination.revision).map((each) => ({
-    ...each,
-    path: `${namespace}/${name}`,
-  }));
+  const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
   const obstacle = await readEntryObstacle(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs: wanted.nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const warnings = [...lost, ...undone, ...pinned, ...staying, ...settings];
   return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
+}
+
+function pinnedWarnings(pod: Pod, { image, revision }: PodMove['destination']): readonly Problem[] {
+  return pinnedImageOf(pod) === image ? pinnedProblems(image, revision) : [];
 }
 
 function refused(refusal: Refusal): Prepared {

@@ -140,9 +140,8 @@ async function runExec(host: PodHost, query: URLSearchParams, { request, respons
   response.writeHead(200, { 'content-type': 'application/octet-stream' });
   response.flushHeaders();
   const [stdout, stderr] = [frameWriter(response, 'stdout'), frameWriter(response, 'stderr')];
-  const code = await runtime
-    .exec(container, { command: query.getAll('command'), stdin: request, stdout, stderr })
-    .finally(() => Promise.all([finished(stdout.end()), finished(stderr.end())]));
+  const code = await runtime.exec(container, { command: query.getAll('command'), stdin: request, stdout, stderr });
+  await Promise.all([finished(stdout.end()), finished(stderr.end())]);
   response.end(frame('exit', String(code)));
 }
 

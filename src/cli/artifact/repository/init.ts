@@ -21,11 +21,7 @@ export interface InitFlags extends StoreFlags {
 
 export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   const store = await storeAt(flags.store, io);
-  const folder = resolve(io.cwd, flags.keys);
-  if (`${folder}${sep}`.startsWith(join(store.name, sep)))
-    throw new UsageError(`${flags.keys} is inside the store, where every machine could read the private keys`, {
-      hint: 'choose another folder for --keys',
-    });
+  const folder = keyFolder(flags.keys, store, io);
   const [rootFile, unfinishedFile] = [join(folder, 'root.json'), join(folder, 'root.json.unfinished')];
   if (existsSync(rootFile)) throw new UsageError(`${flags.keys} already has the keys of a store`);
   const unfinished = existsSync(unfinishedFile) ? await readRootFile(unfinishedFile) : undefined;
@@ -47,6 +43,14 @@ export async function initStore(flags: InitFlags, io: Io): Promise<void> {
   renameSync(unfinishedFile, rootFile);
   writeLine(io.stdout, relative(io.cwd, rootFile));
   writeLine(io.stderr, `machines need ${flags.keys}/root.json; keep each root key in another safe place`);
+}
+
+function keyFolder(keys: string, store: Store, { cwd }: Io): string {
+  const folder = resolve(cwd, keys);
+  if (!join(folder, sep).startsWith(join(store.name, sep))) return folder;
+  throw new UsageError(`${keys} is inside the store, where every machine could read the private keys`, {
+    hint: 'choose another folder for --keys',
+  });
 }
 
 /** Also creates the keys. */

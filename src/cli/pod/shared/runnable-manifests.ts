@@ -30,11 +30,7 @@ const runnable: readonly unknown[] = ['Pod', 'Deployment', 'ConfigMap', 'Secret'
  * there is nothing to run
  */
 export async function loadManifests(paths: readonly string[], io: Io, options: ManifestOptions): Promise<Manifests> {
-  const found = (await readManifests(paths, io)).map((source) => {
-    // In a ConfigMap or a Secret, a key without a value is an empty text.
-    const object = 'spec' in source.object ? withoutNulls(source.object) : source.object;
-    return { ...source, object: (options.images === 'pulled' ? object : withImages(object)) as Fields };
-  });
+  const found = (await readManifests(paths, io)).map((source) => normalized(source, options));
   const problems = found.flatMap((one) => placed(one, ownProblems(one.object, options)));
   if (problems.some(({ severity }) => severity === 'error')) throw new SpecError(problems);
   for (const problem of problems) io.stderr.write(`${formatProblem(problem)}\n`);
@@ -53,6 +49,12 @@ export async function loadManifests(paths: readonly string[], io: Io, options: M
     }),
     objects: [...ofKind(found, 'ConfigMap'), ...ofKind(found, 'Secret')].map(keyedFiles),
   };
+}
+
+function normalized(source: ManifestSource, { images }: ManifestOptions): ManifestSource {
+  // ConfigMaps and Secrets keep their keys.
+  const object = 'spec' in source.object ? withoutNulls(source.object) : source.object;
+  return { ...source, object: (images === 'pulled' ? object : withImages(object)) as Fields };
 }
 
 /**
@@ -154,10 +156,15 @@ function keyedFiles(object: Fields): KeyedFiles {
     namespace: typeof metadata['namespace'] === 'string' ? metadata['namespace'] : 'default',
     name: String(metadata['name']),
     data: Object.fromEntries([
-      ...encoded.map(([key, value]) => [key, decoded(String(value ?? ''))]),
-      ...plain.map(([key, value]) => [key, String(value ?? '')]),
+      ...encoded.map(([key, value]) => [key, decoded(textOf(value))]),
+      ...plain.map(([key, value]) => [key, textOf(value)]),
     ]),
   };
+}
+
+/** A key without a value is an empty text. */
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value).replace(/^null$/, '');
 }
 
 /** The decoded bytes, as text if they are valid UTF-8. */

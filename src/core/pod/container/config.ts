@@ -36,12 +36,11 @@ export interface VolumeMount {
 /** `found: false` is a CreateContainerConfigError with the kubelet's message. */
 export function containerConfig(pod: PodSpec, container: Container, sources: Sources): Lookup<ContainerConfig> {
   const setup = containerSetup(container);
-  const ofPod = podSetup(pod);
-  const user = userOf(ofPod, setup);
+  const user = userOf(podSetup(pod), setup);
   if (!user.found) return user;
   const environment = environmentOf({ ...setup, resources: container.resources }, sources);
   if (!environment.found) return environment;
-  const mounts = mountsOf(ofPod, setup, environment.value);
+  const mounts = mountsOf(podSetup(pod), setup, environment.value);
   if (!mounts.found) return mounts;
   const expand = (text: string) => expandReferences(text, (name) => environment.value.get(name));
   return {
