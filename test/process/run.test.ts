@@ -274,6 +274,17 @@ test('get shows a pod with its namespace, and exec gives a slow reader the whole
   run.remove();
 });
 
+for (const isolation of ['namespaces', 'groups'])
+  test(`with ${isolation}, a liveness probe whose program is missing does not end the container`, async () => {
+    const livenessProbe = { exec: { command: ['/bin/missing'] }, periodSeconds: 1, failureThreshold: 1 };
+    const containers = [{ name: 'main', command: ['sleep', '3'], livenessProbe }];
+    const pod = { kind: 'Pod', metadata: { name: 'p' }, spec: { restartPolicy: 'Never', containers } };
+    const run = runPods(pod, ['--isolation', isolation, '--timing', 'ideal']);
+    assert.equal(await run.ended, 0, run.stderr());
+    assert.match(run.stderr(), /Liveness probe errored/);
+    run.remove();
+  });
+
 test('the how-to page shows the output of the command', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../docs/how-to/run-a-pod.md'), 'utf8');
   const [, manifest = '', shown = ''] = /```yaml\n([\s\S]*?)```[\s\S]*?```text\n([\s\S]*?)```/.exec(page) ?? [];

@@ -1,9 +1,11 @@
 // HTTP requests and TCP connections. Every request has its own connection: the agent makes few requests, and a kept connection to Envoy or
 // the application would look like unfinished work.
+
 import { lookup as lookupAll } from 'node:dns/promises';
 import * as http from 'node:http';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
+import { lenientParser } from '../../core/std/lenient-parser.ts';
 import type {
   DialResult,
   DialTarget,
@@ -86,9 +88,7 @@ function optionsOf(request: HttpRequest): http.RequestOptions {
     path,
     headers: headers as http.OutgoingHttpHeaders,
     agent: false,
-    // Go's client, and so the kubelet, accepts lines without CR and long headers. No second response can be smuggled: each request has its own connection.
-    insecureHTTPParser: true,
-    maxHeaderSize: 2 ** 20,
+    ...lenientParser,
     setHost: !('host' in headers),
     ...(localAddress === undefined ? {} : { localAddress }),
   };

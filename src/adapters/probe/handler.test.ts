@@ -174,3 +174,8 @@ test('cancelling a hook ends its sleep', async () => {
   abort.abort();
   await assert.rejects(done, /cancelled/);
 });
+
+test('a response whose lines end without CR is a success', async () => {
+  const verdict = await overHttp(({ socket }) => socket.end('HTTP/1.1 200 OK\n\nok\n'));
+  assert.deepEqual(verdict, { result: 'success', message: '' });
+});

@@ -3,6 +3,7 @@
 // Certificates are not verified.
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import { lenientParser } from '../../core/std/lenient-parser.ts';
 import { dialError } from './dial.ts';
 import type { Address, ProbeResult } from './probe-result.ts';
 
@@ -58,8 +59,10 @@ function get(url: URL, action: HttpGet, signal: AbortSignal): Promise<Response> 
   );
   const headers = { 'user-agent': 'kube-probe/1.37', accept: '*/*', connection: 'close', ...configured };
   const request = url.protocol === 'https:' ? requestHttps : requestHttp;
-  const sent = request(url, { headers, signal, agent: false, rejectUnauthorized: false }, (response) =>
-    readResponse(response, resolve, reject),
+  const sent = request(
+    url,
+    { headers, signal, agent: false, rejectUnauthorized: false, ...lenientParser },
+    (response) => readResponse(response, resolve, reject),
   );
   sent.on('error', reject);
   sent.end();

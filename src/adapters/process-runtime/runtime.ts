@@ -224,6 +224,7 @@ function targetOf(run: Run): Target {
   };
 }
 
+/** Rejects if the command cannot start, as a container runtime does. The kubelet ignores such a probe. */
 async function execIn(process: RunningProcess, argv: readonly string[], signal: AbortSignal): Promise<ExecOutcome> {
   const output = new PassThrough();
   const started = process.exec({ argv, stdin: undefined, stdout: output, stderr: output });
@@ -231,7 +232,10 @@ async function execIn(process: RunningProcess, argv: readonly string[], signal: 
   signal.addEventListener('abort', () => started.kill());
   const exitCode = await started.exited;
   output.end();
-  return { exitCode, output: await content };
+  const text = await content;
+  if (started.pid === undefined || (exitCode >= 126 && text.startsWith('nsenter: failed to execute')))
+    throw new Error(`exec: "${argv[0]}": the container has no such program, or cannot run it`);
+  return { exitCode, output: text };
 }
 
 /** Reads a stream to its end, and keeps as much as the kubelet does. */
