@@ -100,7 +100,7 @@ find_base() {
   elif [ -z "${GITHUB_BASE_REF:-}" ]; then
     fail 'not a pull request: give the input base, for example HEAD^ (with fetch-depth: 2)'
   else
-    base=$(merge_base) || fail "no merge base with $GITHUB_BASE_REF: check out with fetch-depth: 0"
+    base=$(merge_base) || fail "no merge base with $GITHUB_BASE_REF: check out with fetch-depth: 0, and without a path"
   fi
 }
 

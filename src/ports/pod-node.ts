@@ -1,6 +1,6 @@
 // The port to a machine that runs pods, as processes or with containerd. Each pod has its own runtime.
 import type { Readable, Writable } from 'node:stream';
-import type { ContainerConfig, Lookup, VolumePlan } from '../core/pod/container/index.ts';
+import type { ContainerConfig, ImageUser, Lookup, VolumePlan } from '../core/pod/container/index.ts';
 import type { Container, ContainerRuntime } from '../core/pod/lifecycle/index.ts';
 
 export interface PodNode {
@@ -21,14 +21,16 @@ export interface PodOnNode {
   readonly namespace: string;
   readonly hostname: string;
   readonly hostNetwork: boolean;
+  /** Whether one of its containers is privileged. */
+  readonly isPrivileged?: boolean;
   readonly labels: Readonly<Record<string, string>>;
   /** The names of the regular containers. */
   readonly regularContainers: readonly string[];
   /** The group of files in volumes. */
   readonly fsGroup: number | undefined;
   volumes(): Lookup<readonly VolumePlan[]>;
-  /** Resolves references to ConfigMaps, Secrets and the pod's fields. */
-  configure(container: Container, podIP: string): Lookup<ContainerConfig>;
+  /** Resolves references to ConfigMaps, Secrets and the pod's fields. Without `imageUser`, the image runs as root. */
+  configure(container: Container, podIP: string, imageUser?: ImageUser): Lookup<ContainerConfig>;
   onLine(line: LogLine): void;
 }
 

@@ -158,6 +158,30 @@ test('invalid arguments and manifests are reported before any pod starts', async
   noImage.remove();
 });
 
+test('a privileged container starts, and so does an image with its own user and runAsNonRoot', async () => {
+  const main = { image: 'rig.test/nonroot:1', securityContext: { runAsNonRoot: true } };
+  const privileged = { securityContext: { privileged: true } };
+  const run = runPods(
+    [
+      podOf('user', 'id -u', { restartPolicy: 'Never', main }),
+      podOf('root', 'mount -t tmpfs none /tmp', { restartPolicy: 'Never', main: privileged }),
+    ],
+    flags,
+  );
+  await run.saw('user/main | 65532');
+  assert.equal(await run.ended, 0, run.stderr());
+  run.remove();
+});
+
+test('apply of the same file changes nothing, also without a pull policy', async () => {
+  const run = runPods(podOf('same', serverScript, { main: { imagePullPolicy: undefined } }), flags);
+  await untilReady(run);
+  const { stdout } = run.fairway('apply', `${run.folder}/pods.yaml`);
+  run.child.kill('SIGINT');
+  assert.deepEqual([stdout, await run.ended], ['pod/same unchanged\n', 0]);
+  run.remove();
+});
+
 test('a missing image with pull policy Never', async () => {
   const run = runPods(
     podOf('imageless', 'true', { main: { image: 'rig.test/none:1', imagePullPolicy: 'Never' } }),

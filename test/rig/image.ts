@@ -15,12 +15,12 @@ export function ctr(...args: readonly string[]): string {
 }
 
 /** Imports the content of `folder` as image `name`. The same folder gives the same image id. */
-export function importImage(name: string, folder: string, entrypoint: readonly string[]): void {
+export function importImage(name: string, folder: string, entrypoint: readonly string[], user?: string): void {
   const work = mkdtempSync(join(tmpdir(), 'rig-image-'));
   try {
     const reproducible = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--mtime=@0'];
     sh('tar', [...reproducible, '-C', folder, '-cf', join(work, 'layer.tar'), '.']);
-    writeFileSync(join(work, 'config.json'), JSON.stringify(configOf(join(work, 'layer.tar'), entrypoint)));
+    writeFileSync(join(work, 'config.json'), JSON.stringify(configOf(join(work, 'layer.tar'), entrypoint, user)));
     const manifest = [{ Config: 'config.json', RepoTags: [name], Layers: ['layer.tar'] }];
     writeFileSync(join(work, 'manifest.json'), JSON.stringify(manifest));
     sh('tar', ['-C', work, '-cf', join(work, 'image.tar'), 'manifest.json', 'config.json', 'layer.tar']);
@@ -30,7 +30,7 @@ export function importImage(name: string, folder: string, entrypoint: readonly s
   }
 }
 
-/** Imports `rig.test/busybox:1` and `rig.test/pause:1`, the image of sandboxes. */
+/** Imports `rig.test/busybox:1`, the same with a user as `rig.test/nonroot:1`, and `rig.test/pause:1`, the image of sandboxes. */
 export function importOwnImages(): void {
   const root = mkdtempSync(join(tmpdir(), 'rig-busybox-'));
   for (const name of ['bin', 'etc', 'tmp']) mkdirSync(join(root, name), { mode: name === 'tmp' ? 0o1777 : 0o755 });
@@ -40,6 +40,7 @@ export function importOwnImages(): void {
     symlinkSync('busybox', join(root, 'bin', name));
   }
   importImage('rig.test/busybox:1', root, ['/bin/sh']);
+  importImage('rig.test/nonroot:1', root, ['/bin/sh'], '65532:65532');
   importImage('rig.test/pause:1', root, [
     '/bin/sh',
     '-c',
@@ -48,12 +49,12 @@ export function importOwnImages(): void {
   rmSync(root, { recursive: true });
 }
 
-function configOf(layer: string, entrypoint: readonly string[]): object {
+function configOf(layer: string, entrypoint: readonly string[], user: string | undefined): object {
   const digest = createHash('sha256').update(readFileSync(layer)).digest('hex');
   return {
     architecture: process.arch === 'x64' ? 'amd64' : process.arch,
     os: 'linux',
-    config: { Entrypoint: entrypoint, Env: [searchPath] },
+    config: { Entrypoint: entrypoint, Env: [searchPath], User: user },
     rootfs: { type: 'layers', diff_ids: [`sha256:${digest}`] },
   };
 }

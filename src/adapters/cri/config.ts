@@ -73,7 +73,11 @@ export function sandboxConfig(pod: PodOnNode, { attempt, logFolder, labels }: Sa
     logDirectory: logFolder,
     labels: { ...pod.labels, ...podLabels(pod), ...labels },
     linux: {
-      securityContext: { namespaceOptions: namespacesOf(pod), seccomp: { profileType: Seccomp.RuntimeDefault } },
+      securityContext: {
+        namespaceOptions: namespacesOf(pod),
+        privileged: pod.isPrivileged === true,
+        seccomp: { profileType: Seccomp.RuntimeDefault },
+      },
     },
   };
 }

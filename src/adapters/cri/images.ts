@@ -1,4 +1,5 @@
-// Pulls an image if its pull policy requires it.
+// Pulls an image if its pull policy requires it, and reads its user.
+import type { ImageUser } from '../../core/pod/container/index.ts';
 import type { RuntimeEffect, RuntimeInput } from '../../core/pod/lifecycle/index.ts';
 import type { CriClient } from './client.ts';
 import type { SandboxConfig } from './config.ts';
@@ -26,4 +27,10 @@ export async function ensureImage(
   } catch (error) {
     return failed('ErrImagePull', error instanceof Error ? error.message : String(error));
   }
+}
+
+/** Root if the image names no user, or is missing. */
+export async function readImageUser(client: CriClient, name = ''): Promise<ImageUser> {
+  const { image } = await client.call(ImageService.method.imageStatus, { image: { image: name } });
+  return image?.username || Number(image?.uid?.value ?? 0);
 }

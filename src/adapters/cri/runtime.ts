@@ -22,7 +22,7 @@ import type { CriClient } from './client.ts';
 import { logPath, runConfig, type SandboxConfig, sandboxConfig } from './config.ts';
 import { execToEnd, execWithin } from './exec.ts';
 import { RuntimeService } from './generated/api_pb.js';
-import { ensureImage } from './images.ts';
+import { ensureImage, readImageUser } from './images.ts';
 import { LogFollower } from './log-follower.ts';
 import type { ContainerEnd, Relist } from './relist.ts';
 import { resourcesOf } from './resources.ts';
@@ -187,7 +187,7 @@ export class CriPod implements PodRuntime {
     const failed = (reason: string, message: string): RuntimeInput => ({ kind: 'failed', call, reason, message });
     const sandbox = this.#sandboxes.get(effect.sandbox);
     if (sandbox === undefined) return failed('CreateContainerError', `sandbox ${effect.sandbox} is gone`);
-    const config = this.#pod.configure(container, sandbox.ip);
+    const config = this.#pod.configure(container, sandbox.ip, await readImageUser(client, container.image));
     if (!config.found) return failed('CreateContainerConfigError', config.message);
     let containerId: string;
     try {

@@ -26,11 +26,13 @@ export function podOnNode(current: () => Pod, { node, objects, observer }: PodOn
     namespace: metadata.namespace ?? 'default',
     hostname: setup.hostname ?? metadata.name,
     hostNetwork: spec.hostNetwork === true,
+    isPrivileged: [...setup.initContainers, ...setup.containers].some((each) => each.securityContext.privileged),
     labels: metadata.labels ?? {},
     regularContainers: spec.containers.map(({ name }) => name),
     fsGroup: setup.securityContext.fsGroup,
     volumes: () => volumePlans(podSetup(current().spec), sources(undefined)),
-    configure: (container, podIP) => containerConfig(current().spec, container, sources(podIP)),
+    configure: (container, podIP, imageUser) =>
+      containerConfig(current().spec, container, { ...sources(podIP), imageUser }),
     onLine: (line) => observer.onLine(current(), line),
   };
 }

@@ -65,7 +65,9 @@ function withImages(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) {
     const containers = key === 'containers' || key === 'initContainers';
     return value.map((item: unknown) =>
-      containers && isObject(item) ? { image: placeholderImage, imagePullPolicy: 'Never', ...item } : item,
+      containers && isObject(item) && !('image' in item)
+        ? { image: placeholderImage, imagePullPolicy: 'Never', ...item }
+        : item,
     );
   }
   if (!isObject(value)) return value;

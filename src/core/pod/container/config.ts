@@ -4,7 +4,7 @@ import type { Container, PodSpec } from '../lifecycle/index.ts';
 import { type Environment, environmentOf } from './environment.ts';
 import { expandReferences } from './expand.ts';
 import { type ContainerSetup, containerSetup, type PodSetup, podSetup } from './setup.ts';
-import type { Lookup, Sources } from './sources.ts';
+import type { ImageUser, Lookup, Sources } from './sources.ts';
 import { isReadOnlyVolume } from './volumes.ts';
 
 export interface ContainerConfig {
@@ -36,7 +36,7 @@ export interface VolumeMount {
 /** `found: false` is a CreateContainerConfigError with the kubelet's message. */
 export function containerConfig(pod: PodSpec, container: Container, sources: Sources): Lookup<ContainerConfig> {
   const setup = containerSetup(container);
-  const user = userOf(podSetup(pod), setup);
+  const user = userOf(podSetup(pod), setup, sources.imageUser);
   if (!user.found) return user;
   const environment = environmentOf({ ...setup, resources: container.resources }, sources);
   if (!environment.found) return environment;
@@ -76,12 +76,14 @@ function mountsOf(pod: PodSetup, setup: ContainerSetup, environment: Environment
   return { found: false, message: `missing value for ${[...missing].sort(compareCodePoints).join(', ')}` };
 }
 
-function userOf(pod: PodSetup, container: ContainerSetup): Lookup<User> {
+function userOf(pod: PodSetup, container: ContainerSetup, imageUser: ImageUser = 0): Lookup<User> {
   const containerContext = container.securityContext;
   const podContext = pod.securityContext;
   const uid = containerContext.runAsUser ?? podContext.runAsUser;
-  if ((containerContext.runAsNonRoot ?? podContext.runAsNonRoot) === true && (uid ?? 0) === 0) {
-    return { found: false, message: 'container has runAsNonRoot and image will run as root' };
+  const user = uid ?? imageUser;
+  if ((containerContext.runAsNonRoot ?? podContext.runAsNonRoot) === true && (user === 0 || typeof user === 'string')) {
+    const why = user === 0 ? 'will run as root' : `has non-numeric user (${user}), cannot verify user is non-root`;
+    return { found: false, message: `container has runAsNonRoot and image ${why}` };
   }
   const groups = [...podContext.supplementalGroups, ...(podContext.fsGroup === undefined ? [] : [podContext.fsGroup])];
   return { found: true, value: { uid, gid: containerContext.runAsGroup ?? podContext.runAsGroup, groups } };

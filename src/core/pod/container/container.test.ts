@@ -170,6 +170,17 @@ test("the container's user overrides the pod's; runAsNonRoot rejects root", () =
   assert.equal(refused.found, false);
 });
 
+for (const [imageUser, expected] of [
+  [65_532, /^starts$/],
+  [0, /image will run as root/],
+  ['nonroot', /non-numeric user \(nonroot\)/],
+] as const)
+  test(`runAsNonRoot with an image whose user is ${imageUser}`, () => {
+    const container = { name: 'c', image: 'i', securityContext: { runAsNonRoot: true } };
+    const config = containerConfig({ containers: [] }, container, { ...sources, imageUser });
+    assert.match(config.found ? 'starts' : config.message, expected);
+  });
+
 const resources: readonly (readonly [resource: string, divisor: string | undefined, value: string])[] = [
   ['limits.cpu', undefined, '1'],
   ['limits.cpu', '1m', '250'],

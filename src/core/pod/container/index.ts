@@ -2,6 +2,6 @@
 export { type ContainerConfig, containerConfig, type User, type VolumeMount } from './config.ts';
 export { portNumber } from './ports.ts';
 export { checkSetup, podSetup } from './setup.ts';
-export type { KeyedFiles, Lookup, PodFields, Sources } from './sources.ts';
+export type { ImageUser, KeyedFiles, Lookup, PodFields, Sources } from './sources.ts';
 export { expandKnown, probeCommand, staticEnvironment } from './static-environment.ts';
 export { isReadOnlyVolume, type PlannedFile, type VolumePlan, volumePlans } from './volumes.ts';

@@ -50,6 +50,7 @@ const container = z.looseObject({
       runAsUser: z.int().optional(),
       runAsGroup: z.int().optional(),
       runAsNonRoot: z.boolean().optional(),
+      privileged: z.boolean().optional(),
     })
     .default({}),
 });

@@ -33,6 +33,8 @@ export interface PodFields {
 }
 
 export interface Sources {
+  /** Absent: root. */
+  readonly imageUser?: ImageUser | undefined;
   readonly facts: PodFields;
   readonly objects: readonly KeyedFiles[];
 }
@@ -98,3 +100,6 @@ function quantityIn(amount: string | number, divisor: string | number): bigint |
   if (above === undefined || below === undefined || below <= 0n) return undefined;
   return (above + below - 1n) / below;
 }
+
+/** The USER of an image: an id or a name. */
+export type ImageUser = number | string;
