@@ -90,7 +90,7 @@ function ownProblems(object: Fields, options: ManifestOptions): readonly Problem
     }
     case 'ConfigMap':
     case 'Secret':
-      return nameless;
+      return [...nameless, ...dataProblems(object)];
     default:
       return [
         {
@@ -99,6 +99,14 @@ function ownProblems(object: Fields, options: ManifestOptions): readonly Problem
         },
       ];
   }
+}
+
+function dataProblems(object: Fields): readonly Problem[] {
+  return ['data', 'binaryData', 'stringData'].flatMap((field) =>
+    Object.entries(fields(object[field]))
+      .filter(([, value]) => value !== null && typeof value !== 'string')
+      .map(([key]) => ({ ...invalid(`${field}.${key}`, 'Invalid value: must be a string'), hint: 'put it in quotes' })),
+  );
 }
 
 function podProblems(path: string, spec: unknown, options: ManifestOptions): readonly Problem[] {
@@ -166,7 +174,7 @@ function keyedFiles(object: Fields): KeyedFiles {
 
 /** A key without a value is an empty text. */
 function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value).replace(/^null$/, '');
+  return typeof value === 'string' ? value : '';
 }
 
 /** The decoded bytes, as text if they are valid UTF-8. */

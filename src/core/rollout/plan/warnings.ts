@@ -70,7 +70,7 @@ function ties(resolved: ReadonlyMap<string, Assignment>): Problem[] {
 function needlessMoves({ count, of }: Findings['needless']): Problem[] {
   if (count === 0) return [];
   const message = `${count} ${of}${count === 1 ? ' moves' : 's move'}, which the shares do not require`;
-  const hint = 'run `fairway plan --write-lock`, and commit rollouts.lock with this edit';
+  const hint = 'run `fairway plan --write-lock`, and commit the lock file with this edit';
   return [{ code: 'needless-moves', severity: 'warning', message, hint }];
 }
 
