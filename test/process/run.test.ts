@@ -285,6 +285,18 @@ for (const isolation of ['namespaces', 'groups'])
     run.remove();
   });
 
+test('an applied container without a command does not start', async () => {
+  const run = runPods(shellPod('first', 'exec sleep 600', { terminationGracePeriodSeconds: 0 }));
+  await run.saw('Running, 1/1 ready');
+  const file = join(run.folder, 'more.yaml');
+  writeFileSync(file, '{kind: Pod, metadata: {name: bare}, spec: {containers: [{name: a, image: a}]}}');
+  run.fairway('apply', file);
+  await run.saw('no command specified');
+  run.child.kill('SIGINT');
+  assert.equal(await run.ended, 0);
+  run.remove();
+});
+
 test('the how-to page shows the output of the command', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../docs/how-to/run-a-pod.md'), 'utf8');
   const [, manifest = '', shown = ''] = /```yaml\n([\s\S]*?)```[\s\S]*?```text\n([\s\S]*?)```/.exec(page) ?? [];

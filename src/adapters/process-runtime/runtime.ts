@@ -141,6 +141,8 @@ export class ProcessPod implements PodRuntime {
     if (sandbox === undefined) return failed('CreateContainerError', `sandbox ${effect.sandbox} is gone`);
     const config = this.#pod.configure(container, sandbox.ip);
     if (!config.found) return failed('CreateContainerConfigError', config.message);
+    if (config.value.command.length + config.value.args.length === 0)
+      return failed('CreateContainerError', 'no command specified: an image alone cannot run on this machine');
     this.#runningFiles.add(container.name);
     const launched = await sandbox.launch(this.#planOf(config.value, effect));
     if (launched.kind !== 'running') this.#runningFiles.remove(container.name);

@@ -183,6 +183,7 @@ for (const [imageUser, expected] of [
 
 const resources: readonly (readonly [resource: string, divisor: string | undefined, value: string])[] = [
   ['limits.cpu', undefined, '1'],
+  ['limits.cpu', '0', '1'],
   ['limits.cpu', '1m', '250'],
   ['requests.cpu', '1m', '100'],
   ['requests.memory', '1', '0'],
@@ -251,6 +252,14 @@ test('a missing object or key of a volume is an error', () => {
   assert.deepEqual(plan({ configMap: { name: 'no' } }), failed('configmap "no" not found'));
   const missing = { configMap: { name: 'cm', items: [{ key: 'no', path: 'x' }] } };
   assert.deepEqual(plan(missing), failed('references non-existent configmap key: no'));
+});
+
+test('an empty list of items means all keys', () => {
+  const plans = volumePlans(
+    podSetup({ containers: [], volumes: [{ name: 'v', configMap: { name: 'cm', items: [] } }] }),
+    sources,
+  );
+  assert.match(JSON.stringify(plans), /"path":"k".*"path":"other"/);
 });
 
 test('all problems of the set-up are reported with their paths', () => {

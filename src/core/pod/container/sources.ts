@@ -93,10 +93,10 @@ export function resourceValue(facts: PodFields, resources: Resources, ref: Resou
   return { found: true, value: String(amount) };
 }
 
-/** `amount` in units of `divisor`, rounded up. */
+/** `amount` in units of `divisor`, rounded up. The API server writes a missing divisor as 0. */
 function quantityIn(amount: string | number, divisor: string | number): bigint | undefined {
   const above = parseQuantity(String(amount));
-  const below = parseQuantity(String(divisor));
+  const below = parseQuantity(String(divisor).replace(/^0$/, '1'));
   if (above === undefined || below === undefined || below <= 0n) return undefined;
   return (above + below - 1n) / below;
 }

@@ -116,7 +116,9 @@ function objectFiles(part: ObjectPart, sources: Sources): Lookup<readonly Planne
   const object = findObject(sources, part.kind, part.name);
   if (!object.found) return part.optional ? { found: true, value: [] } : object;
   const { data } = object.value;
-  const items: readonly KeyItem[] = part.items ?? Object.keys(data).map((key) => ({ key, path: key }));
+  const items: readonly KeyItem[] = part.items?.length
+    ? part.items
+    : Object.keys(data).map((key) => ({ key, path: key }));
   const files: PlannedFile[] = [];
   for (const { key, path, mode } of items) {
     const content = data[key];
