@@ -13,13 +13,15 @@ const dockerfile = read('Dockerfile');
 test('the Dockerfile has exactly these instructions', () => {
   assert.deepEqual(
     dockerfile.map((line) => line.split(' ')[0]),
-    ['ARG', 'FROM', 'ARG', 'COPY', 'ENTRYPOINT'],
+    ['ARG', 'FROM', 'ARG', 'ARG', 'ENV', 'COPY', 'ENTRYPOINT'],
   );
   // An ARG before FROM is not available after it, and the builder sets TARGETARCH only if it is declared.
-  assert.deepEqual(dockerfile.slice(0, 4), [
+  assert.deepEqual(dockerfile.slice(0, 6), [
     'ARG VERSION',
     'FROM istio/proxyv2:${VERSION}',
+    'ARG VERSION',
     'ARG TARGETARCH',
+    'ENV ISTIO_META_ISTIO_VERSION=${VERSION}',
     'COPY dist/image/${TARGETARCH}/ /',
   ]);
 });

@@ -19,6 +19,10 @@ export INSTANCE_IP="${ISTIO_SVC_IP:-${INSTANCE_IP:-}}" POD_NAME="${POD_NAME:-$(u
 export POD_NAMESPACE="${ISTIO_NAMESPACE:-${POD_NAMESPACE:-default}}"
 service=${ISTIO_SERVICE:-rawvm}
 
+# istiod needs the version, for example for EnvoyFilters with proxyVersion. mxagent reads it from the revision's name.
+[ ! -f "$version/istio-version" ] || PROXY_VERSION=$(tr -d '[:space:]' < "$version/istio-version")
+[ -z "${PROXY_VERSION:-}" ] || export ISTIO_META_ISTIO_VERSION="$PROXY_VERSION"
+
 address=$(cat "$version/discovery-address")
 # istioctl writes the istiod of one revision into CA_ADDR. Any other CA stays, with its root.
 case ${CA_ADDR:-istiod} in
@@ -28,7 +32,7 @@ export XDS_ROOT_CA="$version/root-cert.pem"
 export ISTIO_BOOTSTRAP="$version/bootstrap.json"
 # The old and the new agent share the status port and the DNS port. mxagent checks each agent on a port of its own.
 export FAIRWAY_PRIVATE_STATUS_PORT="$PROXY_STATUS_PORT"
-export PROXY_CONFIG="{serviceCluster: '$service', discoveryAddress: '$address', binaryPath: '$version/envoy', configPath: '$PWD/config', drainDuration: ${PROXY_DRAIN:-10s}, proxyAdminPort: $PROXY_ADMIN_PORT}"
+export PROXY_CONFIG="{serviceCluster: '$service', discoveryAddress: '$address', binaryPath: '$version/envoy', configPath: '$PWD/config', proxyAdminPort: $PROXY_ADMIN_PORT}"
 
 # While it starts, another proxy serves. So the machine must not become unhealthy, which would remove it from its Services.
 export FAIRWAY_HEALTH_AFTER_READY=true

@@ -88,6 +88,8 @@ export interface HttpRequest {
   readonly localAddress?: string;
   readonly maxBytes?: number;
   readonly body?: string;
+  /** An environment whose HTTP_PROXY, HTTPS_PROXY and NO_PROXY apply. Absent: a direct connection. */
+  readonly proxyEnv?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
 type Headers = Readonly<Record<string, string | readonly string[] | undefined>>;

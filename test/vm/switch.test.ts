@@ -1,6 +1,7 @@
 // Machines change their proxies and their interception rules under load, without a lost request.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { portsOf } from '../../src/apps/agent/vm/layout.ts';
 import { envoyVersions } from '../envoy/parts.ts';
 import type { Machine } from './machine.ts';
 import { assertNothingLost } from './scripts.ts';
@@ -20,6 +21,7 @@ test('five machines with different versions of Envoy upgrade, go back and reject
   const oldRules = readRules();
   const client = await site.startClient(200);
   await changeAll(machines, ['1-26-0']);
+  for (const machine of machines) assertSettings(machine, '1.26.0');
   for (const [i, rules] of readRules().entries()) {
     const added = rules.filter((rule) => !oldRules[i]?.includes(rule));
     assert.match(added.join('\n'), /^nat .*--dport 8081 -j RETURN$[^]*^mangle .*INVALID/m);
@@ -35,6 +37,14 @@ test('five machines with different versions of Envoy upgrade, go back and reject
   assert.deepEqual(readRules(), oldRules);
   await assertNothingLost(t, client);
 });
+
+/** The version is that of the revision, and a change of the listeners cuts requests no earlier than with Istio's package. */
+function assertSettings(machine: Machine, version: string): void {
+  const url = `http://127.0.0.1:${portsOf(machine.status().proxies[0]?.slot ?? 0).admin}/server_info`;
+  const { output } = machine.inside.run('curl', '-sS', '--noproxy', '*', url);
+  assert.equal(/"ISTIO_VERSION": "(.*?)"/.exec(output)?.[1], version);
+  assert.match(output, /"drain_time": "45s"/);
+}
 
 /** The machines get the revisions in turn. */
 async function changeAll(machines: readonly Machine[], revisions: readonly string[]): Promise<void> {

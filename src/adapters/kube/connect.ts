@@ -7,10 +7,10 @@ import { prng } from '../../core/std/prng.ts';
 import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
+import { type Environment, proxyFor } from '../node/proxy-for.ts';
 import { type FollowOptions, followResource } from './follow.ts';
 import { type KubeconfigChoice, loadKubeconfig } from './kubeconfig.ts';
 import { podHttp } from './pod-http.ts';
-import { type Environment, proxyFor } from './proxy-for.ts';
 import { type Server, transport } from './transport.ts';
 
 export interface ConnectOptions extends KubeconfigChoice {

@@ -17,6 +17,7 @@ import type {
   StreamResult,
 } from '../../ports/host.ts';
 import { addresses } from './addresses.ts';
+import { forwardProxyOf, openTunnel, throughProxy } from './forward-proxy.ts';
 import { grpcHealth } from './grpc-health.ts';
 import { serve } from './serve.ts';
 import { openTls } from './tls-request.ts';
@@ -54,8 +55,17 @@ async function fetchBody(request: HttpRequest): Promise<FetchResult> {
   return { ...opened, body: Buffer.concat(chunks), cut: size > maxBytes };
 }
 
-function open(request: HttpRequest): Promise<StreamResult> {
-  if (request.tls === true) return openTls(request);
+async function open(request: HttpRequest): Promise<StreamResult> {
+  try {
+    const proxy = forwardProxyOf(request);
+    if (request.tls === true) return await openTls(request, proxy && (await openTunnel(request, proxy)));
+    return await openPlain(proxy ? throughProxy(request, proxy) : request);
+  } catch (error) {
+    return { kind: 'failed', problem: messageOf(error) };
+  }
+}
+
+function openPlain(request: HttpRequest): Promise<StreamResult> {
   const { promise, resolve } = Promise.withResolvers<StreamResult>();
   const { timeoutMs } = request;
   const outgoing = http.request(optionsOf(request), (response) => {

@@ -1,7 +1,8 @@
 // Uses a TLS server on loopback with an untrusted certificate, as applications have.
 import 'reflect-metadata';
 import assert from 'node:assert/strict';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { once } from 'node:events';
+import { createServer as createPlainServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import {
   createSecureServer,
   type Http2ServerRequest,
@@ -9,7 +10,7 @@ import {
   type SecureServerOptions,
 } from 'node:http2';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { before, type TestContext, test } from 'node:test';
 import { PemConverter, X509CertificateGenerator } from '@peculiar/x509';
 import type { FetchResult, HttpRequest } from '../../ports/host.ts';
@@ -93,3 +94,27 @@ test('over TLS: a time-out, a closed port and a server without TLS are reported'
   plain.end();
   assert.equal((await ask(plain.port)).kind, 'failed');
 });
+
+/** Answers a plain request with its URL, and opens tunnels to the port `to` for the user `me`. Returns its address. */
+async function proxying(t: TestContext, to: number): Promise<string> {
+  const server = createPlainServer(({ url }, response) => response.end(url)).on('connect', ({ headers }, client) => {
+    if (headers['proxy-authorization'] !== `Basic ${btoa('me:a@b')}`) return void client.end('HTTP/1.1 407 No\r\n\r\n');
+    client.on('error', () => undefined).write('HTTP/1.1 200 OK\r\n\r\n');
+    client.pipe(connect(to, '127.0.0.1')).pipe(client);
+  });
+  t.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+for (const [tls, name, user, expected] of [
+  [false, 'HTTP_PROXY', '', /^http:\/\/modules.test:81\/a$/],
+  [true, 'HTTPS_PROXY', 'me:a%40b@', /^1.1 modules.test:81 /],
+  [true, 'https_proxy', '', /^the proxy refuses a connection to modules.test:81: HTTP\/1.1 407/],
+] as const)
+  test(`a request follows ${name}`, async (t) => {
+    const proxyEnv = { [name]: `http://${user}${await proxying(t, await serving(t, 'one'))}` };
+    const request = { method: 'GET', host: 'modules.test', port: 81, path: '/a', timeoutMs: 60_000 };
+    const result = await nodeNet.fetch({ ...request, tls, proxyEnv });
+    assert.match(result.kind === 'answer' ? Buffer.from(result.body).toString() : result.problem, expected);
+  });

@@ -7,7 +7,7 @@ import {
   type IncomingHttpHeaders,
   type IncomingHttpStatusHeader,
 } from 'node:http2';
-import { isIP, type TcpNetConnectOpts } from 'node:net';
+import { isIP, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
 import { machineRoots } from './machine-roots.ts';
@@ -19,11 +19,11 @@ interface Pending {
   readonly over: () => void;
 }
 
-/** Resolves with status, headers and a stream of the body. */
-export function openTls(request: HttpRequest): Promise<StreamResult> {
+/** Resolves with status, headers and a stream of the body. `tunnel` is an open connection to the server. */
+export function openTls(request: HttpRequest, tunnel?: Socket): Promise<StreamResult> {
   const { timeoutMs } = request;
   const { promise, resolve } = Promise.withResolvers<StreamResult>();
-  const socket = connect(optionsOf(request));
+  const socket = connect({ ...optionsOf(request), ...(tunnel && { socket: tunnel }) });
   const onTimeout = (): void => void socket.destroy(new Error(`no response within ${timeoutMs} ms`));
   const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timeoutMs);
   const over = (): void => {

@@ -12,8 +12,9 @@ import {
   type SeenNames,
   type SourceFile,
 } from '../../core/vm/artifact/index.ts';
+import { versionOfRevision } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
-import { writeLine } from '../shared/print.ts';
+import { writeLine, writeProblems } from '../shared/print.ts';
 import { systemFailure } from '../shared/system-error.ts';
 
 export interface BuildFlags extends ArtifactIdentity {
@@ -21,12 +22,21 @@ export interface BuildFlags extends ArtifactIdentity {
   readonly out: string;
 }
 
+const unknownVersion: Problem = {
+  code: 'version-unknown',
+  severity: 'warning',
+  message: "the revision's name has no Istio version, so EnvoyFilters with proxyVersion will not apply to its machines",
+  hint: `write the version, such as 1.25.2, into the file ${artifactFiles.istioVersion}`,
+};
+
 export async function buildArtifact({ revision, platform, from, out }: BuildFlags, io: Io): Promise<void> {
   try {
     const entries = await listFolder(resolve(io.cwd, from));
     const files = await readStarts(entries);
     const problems = [...contentProblems(files, { folder: from, platform }), ...entryProblems(entries, from)];
     if (problems.length > 0) throw new SpecError(problems);
+    if (versionOfRevision(revision) === undefined && !files.has(artifactFiles.istioVersion))
+      writeProblems([unknownVersion], io);
     const discoveryAddress = addressIn(files.get(artifactFiles.discoveryAddress)?.start ?? new Uint8Array());
     const manifest = formatArtifactManifest({ revision, platform, discoveryAddress });
     const path = await packArtifact(entries, { manifest, folder: resolve(io.cwd, out) });

@@ -284,6 +284,14 @@ test('init rejects a store that has lost its root but has a list', async () => {
   assert.match((await run('init --store store --keys other', folder)).stderr, /already is a store/);
 });
 
+test('build warns if neither the revision nor a file names the version of Istio', async () => {
+  const folder = copy();
+  const line = buildLine.replace('1-25-2', 'canary');
+  assert.match((await run(line, folder)).stderr, /version-unknown/);
+  writeFileSync(join(folder, 'files/istio-version'), '1.25.2\n');
+  assert.equal((await run(line, folder)).stderr, '');
+});
+
 test('init rejects keys inside the store', async () => {
   const folder = copy();
   for (const keys of ['new', 'new/keys']) {

@@ -134,7 +134,7 @@ export const proxyTable = {
   drainOutbound: bool('false', {
     flag: 'drain-outbound',
     env: 'FAIRWAY_DRAIN_OUTBOUND',
-    doc: 'the drain of a sidecar includes its outbound listeners, because another proxy on the same ports serves the application. `mxagent` needs it',
+    doc: 'the drain of a sidecar includes its outbound listeners, because another proxy on the same ports serves the application. All listeners close after the minimum drain. `mxagent` needs it',
   }),
   privateStatusPort: port('0', {
     env: 'FAIRWAY_PRIVATE_STATUS_PORT',

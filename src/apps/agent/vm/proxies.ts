@@ -150,7 +150,9 @@ export class Proxies {
     const { clock } = this.#host;
     const request = { method: 'POST', path: '/drain_listeners?graceful', timeoutMs: 2000 };
     for (const slot of this.#unusedSlots()) {
-      void fetchAdmin(this.#host, slot, request);
+      void fetchAdmin(this.#host, slot, request).then(() =>
+        fetchAdmin(this.#host, slot, { ...request, path: '/drain_listeners' }),
+      );
       clock.after(orphanDrainMs, () => this.#unusedSlots().includes(slot) && this.#killIn(slot));
     }
   }

@@ -1,7 +1,9 @@
 // The proxies that run on this machine. Each has a file that describes it, because proxies continue when the daemon ends.
+
 import { asObject, parseObject } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { reportPort } from '../../../core/vm/host/index.ts';
+import { versionOfRevision } from '../../../core/workload/index.ts';
 import type { FetchResult, Host, HttpRequest } from '../../../ports/host.ts';
 import type { ReadAdmin } from '../../shared/proxy-defects.ts';
 import { type Folders, portsOf, slotPath, slots, versionPath } from './layout.ts';
@@ -77,6 +79,7 @@ export function proxyEnvironment(folders: Folders, revision: string, slot: numbe
   const ports = portsOf(slot);
   return {
     PROXY_REVISION: revision,
+    PROXY_VERSION: versionOfRevision(revision) ?? '',
     PROXY_FOLDER: slotPath(folders, slot),
     PROXY_ADMIN_PORT: String(ports.admin),
     PROXY_STATUS_PORT: String(ports.status),

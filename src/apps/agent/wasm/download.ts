@@ -76,6 +76,7 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
     verify: !isInsecure(parsed.host) && !isInsecure(parsed.hostname),
     timeoutMs: Math.min(requestTimeoutMs, remainingMs),
     maxBytes,
+    proxyEnv: downloads.env,
   });
   if (response.kind === 'answer' && response.cut) return failed(`more than ${maxBytes} bytes`);
   return response;

@@ -1,5 +1,6 @@
 // Where Wasm modules are kept, for how long, and how they are downloaded.
 import type { ProxySettings } from '../settings/proxy.ts';
+import type { Env } from '../sources.ts';
 
 export interface WasmOptions {
   readonly folder: string;
@@ -15,10 +16,12 @@ export interface DownloadOptions {
   readonly requestTimeoutMs: number;
   readonly maxAttempts: number;
   readonly maxBytes: number;
+  /** For HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
+  readonly env?: Env;
 }
 
 /** Undefined: the agent forwards extensions unchanged. */
-export function wasmOptions(settings: ProxySettings): WasmOptions | undefined {
+export function wasmOptions(settings: ProxySettings, env: Env): WasmOptions | undefined {
   if (!settings.wasmConversion) return undefined;
   const insecure = settings.wasmInsecureRegistries.split(',').map((name) => name.trim());
   return {
@@ -30,6 +33,7 @@ export function wasmOptions(settings: ProxySettings): WasmOptions | undefined {
       requestTimeoutMs: settings.wasmRequestTimeoutMs,
       maxAttempts: settings.wasmAttempts,
       maxBytes: settings.wasmMaxBytes,
+      env,
     },
   };
 }

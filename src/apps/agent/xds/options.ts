@@ -41,7 +41,7 @@ export function xdsOptions(sources: Sources): XdsOptions {
       proxyMetadata: proxyConfig.proxyMetadata,
     },
     env,
-    wasm: wasmOptions(settings),
+    wasm: wasmOptions(settings, env),
     health: healthOptions(sources),
   };
 }

@@ -11,6 +11,11 @@ const rows: readonly (readonly [what: string, sample: Sample, expected: Readonly
     { NAME: 'a', NAMESPACE: 'shop', INSTANCE_IPS: '10.0.0.7', ISTIO_VERSION: 'unknown' },
   ],
   [
+    "the version has no variant of Istio's image",
+    { node: { env: { ISTIO_META_ISTIO_VERSION: '1.30.2-distroless' } } },
+    { ISTIO_VERSION: '1.30.2' },
+  ],
+  [
     'ISTIO_META_ variables',
     { node: { env: { ISTIO_META_MESH_ID: 'm', ISTIO_META_X: 'y' } } },
     { MESH_ID: 'm', X: 'y' },

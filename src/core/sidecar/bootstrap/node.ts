@@ -134,7 +134,8 @@ function agentMetadata(
 ): JsonObject {
   const discovery = sources.metadataDiscovery ?? typed['ENABLE_HBONE'] === 'true';
   return {
-    ISTIO_VERSION: textAt(typed, 'ISTIO_VERSION') ?? 'unknown',
+    // The proxy image sets it to the tag of Istio's image.
+    ISTIO_VERSION: textAt(typed, 'ISTIO_VERSION')?.replace(/-(?:distroless|debug)$/, '') ?? 'unknown',
     NAME: env['POD_NAME'] ?? typed['NAME'] ?? '',
     NAMESPACE: env['POD_NAMESPACE'] ?? typed['NAMESPACE'] ?? '',
     SERVICE_ACCOUNT: env['SERVICE_ACCOUNT'] ?? typed['SERVICE_ACCOUNT'] ?? '',

@@ -146,3 +146,9 @@ for (const [event, message] of exits) {
     assert.equal(logLine(event).level, 'error');
   });
 }
+
+test('beside another proxy, the listeners close after the minimum drain and before the first poll', () => {
+  const beside = proxyPolicy({ ...settings, drainOutbound: true, waitForApp: false });
+  const { trace } = simulateProxy(beside, { inputs: [[10, { kind: 'terminate' }]] });
+  assert.deepEqual(trace.slice(1, 4), ['10 /drain_listeners?graceful', '15 /drain_listeners', '16 count connections']);
+});

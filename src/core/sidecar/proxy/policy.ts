@@ -35,6 +35,8 @@ export type CountUnit = 'connections' | 'requests';
 export interface ProxyPolicy {
   /** Most sidecars drain only inbound listeners, because the application may still make requests. */
   readonly inboundOnly: boolean;
+  /** The listeners close after the minimum drain, because another proxy serves their ports. Otherwise Envoy closes them after `drainDuration`. */
+  readonly closesListeners: boolean;
   readonly exitOnZero: 'off' | CountUnit;
   readonly terminationDrainMs: number;
   readonly minimumDrainMs: number;
@@ -90,6 +92,7 @@ export function proxyPolicy(settings: DrainSettings): ProxyPolicy {
   const enabled = enabledImprovements(settings);
   return {
     inboundOnly: settings.role === 'sidecar' && settings.drainOutbound !== true,
+    closesListeners: settings.drainOutbound === true,
     exitOnZero: settings.exitOnZero,
     terminationDrainMs: settings.terminationDrainMs,
     minimumDrainMs: settings.minimumDrainMs,

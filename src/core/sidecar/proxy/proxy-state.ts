@@ -28,6 +28,8 @@ export interface TerminationDrain {
   readonly sigtermMs: number;
   /** The first of /drain and SIGTERM. The deadline counts from here. */
   readonly deadlineStartMs: number;
+  /** When the agent closes the listeners; absent if it does not, or has done so. */
+  readonly closeAtMs?: number | undefined;
   readonly traffic: TrafficWatch;
   readonly app: AppWatch;
   readonly neverReady?: true;

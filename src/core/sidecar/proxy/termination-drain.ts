@@ -40,6 +40,7 @@ export function startTerminationDrain(policy: ProxyPolicy, { deadlineStartMs, no
     phase: 'termination',
     sigtermMs: nowMs,
     deadlineStartMs,
+    ...(policy.closesListeners && { closeAtMs: deadlineStartMs + policy.minimumDrainMs }),
     traffic: startTrafficWatch(policy, { deadlineStartMs, nowMs }),
     app: startAppWatch(waitsFor, nowMs),
   };
@@ -71,7 +72,7 @@ export function terminationDrain(policy: ProxyPolicy, state: TerminationDrain, i
 
 /** The earliest time at which a tick changes something. */
 export function terminationDrainDueMs(policy: ProxyPolicy, state: TerminationDrain): number | undefined {
-  const times = [deadlineAtMs(policy, state)].filter((each) => each !== undefined);
+  const times = [deadlineAtMs(policy, state), state.closeAtMs].filter((each) => each !== undefined);
   if (state.traffic.kind === 'timer') times.push(state.traffic.untilMs);
   if (state.traffic.kind === 'due') times.push(state.traffic.atMs);
   if (state.app.kind === 'due') times.push(state.app.atMs);
@@ -115,6 +116,10 @@ function sendDueQueries(policy: ProxyPolicy, state: TerminationDrain, nowMs: num
   const { traffic, app } = state;
   const effects: ProxyEffect[] = [];
   let next = state;
+  if (nowMs >= (state.closeAtMs ?? Number.POSITIVE_INFINITY)) {
+    effects.push({ kind: 'drain', path: '/drain_listeners' });
+    next = { ...next, closeAtMs: undefined };
+  }
   if (traffic.kind === 'due' && nowMs >= traffic.atMs && policy.exitOnZero !== 'off') {
     effects.push({ kind: 'count', unit: policy.exitOnZero });
     next = { ...next, traffic: markPending(traffic, nowMs) };

@@ -16,6 +16,8 @@ export const artifactFiles = {
   rootCertificate: 'root-cert.pem',
   /** `host:port` of the control plane. */
   discoveryAddress: 'discovery-address',
+  /** Optional; replaces the version in the revision's name. */
+  istioVersion: 'istio-version',
 } as const;
 
 /** Platforms with the number of their processor in the header of an ELF file. */

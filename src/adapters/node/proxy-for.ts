@@ -1,4 +1,4 @@
-// Chooses the proxy for an API server by HTTPS_PROXY and NO_PROXY, as Go's httpproxy does for kubectl. Node's option `proxyEnv`
+// Chooses the proxy for a server by HTTPS_PROXY and NO_PROXY, as Go's httpproxy does for kubectl. Node's option `proxyEnv`
 // has no CIDR ranges, also sends requests for this machine to the proxy, and would not apply to the library's WebSockets.
 import { BlockList, isIP } from 'node:net';
 
