@@ -74,7 +74,7 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await eventually('the entry is not healthy', () => list().items.map(summarize).join().endsWith(' False'));
 });
 
-/** Envoy rejects a static cluster whose endpoint is a name. Only the istiod of 1-32-0 sends it. */
+/** Envoy rejects a static cluster whose endpoint is a name. Only the istiod of 1-32-0 sends it, and only to a proxy that reports its version. */
 async function failInTrial(mesh: Mesh, machine: Machine): Promise<void> {
   const endpoint = { address: { socket_address: { address: 'a.test', port_value: 80 } } };
   const load_assignment = { cluster_name: 'bad', endpoints: [{ lb_endpoints: [{ endpoint }] }] };
@@ -83,7 +83,7 @@ async function failInTrial(mesh: Mesh, machine: Machine): Promise<void> {
     apiVersion: 'networking.istio.io/v1alpha3',
     kind: 'EnvoyFilter',
     metadata: { name: 'bad', namespace: 'shop', labels: { 'istio.io/rev': '1-32-0' } },
-    spec: { configPatches: [{ applyTo: 'CLUSTER', patch }] },
+    spec: { configPatches: [{ applyTo: 'CLUSTER', match: { proxy: { proxyVersion: '^1\\.32' } }, patch }] },
   });
   machine.setTag('1-32-0');
   await machine.logs(/1-32-0 failed: its proxy did not get ready: the new Envoy rejected/);

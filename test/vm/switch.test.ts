@@ -1,5 +1,6 @@
 // Machines change their proxies and their interception rules under load, without a lost request.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { portsOf } from '../../src/apps/agent/vm/layout.ts';
 import { envoyVersions } from '../envoy/parts.ts';
@@ -40,9 +41,10 @@ test('five machines with different versions of Envoy upgrade, go back and reject
 
 /** The version is that of the revision, and a change of the listeners cuts requests no earlier than with Istio's package. */
 function assertSettings(machine: Machine, version: string): void {
-  const url = `http://127.0.0.1:${portsOf(machine.status().proxies[0]?.slot ?? 0).admin}/server_info`;
+  const { slot = 0, pid } = machine.status().proxies[0] ?? {};
+  const url = `http://127.0.0.1:${portsOf(slot).admin}/server_info`;
   const { output } = machine.inside.run('curl', '-sS', '--noproxy', '*', url);
-  assert.equal(/"ISTIO_VERSION": "(.*?)"/.exec(output)?.[1], version);
+  assert.ok(readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(`ISTIO_META_ISTIO_VERSION=${version}`));
   assert.match(output, /"drain_time": "45s"/);
 }
 

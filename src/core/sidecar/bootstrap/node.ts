@@ -127,14 +127,13 @@ function assemble(sources: NodeSources, { raw, typed, labels, statics }: NodePar
   };
 }
 
-/** Values that the agent determines. An empty value removes the name from the metadata. */
+/** Values that the agent determines. An empty value removes the name from the metadata. The version can be the tag of Istio's image. */
 function agentMetadata(
   { identity, env, config, platform, ports, ...sources }: NodeSources,
   typed: JsonObject,
 ): JsonObject {
   const discovery = sources.metadataDiscovery ?? typed['ENABLE_HBONE'] === 'true';
   return {
-    // The proxy image sets it to the tag of Istio's image.
     ISTIO_VERSION: textAt(typed, 'ISTIO_VERSION')?.replace(/-(?:distroless|debug)$/, '') ?? 'unknown',
     NAME: env['POD_NAME'] ?? typed['NAME'] ?? '',
     NAMESPACE: env['POD_NAMESPACE'] ?? typed['NAMESPACE'] ?? '',
