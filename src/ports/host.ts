@@ -19,6 +19,8 @@ export interface Host {
   /** `print` writes a line to stdout (a command's output or the agent's log), `printError` writes an error to stderr. */
   readonly print: (line: string) => void;
   readonly printError: (line: string) => void;
+  /** Prints a long text. Resolves when stdout has taken all of it, so that the process may exit. */
+  readonly printAll: (text: string) => Promise<void>;
 }
 
 export interface HostClock {

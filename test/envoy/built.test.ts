@@ -1,14 +1,16 @@
 // The agent as a single file: it works like the sources, starts fast, and needs little memory. Prints the measured
 // values.
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { buildAgent } from '../../scripts/build-agent.ts';
 import { version } from '../../src/cli/shared/version.ts';
 import { startLoad } from './load.ts';
@@ -32,6 +34,16 @@ test('the file runs without other files, and ignores configuration files in the 
   writeFileSync(join(folder, '.env'), 'PROXY_CONFIG={"statusPort":9}\n');
   const result = spawnSync(built, ['request', '--debug-port=9', 'GET', 'x'], { cwd: folder, env: {} });
   assert.equal(result.status, 2, 'the status port in .env is not used');
+});
+
+test('request prints a long response completely, also to a slow reader', timeLimit, async (t) => {
+  const server = createServer((_, response) => response.end('x'.repeat(3e6)));
+  t.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const script = `${built} request --debug-port=${port} GET x | (sleep 1; wc -c)`;
+  const env = { PATH: process.env['PATH'], PROXY_CONFIG: `{"statusPort":${port}}` };
+  assert.equal((await promisify(execFile)('sh', ['-c', script], { env })).stdout, '3000001\n');
 });
 
 test('the built agent drains under load without losing requests', timeLimit, async (t) => {

@@ -32,7 +32,12 @@ export function nodeHost(): Host {
     nonce: randomUUID,
     print: printer(process.stdout),
     printError: printer(process.stderr),
+    printAll,
   };
+}
+
+function printAll(text: string): Promise<void> {
+  return new Promise<void>((resolve) => void process.stdout.write(`${text}\n`, () => resolve())).catch(() => undefined);
 }
 
 /** Ignores errors, so that a closed log does not end the proxy. Node reports them as events, Bun as exceptions. */

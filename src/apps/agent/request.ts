@@ -53,7 +53,7 @@ export async function runRequest(args: readonly string[], env: Env, host: Host):
     host.printError(`error: status ${response.status}: ${text}`);
     return 1;
   }
-  host.print(text);
+  await host.printAll(text);
   return 0;
 }
 

@@ -1,24 +1,15 @@
 // Forwards the kubelet's probes and hooks to the application, from an address whose connections are not intercepted.
 // Behaves towards the application as the kubelet does. Source: Istio's pilot/cmd/pilot-agent/status/server.go.
 import type { AppProbe } from '../../../core/sidecar/proxy/index.ts';
-import type {
-  FetchResult,
-  Host,
-  HttpRequest,
-  RequestHandler,
-  ServerRequest,
-  ServerResponse,
-} from '../../../ports/host.ts';
+import type { Host, HttpRequest, RequestHandler, ServerRequest, ServerResponse } from '../../../ports/host.ts';
 import { probeSource } from '../addresses.ts';
 import { limitClients } from './limit-clients.ts';
 import type { ProbeOptions } from './options.ts';
+import { followRedirects } from './redirects.ts';
 
 type HttpProbe = Extract<AppProbe, { kind: 'http' }>;
 
 const maxBodyBytes = 10 * 1024;
-const maxRedirects = 10;
-/** As in Go's HTTP client. */
-const followedStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
 /**
  * For each probe, the kubelet sends one request at a time. The agent may still work on earlier ones, for which the kubelet no longer waits.
@@ -66,7 +57,7 @@ async function probeHttp(
   probe: HttpProbe,
   request: ServerRequest,
 ): Promise<ServerResponse> {
-  const response = await fetchFollowing(host, maxRedirects, {
+  const response = await followRedirects(host.net.fetch, {
     ...targetOf(options, probe.port, probe.timeoutMs),
     method: 'GET',
     path: probe.path,
@@ -83,24 +74,6 @@ async function probeHttp(
     body: response.body,
     headers: typeof type === 'string' ? { 'content-type': type } : {},
   };
-}
-
-/** Follows redirects to the same host, as the kubelet does. A redirect to another host is the result. */
-async function fetchFollowing(host: Host, redirectsLeft: number, request: HttpRequest): Promise<FetchResult> {
-  const response = await host.net.fetch(request);
-  if (response.kind === 'failed' || !followedStatuses.has(response.status)) return response;
-  const header = response.headers['location'];
-  if (typeof header !== 'string') return response;
-  const location = Buffer.from(header, 'latin1').toString(); // Node returns each byte as one character
-  const name = request.host.includes(':') ? `[${request.host}]` : request.host;
-  const base = `${request.tls === true ? 'https' : 'http'}://${name}:${request.port}${request.path}`;
-  if (!URL.canParse(location, base)) return response;
-  const to = new URL(location, base);
-  if (to.hostname !== new URL(base).hostname) return response;
-  if (redirectsLeft === 0) return { kind: 'failed', problem: `more than ${maxRedirects} redirects` };
-  const tls = to.protocol === 'https:';
-  const port = to.port === '' ? (tls ? 443 : 80) : Number(to.port);
-  return fetchFollowing(host, redirectsLeft - 1, { ...request, tls, port, path: `${to.pathname}${to.search}` });
 }
 
 /** The kubelet's headers, with the application's port in `host` instead of the status port. */

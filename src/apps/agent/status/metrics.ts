@@ -5,6 +5,7 @@ import { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from '../
 import type { FetchResult, HttpRequest, RequestHandler, ServerRequest, StreamResult } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
 import type { MetricsOptions } from './options.ts';
+import { discard, followRedirects } from './redirects.ts';
 
 /** Counts of the agent's own metrics. */
 export interface Scrapes {
@@ -60,7 +61,7 @@ async function scrapeEnvoy(scrape: Scrape): Promise<readonly PartText[]> {
   const response = await host.net.open({ ...requestFor(request, 'envoy'), host: loopback, port, path });
   if (isGood(response)) return [{ part: 'envoy', body: response.body }];
   reportFailure('envoy', problemOf(response));
-  discard(response).catch(() => {});
+  discard(response);
   return [];
 }
 
@@ -73,18 +74,24 @@ interface AppTexts {
 async function scrapeTarget({ host, loopback, targets, request, reportFailure }: Scrape): Promise<AppTexts> {
   const [target] = targets;
   if (target === undefined) return { texts: [], format: commonFormat([]) };
-  const response = await host.net.open({ ...requestFor(request, 'application'), host: loopback, ...target });
+  const response = await followRedirects(host.net.open, {
+    ...requestFor(request, 'application'),
+    host: loopback,
+    ...target,
+  });
   if (isGood(response))
     return { texts: [{ part: 'application', body: response.body }], format: commonFormat([typeOf(response)]) };
   reportFailure('application', problemOf(response));
-  discard(response).catch(() => {});
+  discard(response);
   return { texts: [], format: commonFormat([]) };
 }
 
 /** The metrics of several targets are buffered, because each may end in `# EOF`, which only the whole text may do. */
 async function scrapeTargets({ host, loopback, targets, request, reportFailure }: Scrape): Promise<AppTexts> {
   const common = { ...requestFor(request, 'application'), host: loopback, maxBytes: maxTargetBytes };
-  const responses = await Promise.all(targets.map((target) => host.net.fetch({ ...common, ...target })));
+  const responses = await Promise.all(
+    targets.map((target) => followRedirects(host.net.fetch, { ...common, ...target })),
+  );
   for (const response of responses) if (!isGood(response)) reportFailure('application', problemOf(response));
   const good = responses.filter(isGood);
   const format = commonFormat(good.map(typeOf));
@@ -93,20 +100,22 @@ async function scrapeTargets({ host, loopback, targets, request, reportFailure }
   return { texts: [{ part: 'application', body }], format };
 }
 
-/** A body that is not read keeps its connection and its timer, and so delays the agent's exit. */
-async function discard(response: StreamResult): Promise<void> {
-  if (response.kind === 'answer') for await (const _ of response.body) return;
-}
-
 type Good<T> = Extract<T, { kind: 'answer' }>;
 
 function isGood<T extends FetchResult | StreamResult>(response: T): response is Good<T> {
-  return response.kind === 'answer' && response.status === 200 && !('cut' in response && response.cut);
+  if (response.kind === 'failed' || isCompressed(response)) return false;
+  return response.status === 200 && !('cut' in response && response.cut);
 }
 
 function problemOf(response: FetchResult | StreamResult): string {
   if (response.kind === 'failed') return response.problem;
+  if (isCompressed(response)) return 'the response is compressed';
   return response.status === 200 ? `more than ${maxTargetBytes} bytes` : `status ${response.status}`;
+}
+
+/** Its bytes would make the whole text unreadable. */
+function isCompressed({ headers }: Good<FetchResult | StreamResult>): boolean {
+  return headers['content-encoding'] === 'gzip';
 }
 
 function typeOf({ headers }: Good<FetchResult | StreamResult>): string | undefined {

@@ -298,6 +298,14 @@ test("merged metrics have the agent's, Envoy's and the application's, with the c
   assert.equal(requests[0]?.headers?.['user-agent'], 'prom');
 });
 
+for (const ports of [[8080], [8080, 8082]])
+  test(`merged metrics of ${ports.length} targets follow a redirect, and leave out a compressed response`, async () => {
+    const moved = answer(307, '', { location: 'http://127.0.0.1:8081/metrics/' });
+    const compressed = answer(200, 'garbage', { 'content-encoding': 'gzip' });
+    const { text } = await merge({ 15_090: compressed, 8080: moved, 8081: answer(200, 'app 1\n') }, ports);
+    assert.deepEqual([text.includes('app 1'), text.includes('garbage')], [true, false]);
+  });
+
 test('merged metrics: a scraper cannot keep a request open for days', async () => {
   const headers = { 'x-prometheus-scrape-timeout-seconds': '1000000' };
   const { requests } = await merge({}, [8080], { headers });

@@ -123,6 +123,7 @@ export function fakeHost(behaviour: Behaviour = {}): FakeHost {
     },
     nonce: () => 'nonce',
     print: (line) => seen.lines.push(line),
+    printAll: async (text) => void seen.lines.push(text),
     printError: (line) => seen.errorLines.push(line),
   };
 }
