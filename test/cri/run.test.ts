@@ -158,13 +158,13 @@ test('invalid arguments and manifests are reported before any pod starts', async
   noImage.remove();
 });
 
-test('a privileged container starts, and so does an image with its own user and runAsNonRoot', async () => {
+test('a privileged container in a pod with a long name starts, and so does an image with its own user and runAsNonRoot', async () => {
   const main = { image: 'rig.test/nonroot:1', securityContext: { runAsNonRoot: true } };
   const privileged = { securityContext: { privileged: true } };
   const run = runPods(
     [
       podOf('user', 'id -u', { restartPolicy: 'Never', main }),
-      podOf('root', 'mount -t tmpfs none /tmp', { restartPolicy: 'Never', main: privileged }),
+      podOf('long'.repeat(20), 'mount -t tmpfs none /tmp', { restartPolicy: 'Never', main: privileged }),
     ],
     flags,
   );

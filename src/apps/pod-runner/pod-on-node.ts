@@ -24,7 +24,7 @@ export function podOnNode(current: () => Pod, { node, objects, observer }: PodOn
     uid: metadata.uid ?? '',
     name: metadata.name,
     namespace: metadata.namespace ?? 'default',
-    hostname: setup.hostname ?? metadata.name,
+    hostname: setup.hostname || metadata.name.slice(0, 63).replace(/[-.]+$/, ''),
     hostNetwork: spec.hostNetwork === true,
     isPrivileged: [...setup.initContainers, ...setup.containers].some((each) => each.securityContext.privileged),
     labels: metadata.labels ?? {},
@@ -50,5 +50,6 @@ function factsOf({ metadata, spec }: Pod, hostIP: string, podIP: string | undefi
     podIP,
     nodeCpus: availableParallelism(),
     nodeMemoryBytes: totalmem(),
+    resources: spec.resources,
   };
 }

@@ -103,7 +103,7 @@ export class RunningDeployment {
     const suffix = Array.from({ length: 5 }, () => suffixLetters[randomInt(suffixLetters.length)]).join('');
     create({
       metadata: {
-        name: `${name}-${hash}-${suffix}`,
+        name: `${`${name}-${hash}-`.slice(0, 58)}${suffix}`,
         namespace,
         labels: { ...template.metadata.labels, [hashLabel]: hash },
         annotations: { ...template.metadata.annotations, [ownerAnnotation]: name },

@@ -38,24 +38,17 @@ export function containerConfig(pod: PodSpec, container: Container, sources: Sou
   const setup = containerSetup(container);
   const user = userOf(podSetup(pod), setup, sources.imageUser);
   if (!user.found) return user;
-  const environment = environmentOf({ ...setup, resources: container.resources }, sources);
+  const others = [...(pod.initContainers ?? []), ...pod.containers];
+  const environment = environmentOf({ ...setup, resources: container.resources, others }, sources);
   if (!environment.found) return environment;
   const mounts = mountsOf(podSetup(pod), setup, environment.value);
   if (!mounts.found) return mounts;
-  const expand = (text: string) => expandReferences(text, (name) => environment.value.get(name));
-  return {
-    found: true,
-    value: {
-      name: container.name,
-      image: container.image ?? '',
-      command: (container.command ?? []).map(expand),
-      args: (container.args ?? []).map(expand),
-      env: [...environment.value],
-      workingDir: setup.workingDir,
-      user: user.value,
-      mounts: mounts.value,
-    },
-  };
+  const expand = (words: readonly string[] = []) =>
+    words.map((word) => expandReferences(word, (key) => environment.value.get(key)));
+  const { name, image = '' } = container;
+  const program = { command: expand(container.command), args: expand(container.args), env: [...environment.value] };
+  const workingDir = setup.workingDir || undefined;
+  return { found: true, value: { name, image, ...program, workingDir, user: user.value, mounts: mounts.value } };
 }
 
 /** The volume mounts. Each variable in a `subPathExpr` must have a value. */
@@ -69,7 +62,7 @@ function mountsOf(pod: PodSetup, setup: ContainerSetup, environment: Environment
   const mounts = setup.volumeMounts.map(({ name, mountPath, subPath, subPathExpr, readOnly }) => ({
     volume: name,
     mountPath: mountPath.replace(/^\/?/, '/'),
-    subPath: subPathExpr === undefined ? subPath : expandReferences(subPathExpr, valueOf),
+    subPath: subPathExpr ? expandReferences(subPathExpr, valueOf) : subPath,
     readOnly: readOnly === true || pod.volumes.some((each) => each.name === name && isReadOnlyVolume(each)),
   }));
   if (missing.size === 0) return { found: true, value: mounts };

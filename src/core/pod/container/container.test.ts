@@ -122,6 +122,25 @@ for (const [what, container, expected] of environments) {
   });
 }
 
+test('a limit can be that of another container, or of the pod', () => {
+  const limit = (containerName?: string) => ({
+    resourceFieldRef: { containerName, resource: 'limits.memory', divisor: '1Mi' },
+  });
+  const container = { name: 'a', env: [from('OTHER', limit('b')), from('POD', limit())] };
+  const pod = { containers: [container, { name: 'b', resources: { limits: { memory: '64Mi' } } }] };
+  const config = containerConfig(pod, container, {
+    ...sources,
+    facts: { ...facts, resources: { limits: { memory: '100Mi' } } },
+  });
+  assert.deepEqual(config.found && Object.fromEntries(config.value.env), { OTHER: '64', POD: '100' });
+});
+
+test('an empty workingDir or subPathExpr is not set', () => {
+  const volumeMounts = [{ name: 'v', mountPath: '/v', subPath: 'a', subPathExpr: '' }];
+  const config = containerConfig({ containers: [] }, { name: 'c', workingDir: '', volumeMounts }, sources);
+  assert.deepEqual(config.found && [config.value.workingDir, config.value.mounts[0]?.subPath], [undefined, 'a']);
+});
+
 test('command and arguments can refer to the whole environment', () => {
   const container = {
     name: 'c',

@@ -23,7 +23,7 @@ export function environmentOf(setup: ContainerSetup & Resourced, sources: Source
     for (const [key, value] of all.value) values.set(`${source.prefix ?? ''}${key}`, value);
   }
   for (const variable of setup.env) {
-    const value = valueOf(variable, { values, sources, resources: setup.resources ?? {} });
+    const value = valueOf(variable, { values, sources, resources: resourcesFor(variable, setup) });
     if (!value.found) return value;
     if (value.value !== undefined) values.set(variable.name, value.value);
   }
@@ -32,6 +32,14 @@ export function environmentOf(setup: ContainerSetup & Resourced, sources: Source
 
 interface Resourced {
   readonly resources?: Resources | undefined;
+  /** The containers of the pod. */
+  readonly others?: readonly { readonly name: string; readonly resources?: Resources | undefined }[];
+}
+
+/** A variable can name another container. */
+function resourcesFor({ valueFrom }: EnvVar, own: Resourced): Resources {
+  const named = own.others?.find(({ name }) => name === valueFrom?.resourceFieldRef?.containerName);
+  return (named ?? own).resources ?? {};
 }
 
 interface Scope {

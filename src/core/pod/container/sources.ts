@@ -30,6 +30,8 @@ export interface PodFields {
   /** The node's cores and bytes of memory, which are the values of unset limits. */
   readonly nodeCpus: number;
   readonly nodeMemoryBytes: number;
+  /** Those of the whole pod. Its limits replace the node's values. */
+  readonly resources?: Resources | undefined;
 }
 
 export interface Sources {
@@ -87,7 +89,7 @@ export function resourceValue(facts: PodFields, resources: Resources, ref: Resou
     return { found: false, message: `unsupported resource: ${ref.resource}` };
   }
   const written = resources[list]?.[name] ?? (list === 'requests' ? resources.limits?.[name] : undefined);
-  const nodeAmount = { cpu: facts.nodeCpus, memory: facts.nodeMemoryBytes }[name];
+  const nodeAmount = facts.resources?.limits?.[name] ?? { cpu: facts.nodeCpus, memory: facts.nodeMemoryBytes }[name];
   const amount = quantityIn(written ?? (list === 'limits' ? nodeAmount : undefined) ?? 0, ref.divisor ?? 1);
   if (amount === undefined) return { found: false, message: `not a quantity: ${written} in ${ref.divisor ?? 1}` };
   return { found: true, value: String(amount) };
