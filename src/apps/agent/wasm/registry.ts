@@ -6,6 +6,7 @@ import {
   findCredential,
   findWasmLayer,
   type ImageReference,
+  imageInIndex,
   isSafeRealm,
   manifestTypes,
   parseChallenge,
@@ -14,7 +15,7 @@ import {
 import { base64 } from '../../../core/std/base64.ts';
 import { sha256Hex } from '../../../core/std/sha256.ts';
 import { encodeUtf8 } from '../../../core/std/utf8.ts';
-import { type Downloaded, type Downloads, download, type Failed, failed, type Response } from './download.ts';
+import { type Downloaded, type Downloads, download, type Failed, failed, lacksTls, type Response } from './download.ts';
 
 export interface ImageRequest {
   /** Without `oci://`. */
@@ -33,15 +34,23 @@ export async function pullManifest(downloads: Downloads, request: ImageRequest):
   const reference = parseImage(request.image);
   if (reference === undefined) return failed(`${request.image} is not an image reference`);
   const get = registryClient(downloads, reference, request);
-  const manifest = await get(`manifests/${reference.identifier}`, manifestTypes);
+  const first = await getManifest(get, reference.identifier);
+  const inner = first.kind === 'failed' ? undefined : imageInIndex(first.text);
+  const manifest = inner === undefined ? first : await getManifest(get, inner);
   if (manifest.kind === 'failed') return manifest;
-  const sha256 = sha256Hex(manifest.body);
-  if (reference.identifier.includes(':') && reference.identifier !== `sha256:${sha256}`)
-    return failed(`the manifest has digest sha256:${sha256} instead of ${reference.identifier}`);
-  const layer = findWasmLayer(new TextDecoder().decode(manifest.body));
-  return typeof layer === 'string'
-    ? failed(layer)
-    : { kind: 'manifest', sha256, pullLayer: () => pullLayer(get, layer.digest) };
+  const layer = findWasmLayer(manifest.text);
+  if (typeof layer === 'string') return failed(layer);
+  const sha256 = reference.identifier.split(':')[1] ?? manifest.sha256;
+  return { kind: 'manifest', sha256, pullLayer: () => pullLayer(get, layer.digest) };
+}
+
+async function getManifest(get: Get, identifier: string) {
+  const response = await get(`manifests/${identifier}`, manifestTypes);
+  if (response.kind === 'failed') return response;
+  const sha256 = sha256Hex(response.body);
+  if (identifier.includes(':') && identifier !== `sha256:${sha256}`)
+    return failed(`the manifest has digest sha256:${sha256} instead of ${identifier}`);
+  return { kind: 'found', sha256, text: new TextDecoder().decode(response.body) } as const;
 }
 
 async function pullLayer(get: Get, digest: string): Promise<Layer> {
@@ -58,31 +67,32 @@ type Get = (path: string, accept: string) => Promise<Response | Failed>;
  * ones.
  */
 function registryClient(downloads: Downloads, { registry, repository }: ImageReference, image: ImageRequest): Get {
-  const base = `${usesHttp(registry) ? 'http' : 'https'}://${registry}/v2/${repository}`;
+  let base = `${usesHttp(registry) ? 'http' : 'https'}://${registry}/v2/${repository}`;
   let authorization: string | undefined;
   return async (path, accept) => {
-    const get = (): Promise<Downloaded> =>
-      download(downloads, {
-        url: `${base}/${path}`,
-        headers: { accept, ...(authorization === undefined ? {} : { authorization }) },
-        untilMs: image.untilMs,
-      });
+    const get = (): Promise<Downloaded> => {
+      const headers = { accept, ...(authorization === undefined ? {} : { authorization }) };
+      return download(downloads, { url: `${base}/${path}`, headers, untilMs: image.untilMs });
+    };
     let response = await get();
+    if (lacksTls(response)) {
+      base = base.replace('https:', 'http:');
+      response = await get();
+    }
     if (response.kind === 'answer' && response.status === 401) {
       const authorized = await authorize(downloads, image, { registry, response });
       if (authorized.kind === 'failed') return authorized;
       authorization = authorized.header;
       response = await get();
     }
-    return response.kind === 'failed' || response.status === 200
-      ? response
-      : failed(`${base}/${path}: status ${response.status}`);
+    if (response.kind === 'failed' || response.status === 200) return response;
+    return failed(`${base}/${path}: status ${response.status}`);
   };
 }
 
 /**
- * As in Docker, registries on this machine use HTTP. An insecure registry still uses TLS, but its certificate is not
- * verified.
+ * As in Docker, registries on this machine use HTTP. As in Istio, so do others that answer TLS with plain HTTP. An insecure registry
+ * still uses TLS, but its certificate is not verified.
  */
 function usesHttp(registry: string): boolean {
   return /^(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?::\d+)?$/.test(registry);

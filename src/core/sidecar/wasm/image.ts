@@ -1,6 +1,6 @@
 // Parses OCI image references, manifests, authentication challenges of registries, and pull secrets. Sources:
 // github.com/google/go-containerregistry and the OCI distribution specification.
-import { isObject, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import { isObject, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
 
 export interface ImageReference {
   /** host[:port]. */
@@ -47,9 +47,23 @@ export function findWasmLayer(manifest: string): Layer | string {
   return `no layer of the image is a Wasm module: ${layers.map(({ mediaType }) => mediaType).join(', ') || 'it has no layers'}`;
 }
 
+/** The digest of the image in an index; undefined for another manifest. As in Istio, linux/amd64 is preferred. Attestations have the platform `unknown`. */
+export function imageInIndex(manifest: string): string | undefined {
+  const entries = objectsAt(parseObject(manifest) ?? {}, 'manifests').map((entry) => ({
+    digest: textAt(entry, 'digest') ?? '',
+    architecture: textAt(objectAt(entry, 'platform'), 'architecture') ?? 'amd64',
+  }));
+  const images = entries.filter(
+    ({ digest, architecture }) => /^sha256:\w+$/.test(digest) && architecture !== 'unknown',
+  );
+  return (images.find(({ architecture }) => architecture === 'amd64') ?? images[0])?.digest;
+}
+
 export const manifestTypes = [
   'application/vnd.docker.distribution.manifest.v2+json',
   'application/vnd.oci.image.manifest.v1+json',
+  'application/vnd.docker.distribution.manifest.list.v2+json',
+  'application/vnd.oci.image.index.v1+json',
 ].join(', ');
 
 export interface Challenge {

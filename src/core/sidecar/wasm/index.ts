@@ -8,6 +8,7 @@ export {
   findCredential,
   findWasmLayer,
   type ImageReference,
+  imageInIndex,
   isSafeRealm,
   manifestTypes,
   parseChallenge,
