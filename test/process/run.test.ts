@@ -297,6 +297,15 @@ test('an applied container without a command does not start', async () => {
   run.remove();
 });
 
+test('the input of exec is a pipe, as with a container runtime', async () => {
+  const run = runPods(shellPod('web', 'exec sleep 600', { terminationGracePeriodSeconds: 0 }));
+  await run.saw('Running, 1/1 ready');
+  const { status } = run.fairway('exec', 'web', '-i', '--', 'sh', '-c', 'cat && test -p /dev/stdin');
+  run.child.kill('SIGINT');
+  assert.deepEqual([status, await run.ended], [0, 0]);
+  run.remove();
+});
+
 test('the how-to page shows the output of the command', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../docs/how-to/run-a-pod.md'), 'utf8');
   const [, manifest = '', shown = ''] = /```yaml\n([\s\S]*?)```[\s\S]*?```text\n([\s\S]*?)```/.exec(page) ?? [];

@@ -1,4 +1,4 @@
-// Starts a process whose output goes into real pipes. Node's own are sockets, which a program cannot open again as /dev/stdout.
+// Starts a process whose input and output are real pipes. Node's own are sockets, which a program cannot open again as /dev/stdout.
 import { type ChildProcess, execFileSync, type SpawnOptions, spawn } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -8,7 +8,8 @@ import type { Readable } from 'node:stream';
 import { exitCodeOf, toolPath } from './children.ts';
 
 interface Options extends Pick<SpawnOptions, 'env' | 'cwd'> {
-  readonly stdin?: 'pipe';
+  /** Absent: the process reads nothing. */
+  readonly input?: Readable | undefined;
   /** Descriptor 3. */
   readonly report?: 'pipe';
 }
@@ -23,8 +24,8 @@ interface Started {
 
 /** The process has its own process group. */
 export function spawnWithPipes([program = '', ...args]: readonly string[], options: Options): Started {
-  const { stdin = 'ignore', report = 'ignore', ...rest } = options;
-  const [out, err] = openPipes();
+  const { input, report = 'ignore', ...rest } = options;
+  const [out, err, stdin] = openPipes(input);
   const [stdout, stderr] = [out.reader, err.reader];
   const closed = Promise.all([stdout, stderr].map((each) => new Promise((resolve) => each.once('close', resolve))));
   try {
@@ -35,16 +36,17 @@ export function spawnWithPipes([program = '', ...args]: readonly string[], optio
     });
     return { child, stdout, stderr, exited };
   } finally {
-    for (const { fd } of [out, err]) closeSync(fd);
+    for (const fd of [out.fd, err.fd, stdin]) if (fd !== 'ignore') closeSync(fd);
   }
 }
 
 /** Each user may open them again, because the container can run as any user. Their names are removed at once. */
-function openPipes() {
+function openPipes(input: Readable | undefined) {
   const folder = mkdtempSync(join(tmpdir(), 'fairway-pipes-'));
   try {
-    execFileSync(toolPath('mkfifo'), ['-m', '666', 'out', 'err'], { cwd: folder, stdio: 'ignore' });
-    return [openPipe(join(folder, 'out')), openPipe(join(folder, 'err'))] as const;
+    execFileSync(toolPath('mkfifo'), ['-m', '666', 'out', 'err', 'in'], { cwd: folder, stdio: 'ignore' });
+    const stdin = input === undefined ? 'ignore' : feedPipe(join(folder, 'in'), input);
+    return [openPipe(join(folder, 'out')), openPipe(join(folder, 'err')), stdin] as const;
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -53,4 +55,16 @@ function openPipes() {
 function openPipe(path: string) {
   const reader = new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false });
   return { reader, fd: openSync(path, constants.O_WRONLY) };
+}
+
+/** Returns the descriptor to read from. With a socket instead, BusyBox's cat would lock the pipe of its output while it waits. */
+function feedPipe(path: string, input: Readable): number {
+  const placeholder = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const writer = new Socket({ fd: openSync(path, constants.O_WRONLY | constants.O_NONBLOCK), readable: false });
+  const fd = openSync(path, constants.O_RDONLY);
+  closeSync(placeholder);
+  // The command may end without reading its input.
+  input.pipe(writer).on('error', () => undefined);
+  input.once('close', () => writer.end());
+  return fd;
 }

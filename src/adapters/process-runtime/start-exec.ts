@@ -12,10 +12,11 @@ interface ExecPlan extends ProcessExec {
 
 /** Connects its streams. `kill` ends its process group. */
 export function startExec(plan: ExecPlan): StartedExec {
-  const { child, stdout, stderr, exited } = spawnWithPipes(plan.argv, { env: plan.env, cwd: plan.cwd, stdin: 'pipe' });
-  child.stdin?.on('error', () => undefined); // the command may end without reading its input
-  if (plan.stdin === undefined || child.stdin === null) child.stdin?.end();
-  else plan.stdin.pipe(child.stdin);
+  const { child, stdout, stderr, exited } = spawnWithPipes(plan.argv, {
+    env: plan.env,
+    cwd: plan.cwd,
+    input: plan.stdin,
+  });
   const forward = (from: Readable, to: Writable): void => {
     const write = (chunk: Buffer): boolean => to.write(chunk);
     from.pipe(to, { end: false });
