@@ -1,7 +1,9 @@
 // Calls grpc.health.v1.Health/Check over a new connection. Request and response have one field each.
+
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { DialResult, DialTarget } from '../../ports/host.ts';
+import { sourceOptions } from './source-options.ts';
 
 type Health = DialResult | { readonly kind: 'not-serving' };
 
@@ -9,7 +11,7 @@ type Health = DialResult | { readonly kind: 'not-serving' };
 export function grpcHealth(target: DialTarget, service: string): Promise<Health> {
   const { host, port, timeoutMs, localAddress } = target;
   const { promise, resolve } = Promise.withResolvers<Health>();
-  const socket = connect({ host, port, ...(localAddress === undefined ? {} : { localAddress }) });
+  const socket = connect({ host, port, ...sourceOptions(localAddress) });
   const failed = (error: Error): void => resolve({ kind: 'failed', problem: error.message });
   const timer = timeoutMs === undefined ? undefined : setTimeout(() => failed(new Error('time-out')), timeoutMs);
   socket.on('error', (error: NodeJS.ErrnoException) =>

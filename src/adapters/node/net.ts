@@ -20,6 +20,7 @@ import { addresses } from './addresses.ts';
 import { forwardProxyOf, openTunnel, throughProxy } from './forward-proxy.ts';
 import { grpcHealth } from './grpc-health.ts';
 import { serve } from './serve.ts';
+import { sourceOptions } from './source-options.ts';
 import { openTls } from './tls-request.ts';
 
 export const nodeNet: HostNet = {
@@ -100,7 +101,7 @@ function optionsOf(request: HttpRequest): http.RequestOptions {
     agent: false,
     ...lenientParser,
     setHost: !('host' in headers),
-    ...(localAddress === undefined ? {} : { localAddress }),
+    ...sourceOptions(localAddress),
   };
 }
 
@@ -136,7 +137,7 @@ function relay(from: RelayEnd, to: RelayEnd): Promise<() => void> {
 
 function send({ host, port, timeoutMs, localAddress }: DialTarget, text: string): Promise<DialResult> {
   const { promise, resolve } = Promise.withResolvers<DialResult>();
-  const socket = connect({ host, port, ...(localAddress === undefined ? {} : { localAddress }) });
+  const socket = connect({ host, port, ...sourceOptions(localAddress) });
   const timer =
     timeoutMs === undefined
       ? undefined

@@ -1,5 +1,6 @@
 // An HTTPS request over its own connection, with HTTP/2 if the server selects it in the TLS handshake. The certificate is verified only if
 // the request asks for it: probes accept any certificate, as the kubelet does.
+
 import { type OutgoingHttpHeaders, request as request1 } from 'node:http';
 import {
   type ClientHttp2Stream,
@@ -11,6 +12,7 @@ import { isIP, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
 import { machineRoots } from './machine-roots.ts';
+import { sourceOptions } from './source-options.ts';
 
 interface Pending {
   readonly resolve: (opened: StreamResult) => void;
@@ -55,7 +57,7 @@ function optionsOf({
     ? { ca: machineRoots(), allowPartialTrustChain: true, ...(isIP(host) === 0 ? { servername: host } : {}) }
     : {};
   const options = { host, port, rejectUnauthorized: verify, ...trust, ALPNProtocols: versions };
-  return localAddress === undefined ? options : { ...options, localAddress };
+  return { ...options, ...sourceOptions(localAddress) };
 }
 
 function sendHttp1(

@@ -3,9 +3,9 @@
 import type { AppProbe } from '../../../core/sidecar/proxy/index.ts';
 import type { Host, HttpRequest, RequestHandler, ServerRequest, ServerResponse } from '../../../ports/host.ts';
 import { probeSource } from '../addresses.ts';
+import { followRedirects } from '../redirects.ts';
 import { limitClients } from './limit-clients.ts';
 import type { ProbeOptions } from './options.ts';
-import { followRedirects } from './redirects.ts';
 
 type HttpProbe = Extract<AppProbe, { kind: 'http' }>;
 

@@ -4,8 +4,8 @@
 import { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from '../../../core/sidecar/proxy/index.ts';
 import type { FetchResult, HttpRequest, RequestHandler, ServerRequest, StreamResult } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
+import { discard, followRedirects } from '../redirects.ts';
 import type { MetricsOptions } from './options.ts';
-import { discard, followRedirects } from './redirects.ts';
 
 /** Counts of the agent's own metrics. */
 export interface Scrapes {

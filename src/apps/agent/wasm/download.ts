@@ -41,13 +41,7 @@ export async function download(downloads: Downloads, request: DownloadRequest): 
 
 /** Server errors are retried, except 501, 505 and 511, as in Istio's agent. */
 function isTemporary(response: Downloaded): boolean {
-  if (response.kind === 'failed') return !lacksTls(response);
-  return response.status >= 500 && ![501, 505, 511].includes(response.status);
-}
-
-/** Whether the server has answered the TLS handshake with plain HTTP. */
-export function lacksTls(response: Downloaded): boolean {
-  return response.kind === 'failed' && /wrong.version.number|packet.length.too.long/i.test(response.problem);
+  return response.kind === 'failed' || (response.status >= 500 && ![501, 505, 511].includes(response.status));
 }
 
 async function fetchFollowing(downloads: Downloads, request: DownloadRequest): Promise<Downloaded> {

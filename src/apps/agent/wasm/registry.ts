@@ -15,7 +15,7 @@ import {
 import { base64 } from '../../../core/std/base64.ts';
 import { sha256Hex } from '../../../core/std/sha256.ts';
 import { encodeUtf8 } from '../../../core/std/utf8.ts';
-import { type Downloaded, type Downloads, download, type Failed, failed, lacksTls, type Response } from './download.ts';
+import { type Downloaded, type Downloads, download, type Failed, failed, type Response } from './download.ts';
 
 export interface ImageRequest {
   /** Without `oci://`. */
@@ -67,7 +67,7 @@ type Get = (path: string, accept: string) => Promise<Response | Failed>;
  * ones.
  */
 function registryClient(downloads: Downloads, { registry, repository }: ImageReference, image: ImageRequest): Get {
-  let base = `${usesHttp(registry) ? 'http' : 'https'}://${registry}/v2/${repository}`;
+  const base = `${usesHttp(registry) ? 'http' : 'https'}://${registry}/v2/${repository}`;
   let authorization: string | undefined;
   return async (path, accept) => {
     const get = (): Promise<Downloaded> => {
@@ -75,10 +75,6 @@ function registryClient(downloads: Downloads, { registry, repository }: ImageRef
       return download(downloads, { url: `${base}/${path}`, headers, untilMs: image.untilMs });
     };
     let response = await get();
-    if (lacksTls(response)) {
-      base = base.replace('https:', 'http:');
-      response = await get();
-    }
     if (response.kind === 'answer' && response.status === 401) {
       const authorized = await authorize(downloads, image, { registry, response });
       if (authorized.kind === 'failed') return authorized;
@@ -91,8 +87,8 @@ function registryClient(downloads: Downloads, { registry, repository }: ImageRef
 }
 
 /**
- * As in Docker, registries on this machine use HTTP. As in Istio, so do others that answer TLS with plain HTTP. An insecure registry
- * still uses TLS, but its certificate is not verified.
+ * As in Docker, registries on this machine use HTTP. An insecure registry still uses TLS, but its certificate is not
+ * verified.
  */
 function usesHttp(registry: string): boolean {
   return /^(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?::\d+)?$/.test(registry);

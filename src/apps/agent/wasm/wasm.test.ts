@@ -237,11 +237,10 @@ test('missing tokens, invalid references, wrong digests and unsafe realms are pr
   assert.match(problemOf(await getModule(swapped, remoteModule('oci://m.test/a'))), /the layer .* has digest/);
 });
 
-test('the image of an index is found, also in a registry without TLS', timeLimit, async () => {
+test('the image of an index is found', timeLimit, async () => {
   const attestation = { digest: `sha256:${'1'.repeat(64)}`, platform: { architecture: 'unknown' } };
   const index = JSON.stringify({ manifests: [attestation, { digest: `sha256:${manifestSha}` }] });
-  const it = scene(({ tls, path }) => {
-    if (tls === true) return { kind: 'failed', problem: 'SSL routines:WRONG_VERSION_NUMBER' };
+  const it = scene(({ path }) => {
     if (path.endsWith('/manifests/v1')) return answer(200, index);
     return path.endsWith(manifestSha) ? answer(200, manifest) : served(module);
   });

@@ -54,6 +54,13 @@ test('an HTTP probe checks Envoy first, then the application, and reports each c
   );
 });
 
+test('an HTTP probe follows a redirect', async () => {
+  const host = fakeHost({ fetch: ({ path }) => (path === '/a' ? answer(301, '', { location: '/a/' }) : answer(503)) });
+  const { reported } = watched(host, { httpGet: { port: 8080, path: '/a' } });
+  await host.advance(0);
+  assert.deepEqual(reported, ['- status 503']);
+});
+
 test('a proxy that starts beside another one reports nothing until Envoy is ready', async () => {
   let ready = false;
   const host = fakeHost({ fetch: () => answer(200) });

@@ -11,6 +11,7 @@ import {
 } from '../../../core/sidecar/xds/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { probeSource } from '../addresses.ts';
+import { followRedirects } from '../redirects.ts';
 
 export interface HealthOptions {
   readonly host: Host;
@@ -72,7 +73,7 @@ async function httpProblem(
   at: Target,
   host: Host,
 ): Promise<string | undefined> {
-  const answer = await host.net.fetch({ ...at, method: 'GET', path, tls, headers });
+  const answer = await followRedirects(host.net.fetch, { ...at, method: 'GET', path, tls, headers });
   if (answer.kind === 'failed') return answer.problem;
   return answer.status >= 200 && answer.status < 400 ? undefined : `status ${answer.status}`;
 }

@@ -1,5 +1,5 @@
 // Follows the application's redirects, for probes and for scrapes.
-import type { FetchResult, HttpRequest, StreamResult } from '../../../ports/host.ts';
+import type { FetchResult, HttpRequest, StreamResult } from '../../ports/host.ts';
 
 type Result = FetchResult | StreamResult;
 type Failed = Extract<Result, { kind: 'failed' }>;
