@@ -18,7 +18,14 @@ export async function downloadFile(place: Place, path: string, to: Destination):
   if (part.from !== 0 && part.from !== present)
     throw new Error(`${place.name} sent ${path} from byte ${part.from}, not ${present}`);
   const flags = part.from === 0 ? 'w' : 'a';
-  await pipeline(cutAt(to.length - part.from, part.bytes), createWriteStream(to.file, { flags }));
+  const file = createWriteStream(to.file, { flags });
+  // After an early failure the stream still creates the file, while the caller may already remove its folder.
+  const closed = new Promise<void>((resolve) => file.once('close', resolve));
+  try {
+    await pipeline(cutAt(to.length - part.from, part.bytes), file);
+  } finally {
+    await closed;
+  }
   const arrived = await sizeOf(to.file);
   if (arrived < to.length) throw new Error(`${place.name} sent only ${arrived} of ${to.length} bytes of ${path}`);
 }
