@@ -71,7 +71,7 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
     host: parsed.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: parsed.port === '' ? (tls ? 443 : 80) : Number(parsed.port),
     path: `${parsed.pathname}${parsed.search}`,
-    headers: { host: parsed.host, ...headers },
+    headers: { host: parsed.host, ...loginOf(parsed), ...headers },
     tls,
     verify: !isInsecure(parsed.host) && !isInsecure(parsed.hostname),
     timeoutMs: Math.min(requestTimeoutMs, remainingMs),
@@ -80,6 +80,13 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
   });
   if (response.kind === 'answer' && response.cut) return failed(`more than ${maxBytes} bytes`);
   return response;
+}
+
+/** The name and the password in a URL. */
+function loginOf({ username, password }: URL): Readonly<Record<string, string>> {
+  if (username === '') return {};
+  const decode = (escape: string): string => String.fromCharCode(Number.parseInt(escape.slice(1), 16));
+  return { authorization: `Basic ${btoa(`${username}:${password}`.replaceAll(/%[\da-f]{2}/gi, decode))}` };
 }
 
 export function failed(problem: string): Failed {

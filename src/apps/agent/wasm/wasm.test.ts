@@ -246,3 +246,10 @@ test('the image of an index is found', timeLimit, async () => {
   });
   assert.equal(problemOf(await getModule(it, remoteModule('oci://m.test:5000/a:v1'))), 'none');
 });
+
+test("the login in a module's URL is sent", timeLimit, async () => {
+  const it = scene(({ headers }) =>
+    headers?.['authorization'] === `Basic ${btoa('ci:a@b')}` ? served(module) : answer(401),
+  );
+  assert.equal(problemOf(await getModule(it, remoteModule('https://ci:a%40b@m.test/a.wasm'))), 'none');
+});
