@@ -1,8 +1,10 @@
 // Reads files of a store: a web server or a folder.
+
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { trustMachineRoots } from '../node/machine-roots.ts';
 
 export interface Place {
   /** For messages. */
@@ -105,7 +107,9 @@ async function request(
   limits: Limits,
 ): Promise<{ readonly response: Response; readonly bytes: AsyncIterable<Uint8Array> }> {
   const { signal, watch } = watchDownload(url.href, limits);
-  const response = await fetch(url, { headers, signal }).catch((cause: unknown) => {
+  // Bun's fetch takes roots only from this option.
+  const trust = url.protocol === 'https:' ? { tls: { ca: trustMachineRoots() } } : {};
+  const response = await fetch(url, { headers, signal, ...trust }).catch((cause: unknown) => {
     throw connectionFailure(url.href, cause);
   });
   return { response, bytes: watch(response.body ?? []) };

@@ -1,5 +1,6 @@
 // Connects to the cluster of a kubeconfig or of the pod's service account. @kubernetes/client-node reads the
 // configuration and renews credentials (exec plugins, token files); `transport.ts` sends the requests.
+
 import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -7,6 +8,7 @@ import { prng } from '../../core/std/prng.ts';
 import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
+import { trustMachineRoots } from '../node/machine-roots.ts';
 import { type Environment, proxyFor } from '../node/proxy-for.ts';
 import { type FollowOptions, followResource } from './follow.ts';
 import { type KubeconfigChoice, loadKubeconfig } from './kubeconfig.ts';
@@ -56,6 +58,7 @@ function serverOf(config: KubeConfig, { context, env = {} }: ConnectOptions): Se
   const read = async (): Promise<RequestOptions> => {
     const applied: RequestOptions = {};
     await config.applyToHTTPSOptions(applied);
+    if (applied.ca === undefined && url.protocol === 'https:') trustMachineRoots();
     // The library creates a new agent for each request, which would close the connection after it. Only a proxy needs
     // that agent.
     if (!behindProxy) delete applied.agent;

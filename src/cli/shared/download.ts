@@ -1,7 +1,9 @@
 // Downloads a small text. Time, size and redirects are limited, because the server is not trusted.
+
 import { type IncomingMessage, request as plainRequest } from 'node:http';
 import { Agent, request as secureRequest } from 'node:https';
 import { readText } from '../../adapters/kube/read-text.ts';
+import { trustMachineRoots } from '../../adapters/node/machine-roots.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { requireSafe } from './config-place.ts';
 import type { Io } from './io.ts';
@@ -13,6 +15,7 @@ const maxRedirects = 5;
 /** @throws TransientError; UsageError if a redirect leads to an address without TLS */
 export async function download(address: URL, { env }: Pick<Io, 'env'>): Promise<string> {
   const signal = AbortSignal.timeout(timeoutMs);
+  trustMachineRoots();
   // Follows HTTPS_PROXY and NO_PROXY; Node before 24.5 ignores the option.
   const agent = new Agent({ proxyEnv: env });
   try {
