@@ -10,8 +10,8 @@ export function machineRoots(): string[] {
 let trusted: string[] | undefined;
 
 /**
- * Adds them to the runtime's own list, for all later connections of the process, and returns the whole list. Reading them takes time, so
- * call it only before TLS is used.
+ * Makes all later TLS connections of the process also trust the machine's roots. Returns all trusted roots.
+ * Reading them takes time, so call this only if a connection needs them.
  */
 export function trustMachineRoots(): string[] {
   if (trusted !== undefined) return trusted;

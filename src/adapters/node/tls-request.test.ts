@@ -112,7 +112,7 @@ for (const [tls, name, user, expected] of [
   [true, 'HTTPS_PROXY', 'me:a%40b@', /^1.1 modules.test:81 /],
   [true, 'https_proxy', '', /^the proxy refuses a connection to modules.test:81: HTTP\/1.1 407/],
 ] as const)
-  test(`a request follows ${name}`, async (t) => {
+  test(`a request uses the proxy in ${name}`, async (t) => {
     const proxyEnv = { [name]: `http://${user}${await proxying(t, await serving(t, 'one'))}` };
     const request = { method: 'GET', host: 'modules.test', port: 81, path: '/a', timeoutMs: 60_000 };
     const result = await nodeNet.fetch({ ...request, tls, proxyEnv });

@@ -59,6 +59,7 @@ function openPipe(path: string) {
 
 /** Returns the descriptor to read from. With a socket instead, BusyBox's cat would lock the pipe of its output while it waits. */
 function feedPipe(path: string, input: Readable): number {
+  // A pipe can be opened for writing only while it has a reader.
   const placeholder = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const writer = new Socket({ fd: openSync(path, constants.O_WRONLY | constants.O_NONBLOCK), readable: false });
   const fd = openSync(path, constants.O_RDONLY);

@@ -14,9 +14,8 @@ import { gitTop, safeFlags } from './git-top.ts';
 export function lastCommit(path: string, folder: string, hint: string): string {
   try {
     const cwd = gitTop(folder);
-    const [time = '', commit = ''] = git(['log', '-1', '--first-parent', '--format=%cI %H', '--', path], cwd).split(
-      ' ',
-    );
+    const line = git(['log', '-1', '--first-parent', '--format=%cI %H', '--', path], cwd);
+    const [time = '', commit = ''] = line.split(' ');
     if (!isBoundary(commit, cwd)) return time;
   } catch (cause) {
     throw new UsageError(`git cannot find out when ${path} was changed`, { cause, hint });

@@ -52,7 +52,7 @@ export async function loadManifests(paths: readonly string[], io: Io, options: M
 }
 
 function normalized(source: ManifestSource, { images }: ManifestOptions): ManifestSource {
-  // ConfigMaps and Secrets keep their keys.
+  // Nulls stay in ConfigMaps and Secrets, where they mean an empty text.
   const object = 'spec' in source.object ? withoutNulls(source.object) : source.object;
   return { ...source, object: (images === 'pulled' ? object : withImages(object)) as Fields };
 }

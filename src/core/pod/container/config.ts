@@ -36,12 +36,13 @@ export interface VolumeMount {
 /** `found: false` is a CreateContainerConfigError with the kubelet's message. */
 export function containerConfig(pod: PodSpec, container: Container, sources: Sources): Lookup<ContainerConfig> {
   const setup = containerSetup(container);
-  const user = userOf(podSetup(pod), setup, sources.imageUser);
+  const ofPod = podSetup(pod);
+  const user = userOf(ofPod, setup, sources.imageUser);
   if (!user.found) return user;
-  const others = [...(pod.initContainers ?? []), ...pod.containers];
-  const environment = environmentOf({ ...setup, resources: container.resources, others }, sources);
+  const containers = [...(pod.initContainers ?? []), ...pod.containers];
+  const environment = environmentOf({ ...setup, resources: container.resources, containers }, sources);
   if (!environment.found) return environment;
-  const mounts = mountsOf(podSetup(pod), setup, environment.value);
+  const mounts = mountsOf(ofPod, setup, environment.value);
   if (!mounts.found) return mounts;
   const expand = (words: readonly string[] = []) =>
     words.map((word) => expandReferences(word, (key) => environment.value.get(key)));

@@ -33,12 +33,12 @@ export function environmentOf(setup: ContainerSetup & Resourced, sources: Source
 interface Resourced {
   readonly resources?: Resources | undefined;
   /** The containers of the pod. */
-  readonly others?: readonly { readonly name: string; readonly resources?: Resources | undefined }[];
+  readonly containers?: readonly { readonly name: string; readonly resources?: Resources | undefined }[];
 }
 
 /** A variable can name another container. */
 function resourcesFor({ valueFrom }: EnvVar, own: Resourced): Resources {
-  const named = own.others?.find(({ name }) => name === valueFrom?.resourceFieldRef?.containerName);
+  const named = own.containers?.find(({ name }) => name === valueFrom?.resourceFieldRef?.containerName);
   return (named ?? own).resources ?? {};
 }
 

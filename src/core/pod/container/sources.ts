@@ -30,7 +30,7 @@ export interface PodFields {
   /** The node's cores and bytes of memory, which are the values of unset limits. */
   readonly nodeCpus: number;
   readonly nodeMemoryBytes: number;
-  /** Those of the whole pod. Its limits replace the node's values. */
+  /** The resources of the whole pod. A container without a limit has the pod's limit, or else the node's values. */
   readonly resources?: Resources | undefined;
 }
 
