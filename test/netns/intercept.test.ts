@@ -62,6 +62,11 @@ const configurations: readonly (readonly [what: string, flags: readonly string[]
     },
   ],
   [
+    'ranges of ports',
+    ['-b', '*', '-d', '0,30000:30100', '-q', '80-90', '-o', '22:22,0:65535'],
+    { inboundPorts: '*', inboundPortsExcluded: '0,30000:30100', outboundPorts: '80:90', outboundPortsExcluded: '22,:' },
+  ],
+  [
     'all DNS',
     ['-b', '*', '-i', '*', '--capture-all-dns', '--drop-invalid'],
     { inboundPorts: '*', outboundRanges: '*', redirectDns: true, captureAllDns: true, dropInvalid: true },

@@ -31,6 +31,7 @@ const configurations: readonly (readonly [what: string, flags: readonly string[]
     'ports and ranges',
     ['-b', '80,443', '-q', '5432', '-o', '22', '-i', '10.0.0.0/8', '-x', '10.1.0.0/16', '-c', 'pod1'],
   ],
+  ['ranges of ports', ['-b', '*', '-d', '0,30000:30100', '-q', '80-90', '-o', '22:22,0:65535']],
   ['all DNS', ['-b', '*', '-i', '*', '--capture-all-dns', '--drop-invalid', '--dual-stack']],
   ['virtual machines', ['-b', '*', '-i', '*', '-k', 'eth1,eth2']],
 ];

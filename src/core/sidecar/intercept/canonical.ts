@@ -41,6 +41,7 @@ function optionsOf(words: readonly string[]): Option[] {
 
 function isDefault(name: string, value: string): boolean {
   if (name === '-s' || name === '-d') return value.endsWith('/0');
+  if (name === '--dport') return value === '0:65535';
   if (name === '--on-ip') return value === '0.0.0.0' || value === '::';
   return (name === '--nfmask' || name === '--ctmask') && value === '0xffffffff';
 }

@@ -14,7 +14,7 @@ export interface InterceptConfig {
   readonly uids: readonly string[];
   readonly gids: readonly string[];
   readonly mode: 'REDIRECT' | 'TPROXY';
-  /** Empty: inbound traffic is not intercepted. */
+  /** Empty: inbound traffic is not intercepted. Each list of ports can also have ranges: `80:90`. */
   readonly inboundPorts: AllOrListed;
   readonly inboundPortsExcluded: readonly string[];
   readonly outboundPorts: readonly string[];
@@ -145,6 +145,17 @@ function isRange(text: string): boolean {
   return v6 !== undefined && Number(length ?? 128) <= 128;
 }
 
+const lastPort = 65_535;
+
+/** A port or a range as iptables prints it. It can be written as for iptables (`80:90`, `1024:`) or nft (`80-90`). */
+function portRange(word: string): string | undefined {
+  if (!/^(?:\d+|\d*:\d*|\d+-\d+)$/.test(word)) return undefined;
+  const [from, to = from] = word.split(/[:-]/);
+  const [first, last] = [Number(from), to === '' ? lastPort : Number(to)];
+  if (first > last || last > lastPort) return undefined;
+  return first === last ? String(first) : `${first}:${last}`;
+}
+
 interface ListReader {
   readonly problems: Problem[];
   readonly reject: (flag: string, text: string) => void;
@@ -172,8 +183,8 @@ function listReader(): ListReader {
     for (const word of words) if (!isValid(word)) reject(flag, word);
     return words;
   };
-  const isPort = (word: string): boolean => /^\d{1,5}$/.test(word) && Number(word) > 0 && Number(word) < 65_536;
-  const portList = (flag: string, text: string): readonly string[] => parseList(flag, text, isPort);
+  const portList = (flag: string, text: string): readonly string[] =>
+    parseList(flag, text, (word) => portRange(word) !== undefined).flatMap((word) => portRange(word) ?? []);
   return {
     problems,
     reject,

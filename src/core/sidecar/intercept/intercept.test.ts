@@ -25,6 +25,10 @@ const settled: readonly (readonly [flags: Partial<InterceptFlags>, expected: Par
     { inboundPorts: '*', inboundPortsExcluded: '1,2,' },
     { inboundPorts: 'all', inboundPortsExcluded: ['1', '2'] },
   ],
+  [
+    { outboundPortsExcluded: '0,30000:30100,80-90,22:22,:100,60000:' },
+    { outboundPortsExcluded: ['0', '30000:30100', '80:90', '22', '0:100', '60000:65535'] },
+  ],
   [{ outboundRanges: '*' }, { outboundRanges: { v4: 'all', v6: 'all' } }],
   [{ outboundRanges: '10.0.0.0/8, fd00::/8' }, { outboundRanges: { v4: ['10.0.0.0/8'], v6: ['fd00::/8'] } }],
   [{ redirectDns: true }, { dns: { v4: ['10.0.0.53'], v6: ['fd00::53'] } }],
@@ -50,7 +54,7 @@ test('all invalid flags are reported at once', () => {
     {
       ...defaultFlags,
       uid: 'a b',
-      inboundPorts: '0,70000,x',
+      inboundPorts: '1:2:3,1:70000,70000,9:8,x',
       outboundRanges: '10.0.0/8,10.0.0.300/8,10.0.0.0/33,fd00::/129',
       outboundRangesExcluded: '*',
       interfacesExcluded: 'a/b',
@@ -63,7 +67,7 @@ test('all invalid flags are reported at once', () => {
     'ISTIO_OUTBOUND_IPV4_LOOPBACK_CIDR: invalid value "lo"',
     'istio-exclude-interfaces: invalid value "a/b"',
     'istio-inbound-interception-mode: invalid value "MAGIC"',
-    ...['0', '70000', 'x'].map((port) => `istio-inbound-ports: invalid value "${port}"`),
+    ...['1:2:3', '1:70000', '70000', '9:8', 'x'].map((port) => `istio-inbound-ports: invalid value "${port}"`),
     ...['10.0.0.0/33', '10.0.0.300/8', '10.0.0/8', 'fd00::/129'].map(
       (range) => `istio-service-cidr: invalid value "${range}"`,
     ),

@@ -136,7 +136,7 @@ function match(flag: string, value: string, { family, protocol, negated, module 
       return `${ip} ${flag === '-s' ? 'saddr' : 'daddr'} ${is}${value}`;
     case '--dport':
     case '--sport':
-      return `${protocol} ${flag.slice(2)} ${is}${value}`;
+      return `${protocol} ${flag.slice(2)} ${is}${value.replace(':', '-')}`;
     case '--dports':
       return `${protocol} dport ${is}{ ${value.replaceAll(',', ', ')} }`;
     case '--uid-owner':
