@@ -3,6 +3,7 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { basicLogin } from '../../core/std/basic-login.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { trustMachineRoots } from '../node/machine-roots.ts';
 
@@ -94,11 +95,9 @@ export function withoutPassword(address: URL): {
   readonly href: string;
   readonly authorization: Readonly<Record<string, string>>;
 } {
-  const { username, password, origin, pathname } = address;
-  const href = `${origin}${pathname.replace(/\/*$/, '/')}`;
-  if (username === '' && password === '') return { href, authorization: {} };
-  const credentials = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
-  return { href, authorization: { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` } };
+  const href = `${address.origin}${address.pathname.replace(/\/*$/, '/')}`;
+  const login = basicLogin(address);
+  return { href, authorization: login === undefined ? {} : { authorization: login } };
 }
 
 async function request(

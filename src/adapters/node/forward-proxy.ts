@@ -1,6 +1,7 @@
 // Sends requests through an HTTP proxy, as Go's client does: with the whole URL, or with TLS through a tunnel.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { basicLogin } from '../../core/std/basic-login.ts';
 import type { HttpRequest } from '../../ports/host.ts';
 import { proxyFor } from './proxy-for.ts';
 
@@ -17,8 +18,8 @@ export function forwardProxyOf(request: HttpRequest): ForwardProxy | undefined {
   if (address === undefined) return undefined;
   const url = URL.parse(address);
   if (url?.protocol !== 'http:') throw new Error('the address of the proxy must be an http:// URL');
-  const login = Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64');
-  const headers = url.username === '' ? {} : { 'proxy-authorization': `Basic ${login}` };
+  const login = basicLogin(url);
+  const headers = login === undefined ? {} : { 'proxy-authorization': login };
   return { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80), headers };
 }
 

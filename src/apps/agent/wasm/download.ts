@@ -1,5 +1,6 @@
 // Downloads one file by HTTP: follows redirects, verifies certificates unless the host is configured as insecure, and
 // repeats requests whose failure may be temporary. Bytes and time are limited.
+import { basicLogin } from '../../../core/std/basic-login.ts';
 import { withoutCredentials } from '../../../core/std/without-credentials.ts';
 import type { FetchResult, Host } from '../../../ports/host.ts';
 import type { DownloadOptions } from './options.ts';
@@ -83,10 +84,9 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
 }
 
 /** The name and the password in a URL. */
-function loginOf({ username, password }: URL): Readonly<Record<string, string>> {
-  if (username === '') return {};
-  const decode = (escape: string): string => String.fromCharCode(Number.parseInt(escape.slice(1), 16));
-  return { authorization: `Basic ${btoa(`${username}:${password}`.replaceAll(/%[\da-f]{2}/gi, decode))}` };
+function loginOf(url: URL): Readonly<Record<string, string>> {
+  const login = basicLogin(url);
+  return login === undefined ? {} : { authorization: login };
 }
 
 export function failed(problem: string): Failed {

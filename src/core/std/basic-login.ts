@@ -1,0 +1,12 @@
+// HTTP's basic authentication (RFC 7617) for the name and the password in a URL.
+import { base64 } from './base64.ts';
+
+/**
+ * The value of the header `Authorization`; undefined without a login. A `%` that starts no escape stays, as in curl.
+ * @param url its parts are percent-encoded ASCII, as in the class URL
+ */
+export function basicLogin(url: { readonly username: string; readonly password: string }): string | undefined {
+  if (url.username === '' && url.password === '') return undefined;
+  const parts = `${url.username}:${url.password}`.match(/%[\da-f]{2}|./gi) ?? [];
+  return `Basic ${base64(parts.map((part) => (part.length === 1 ? part.charCodeAt(0) : Number.parseInt(part.slice(1), 16))))}`;
+}
