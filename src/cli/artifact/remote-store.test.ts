@@ -1,10 +1,12 @@
 // Commands that write to a web server or an S3 bucket, while the server is at fault or another command writes too.
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, beforeEach, describe, test } from 'node:test';
+import { promisify } from 'node:util';
 import { capture } from '../testing/capture.ts';
 import { artifact, writeArtifactFiles } from './testing/published.ts';
 import { type Intercept, serveFolder } from './testing/serve-folder.ts';
@@ -176,3 +178,21 @@ test('the hint for HTTP 403 mentions the right to read', async () => {
   intercept = answerWith(403);
   assert.match(await run('publish', 2), /that you may read the store/);
 });
+
+for (const prefix of ['http://store.invalid/web', 's3://bucket'])
+  test(`the commands reach ${prefix} through the proxy in HTTP_PROXY`, async () => {
+    useStore(prefix);
+    // The server is also the proxy.
+    server.on('connect', (_, socket) =>
+      socket.write('HTTP/1.1 200 OK\r\n\r\n', () => server.emit('connection', socket)),
+    );
+    const env = { ...aws, AWS_ENDPOINT_URL: 'http://store.invalid', HTTP_PROXY: origin };
+    // In a process of its own, because the proxy applies to the whole process.
+    const args = [join(import.meta.dirname, '../main.ts'), 'artifact', 'init', '--store', store, '--keys', 'keys'];
+    await promisify(execFile)(process.execPath, args, { cwd, env }).finally(
+      () => void server.removeAllListeners('connect'),
+    );
+    assert.ok(
+      readdirSync(join(top, prefix.split('/').at(-1) ?? '', basename(cwd), 'metadata')).includes('timestamp.json'),
+    );
+  });

@@ -1,4 +1,5 @@
 // Finds the store at an address.
+import http from 'node:http';
 import { resolve } from 'node:path';
 import { UsageError } from '../../../core/std/errors.ts';
 import { withoutCredentials } from '../../../core/std/without-credentials.ts';
@@ -12,7 +13,11 @@ export async function storeAt(address: string, { cwd, env }: Pick<Io, 'cwd' | 'e
   if (kind === undefined) return folderStore(resolve(cwd, address));
   requireClearHost(address, '--store');
   const url = URL.parse(address);
-  if (url !== null && (kind === 'http' || kind === 'https')) return webStore(url);
+  if (url !== null && (kind === 'http' || kind === 'https')) {
+    // Node's fetch has no option for a proxy. Node before 24.14 lacks this function.
+    http.setGlobalProxyFromEnv?.(env);
+    return webStore(url);
+  }
   if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, env);
   throw new UsageError(`${withoutCredentials(address)} is not the address of a store`, {
     hint: 'use a folder, https://… or s3://BUCKET/…',
