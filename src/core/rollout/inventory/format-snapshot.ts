@@ -31,7 +31,6 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
   const {
     installedWith: _with,
     hasAmbientProxy: _ambient,
-    isWaypoint: _waypoint,
     hasOutdatedAgent: _agent,
     kindDependence: _kind,
     ...rest

@@ -51,7 +51,7 @@ export interface InventoryWorkload {
   readonly outsideMesh: boolean;
   /** It has the ambient mode, and an injector still selects its pods. Snapshots do not have this field. */
   readonly hasAmbientProxy?: boolean;
-  /** A Gateway of the ambient mode. Snapshots do not have this field. */
+  /** A Gateway of the ambient mode. */
   readonly isWaypoint?: true;
   /** terminationGracePeriodSeconds of its pods. */
   readonly graceSeconds?: number;

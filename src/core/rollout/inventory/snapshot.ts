@@ -75,6 +75,7 @@ const clusterShape = {
           .boolean()
           .optional()
           .describe('Its pods get no sidecar, because of hostNetwork or because injection is switched off.'),
+        isWaypoint: z.literal(true).optional().describe('A Gateway of the ambient mode.'),
         graceSeconds: z.int().min(0).optional().describe('terminationGracePeriodSeconds of its pods.'),
       }),
     )
@@ -149,8 +150,10 @@ function clusterOf(file: ClusterFile): SavedCluster {
   return { ...inventory, ...withoutUndefined({ revisions: file.revisions && new Map(installed), oldestNode }) };
 }
 
-/** A snapshot contains no other labels than the revision. */
-function isOutside({ namespace, revision }: { readonly namespace: string; readonly revision?: string | undefined }) {
+/** For snapshots that were written by hand. They contain no other labels than the revision. */
+function isOutside(workload: NonNullable<ClusterFile['workloads']>[number]): boolean {
+  const { namespace, kind, revision, injected, running } = workload;
+  if (kind === 'Gateway' || injected !== undefined || running !== undefined) return false;
   const labels = revision === undefined ? {} : { [revisionKey]: revision };
   return membershipOf({ pod: { labels }, namespace: { name: namespace } }).kind === 'out';
 }
