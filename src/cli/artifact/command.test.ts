@@ -298,6 +298,8 @@ test('init rejects keys inside the store', async () => {
     const { code, stderr } = await run(`init --store ./new/ --keys ${keys}`, folder);
     assert.deepEqual([code, /is inside the store/.test(stderr), existsSync(join(folder, 'new'))], [2, true, false]);
   }
+  symlinkSync('.', join(folder, 'link'));
+  assert.match((await run('init --store link/new --keys new/keys', folder)).stderr, /is inside the store/);
   await artifact('init --store new --keys new-keys', folder);
 });
 

@@ -1,6 +1,6 @@
 // `fairway artifact init`: creates keys, root.json and a store without artifacts. An interrupted run can be repeated.
-import { existsSync, renameSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { existsSync, realpathSync, renameSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { Metadata, Root } from '@tufjs/models';
 import { UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
@@ -47,10 +47,16 @@ export async function initStore(flags: InitFlags, io: Io): Promise<void> {
 
 function keyFolder(keys: string, store: Store, { cwd }: Io): string {
   const folder = resolve(cwd, keys);
-  if (!join(folder, sep).startsWith(join(store.name, sep))) return folder;
+  if (!isAbsolute(store.name) || !join(realPath(folder), sep).startsWith(join(realPath(store.name), sep)))
+    return folder;
   throw new UsageError(`${keys} is inside the store, where every machine could read the private keys`, {
     hint: 'choose another folder for --keys',
   });
+}
+
+/** Follows symbolic links in the part of the path that exists. */
+function realPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
 }
 
 /** Also creates the keys. */
