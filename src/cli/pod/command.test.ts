@@ -21,6 +21,7 @@ spec:
 `;
 const files: Readonly<Record<string, string>> = {
   'pod.yaml': pod,
+  'generated.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {generateName: a-}\n',
   'number.yaml': 'kind: ConfigMap\nmetadata: {name: a}\ndata: {version: 1.10}\n',
   'broken.yaml': `${pod.replace('livenessProbe: {', 'livenessProbe: {successThreshold: 2, ')}      readinessprobe: {}\n`,
   'two.yaml': `${pod}---\n${pod.replace('name: web', 'name: api')}---\nkind: Service\n`,
@@ -89,6 +90,7 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
   [['run', 'out.yaml'], /metadata.name: Invalid value: "\.\.\/\.\.\/web".*\n {2}hint: lower-case/],
   [['run', 'out.yaml'], /metadata.namespace: Invalid value: "a_b"/],
   [['run', 'out.yaml'], /out.yaml:\d+:\d+: error: document 2: kind: Required value/],
+  [['run', 'generated.yaml'], /generateName cannot be applied.*\n {2}hint: give it a name/],
   [['run', 'number.yaml'], /^number.yaml:3:\d+: error: data.version: Invalid value: must be a string/],
   [['run', 'syntax.yaml'], /^syntax.yaml:\d+:\d+: error: .*\[yaml-invalid\]/],
   [['simulate', 'pod.yaml', '--scenario', 'text-scenario.yaml'], /^text-scenario.yaml:1:1: error: Invalid input/],
