@@ -17,7 +17,7 @@ export function isIpv6Only(addresses: readonly string[]): boolean {
   return addresses.length > 0 && addresses.every((address) => address.includes(':'));
 }
 
-/** Where Envoy's admin port listens: as in Istio's bootstrap, `::1` only in a pod without IPv4. */
+/** `::1` only in a pod without IPv4. Envoy's admin port can have the other family: see `adminOf`. */
 export function loopbackOf(addresses: readonly string[]): string {
   return isIpv6Only(addresses) ? '::1' : '127.0.0.1';
 }

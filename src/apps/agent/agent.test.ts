@@ -261,20 +261,26 @@ test('a request that arrives while the old Envoy is stopped is processed when th
   assert.deepEqual(host.signals, ['0 SIGTERM 77', '1000 SIGKILL 77', '1000 SIGTERM', '2000 SIGKILL']);
 });
 
-test('in a pod with IPv6 only the agent uses the admin port on ::1', async () => {
-  const hosts = new Set<string>();
-  const host = fakeHost({
-    addresses: ['fd00::7'],
-    fetch: (request) => {
-      hosts.add(request.host);
-      return readyEnvoy(request);
-    },
+for (const [addresses, dualStack, loopback, version] of [
+  [['fd00::7'], 'false', '::1', 'v6'],
+  [['fd00::7', '10.0.0.7'], 'false', '127.0.0.1', 'v4'],
+  [['fd00::7', '10.0.0.7'], 'true', '::1', 'v4'],
+  [['10.0.0.7', 'fd00::7'], 'true', '127.0.0.1', 'v4'],
+] as const)
+  test(`with the addresses ${addresses} and ISTIO_DUAL_STACK=${dualStack}, the agent uses the admin port on ${loopback}`, async () => {
+    const hosts = new Set<string>();
+    const host = fakeHost({
+      addresses,
+      fetch: (request) => {
+        hosts.add(request.host);
+        return readyEnvoy(request);
+      },
+    });
+    void runProxy([], { ...env, INSTANCE_IP: addresses[0], ISTIO_DUAL_STACK: dualStack }, host);
+    await host.advance(100);
+    assert.deepEqual([...hosts], [loopback]);
+    assert.ok(host.spawned[0]?.args.join(' ').includes(`--local-address-ip-version ${version}`));
   });
-  void runProxy([], { ...env, INSTANCE_IP: 'fd00::7' }, host);
-  await host.advance(100);
-  assert.deepEqual([...hosts], ['::1']);
-  assert.ok(host.spawned[0]?.args.join(' ').includes('--local-address-ip-version v6'));
-});
 
 test('another process with the same PID is not stopped', async () => {
   const host = fakeHost({ files: { '/etc/p/envoy.pid': '{"pid":77,"startTicks":5}' } });

@@ -5,7 +5,7 @@ import type { Host } from '../../../ports/host.ts';
 
 /** Where Envoy's admin port listens. */
 export interface Admin {
-  /** 127.0.0.1, or ::1 in a pod without IPv4. */
+  /** 127.0.0.1 or ::1, as in the bootstrap. */
   readonly host: string;
   readonly port: number;
 }

@@ -1,4 +1,5 @@
 // Which Envoy to run, and how: program, environment, user, admin port, PID file, drain policy.
+import { familyOf } from '../../../core/sidecar/bootstrap/index.ts';
 import type { OwnListeners, ProxyPolicy } from '../../../core/sidecar/proxy/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { Program } from '../../../ports/processes.ts';
@@ -46,8 +47,8 @@ export function envoyOptions(sources: Sources, bootstrap: BootstrapFile, host: H
   };
 }
 
-export function adminOf({ addresses, proxyConfig }: Pick<Sources, 'addresses' | 'proxyConfig'>): Admin {
-  return { host: loopbackOf(addresses), port: proxyConfig.adminPort };
+export function adminOf({ addresses, settings, proxyConfig }: Sources): Admin {
+  return { host: familyOf(addresses, settings.dualStack).localhost, port: proxyConfig.adminPort };
 }
 
 function programOf(sources: Sources, bootstrapPath: string, { processes }: Host): Program {

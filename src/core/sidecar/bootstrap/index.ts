@@ -1,5 +1,6 @@
 // Public API of `bootstrap`: the node that the agent reports to istiod, and the bootstrap of its Envoy or of proxyless
 // gRPC.
+export { familyOf } from './addresses.ts';
 export { defaultBootstrap } from './default-bootstrap.ts';
 export { grpcBootstrap, grpcFiles } from './grpc.ts';
 export { buildNode, domainOf, type Node, type NodeSources, nodeId, noPlatform, type Platform } from './node.ts';
