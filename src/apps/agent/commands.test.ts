@@ -112,8 +112,28 @@ function argumentsFor(
   const { values } = readTable(proxyTable, [], {});
   const { config } = effectiveProxyConfig({ environmentYaml: yaml });
   const settings = { ...values, ...changes };
-  return envoyArguments({ settings, proxyConfig: config, addresses, bootstrapOverride: override }, 'b').join(' ');
+  return envoyArguments({ settings, proxyConfig: config, addresses, bootstrapOverride: override, env: {} }, 'b').join(
+    ' ',
+  );
 }
+
+for (const [version, hasFlag] of [
+  ['1.24.5', false],
+  ['1.24.5-distroless', false],
+  ['1.25.0', true],
+  ['latest', true],
+] as const)
+  test(`the Envoy of Istio ${version} ${hasFlag ? 'gets' : 'does not get'} --skip-deprecated-logs`, () => {
+    const [{ values: settings }, { config: proxyConfig }] = [readTable(proxyTable, [], {}), effectiveProxyConfig({})];
+    const sources = {
+      settings,
+      proxyConfig,
+      addresses: [],
+      bootstrapOverride: undefined,
+      env: { ISTIO_META_ISTIO_VERSION: version },
+    };
+    assert.equal(envoyArguments(sources, 'b').includes('--skip-deprecated-logs'), hasFlag);
+  });
 
 test("Envoy's arguments follow ProxyConfig, settings and addresses", () => {
   assert.equal(

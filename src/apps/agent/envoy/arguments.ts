@@ -1,10 +1,11 @@
 // Envoy's command line (istio/istio pkg/envoy/proxy.go).
+import { minorOf } from '../../../core/workload/index.ts';
 import { isIpv6Only } from '../addresses.ts';
 import type { Sources } from '../sources.ts';
 
 /** The arguments, in the order of Istio's agent. */
 export function envoyArguments(
-  { settings, proxyConfig, addresses, bootstrapOverride }: EnvoySources,
+  { settings, proxyConfig, addresses, bootstrapOverride, env }: EnvoySources,
   bootstrapPath: string,
 ): string[] {
   const { level, components } = logLevels(settings.proxyLogLevel, settings.proxyComponentLogLevel);
@@ -25,14 +26,19 @@ export function envoyArguments(
     ...(fileFlushMinSizeKb === undefined ? [] : ['--file-flush-min-size-kb', String(fileFlushMinSizeKb)]),
     ...(level === '' ? [] : ['-l', level]),
     ...(components === '' ? [] : ['--component-log-level', components]),
-    ...(settings.skipDeprecatedLogs ? ['--skip-deprecated-logs'] : []),
+    ...(settings.skipDeprecatedLogs && canSkipDeprecatedLogs(env) ? ['--skip-deprecated-logs'] : []),
     ...(settings.enableCoreDump ? ['--enable-core-dump'] : []),
     ...(bootstrapOverride === undefined ? [] : ['--config-yaml', withHostIp(bootstrapOverride, settings.hostIp)]),
     ...(concurrency > 0 ? ['--concurrency', String(concurrency)] : []),
   ];
 }
 
-type EnvoySources = Pick<Sources, 'settings' | 'proxyConfig' | 'addresses' | 'bootstrapOverride'>;
+type EnvoySources = Pick<Sources, 'settings' | 'proxyConfig' | 'addresses' | 'bootstrapOverride' | 'env'>;
+
+/** Envoy has the flag since 1.33, which belongs to Istio 1.25. An unknown flag ends it. */
+function canSkipDeprecatedLogs(env: Sources['env']): boolean {
+  return !(minorOf(env['ISTIO_META_ISTIO_VERSION'] ?? '') < 25);
+}
 
 /** `warning,misc:error` has the general level and those of single components. The older flag adds more components. */
 function logLevels(levels: string, componentLevels: string): { readonly level: string; readonly components: string } {

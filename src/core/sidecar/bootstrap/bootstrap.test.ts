@@ -159,6 +159,13 @@ test('a template can use the variables of Istio', () => {
   assert.throws(() => renderBootstrap('{{ .a.b.c }', parameters, {}), GoTemplateError);
 });
 
+test('the switches in templates of Istio 1.23 to 1.25 are on, unless a variable says otherwise', () => {
+  const text = '{{ .delimited_stats_tags_enabled }} {{ .bypass_overload_manager }}';
+  const { parameters } = sampleParameters();
+  assert.equal(renderBootstrap(text, parameters, {}), 'true true');
+  assert.equal(renderBootstrap(text, parameters, { ENABLE_DELIMITED_STATS_TAG_REGEX: 'false' }), 'false true');
+});
+
 test("a template cannot open Envoy's admin API with a prefix for the metrics", () => {
   const render = (text: string) => renderBootstrap(text, sampleParameters().parameters, {});
   assert.equal(

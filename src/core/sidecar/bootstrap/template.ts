@@ -1,21 +1,14 @@
 // Renders a bootstrap from a Go template, Istio's own or a user's. The variables are those of Istio's
 // pkg/bootstrap/option; the functions are sprig's, `toJSON` and `env`.
-import {
-  GoFunction,
-  GoStruct,
-  goJson,
-  parseTemplate,
-  StringMap,
-  type StructType,
-  sprig,
-  type Value,
-} from '../../formats/gotemplate/index.ts';
+import { GoFunction, GoStruct, goJson, parseTemplate, sprig, type Value } from '../../formats/gotemplate/index.ts';
 import { messageStruct } from '../../formats/gotypes/index.ts';
 import { formatDuration } from '../../std/duration.ts';
+import { parseGoBool } from '../../std/go-bool.ts';
 import type { HostPort } from '../../std/host-port.ts';
-import { isObject, type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
+import { type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
 import { meshType } from '../mesh/index.ts';
 import { withExactMetricsPath } from './listeners.ts';
+import { metadataType } from './metadata-type.ts';
 import type { BootstrapParameters } from './parameters.ts';
 import type { Keepalive, RemoteService } from './services.ts';
 
@@ -28,17 +21,20 @@ export function renderBootstrap(source: string, parameters: BootstrapParameters,
     toJSON: new GoFunction(['any'], undefined, ([value]) => goJson(value) ?? '{}'),
     env: new GoFunction(['string'], undefined, ([name]) => env[name as string] ?? ''),
   };
-  return withExactMetricsPath(parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters)));
+  return withExactMetricsPath(
+    parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters, env)),
+  );
 }
 
 /** The variables of the template. Undefined ones are left out. */
-function templateData(parameters: BootstrapParameters): Value {
+function templateData(parameters: BootstrapParameters, env: Env): Value {
   return Object.fromEntries(
     Object.entries({
       ...ofNode(parameters),
       ...ofStats(parameters),
       ...ofFamily(parameters),
       ...ofServices(parameters),
+      ...ofOlderTemplates(env),
     })
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => [name, value ?? null]),
@@ -46,6 +42,15 @@ function templateData(parameters: BootstrapParameters): Value {
 }
 
 type Names = Readonly<Record<string, Value>>;
+
+/** Switches that the templates of Istio 1.23 to 1.25 have. Later templates behave as if they were on. */
+function ofOlderTemplates(env: Env): Names {
+  const isOn = (name: string): boolean => parseGoBool(env[name] ?? '') !== false;
+  return {
+    delimited_stats_tags_enabled: isOn('ENABLE_DELIMITED_STATS_TAG_REGEX'),
+    bypass_overload_manager: isOn('BYPASS_OVERLOAD_MANAGER_FOR_STATIC_LISTENERS'),
+  };
+}
 
 function ofNode(parameters: BootstrapParameters): Names {
   const { node, config, type, cluster } = parameters;
@@ -159,39 +164,4 @@ function addressText(hostPort: HostPort | undefined): string | undefined {
 function splitAddress(hostPort: string): HostPort | undefined {
   const at = hostPort.lastIndexOf(':');
   return at < 0 ? undefined : { address: hostPort.slice(0, at), port: Number(hostPort.slice(at + 1)) };
-}
-
-/** Go's field names of the metadata that are not the JSON name in camel case. */
-const goNames: Readonly<Record<string, string>> = {
-  InstanceName: 'NAME',
-  InstanceIPs: 'INSTANCE_IPS',
-  MeshID: 'MESH_ID',
-  ClusterID: 'CLUSTER_ID',
-  PilotSubjectAltName: 'PILOT_SAN',
-  IstioProxySHA: 'ISTIO_PROXY_SHA',
-  HTTPProxyPort: 'HTTP_PROXY_PORT',
-  EnableHBONE: 'ENABLE_HBONE',
-  DisableHBONESend: 'DISABLE_HBONE_SEND',
-  DNSCapture: 'DNS_CAPTURE',
-  DNSAutoAllocate: 'DNS_AUTO_ALLOCATE',
-  DNSProxyAddr: 'DNS_PROXY_ADDR',
-  CertBaseDir: 'BASE',
-  AutoRegisterGroup: 'AUTO_REGISTER_GROUP',
-};
-
-const metadataType: StructType = {
-  name: '*model.BootstrapNodeMetadata',
-  field: (data, name) => {
-    if (name === 'ProxyConfig')
-      return { value: messageStruct(meshType('ProxyConfig'), data['PROXY_CONFIG'] as JsonObject) };
-    const key = goNames[name] ?? name.replace(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, '_').toUpperCase();
-    const value = data[key] as JsonValue | undefined;
-    return { value: isObject(value) ? new StringMap(value as Record<string, string>) : fieldValue(value) };
-  },
-};
-
-function fieldValue(value: JsonValue | undefined): Value {
-  if (typeof value === 'number') return BigInt(value);
-  if (value === 'true' || value === 'false') return value === 'true';
-  return value ?? '';
 }
