@@ -70,13 +70,16 @@ interface AppTexts {
   readonly format: string;
 }
 
+/** The application may listen in either IP family. */
+const appHost = 'localhost';
+
 /** The metrics of a single target are streamed, because their `# EOF` may end the whole text. */
-async function scrapeTarget({ host, loopback, targets, request, reportFailure }: Scrape): Promise<AppTexts> {
+async function scrapeTarget({ host, targets, request, reportFailure }: Scrape): Promise<AppTexts> {
   const [target] = targets;
   if (target === undefined) return { texts: [], format: commonFormat([]) };
   const response = await followRedirects(host.net.open, {
     ...requestFor(request, 'application'),
-    host: loopback,
+    host: appHost,
     ...target,
   });
   if (isGood(response))
@@ -87,8 +90,8 @@ async function scrapeTarget({ host, loopback, targets, request, reportFailure }:
 }
 
 /** The metrics of several targets are buffered, because each may end in `# EOF`, which only the whole text may do. */
-async function scrapeTargets({ host, loopback, targets, request, reportFailure }: Scrape): Promise<AppTexts> {
-  const common = { ...requestFor(request, 'application'), host: loopback, maxBytes: maxTargetBytes };
+async function scrapeTargets({ host, targets, request, reportFailure }: Scrape): Promise<AppTexts> {
+  const common = { ...requestFor(request, 'application'), host: appHost, maxBytes: maxTargetBytes };
   const responses = await Promise.all(
     targets.map((target) => followRedirects(host.net.fetch, { ...common, ...target })),
   );

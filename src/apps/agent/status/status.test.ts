@@ -300,7 +300,7 @@ test("merged metrics have the agent's, Envoy's and the application's, with the c
 
 for (const ports of [[8080], [8080, 8082]])
   test(`merged metrics of ${ports.length} targets follow a redirect, and leave out a compressed response`, async () => {
-    const moved = answer(307, '', { location: 'http://127.0.0.1:8081/metrics/' });
+    const moved = answer(307, '', { location: 'http://localhost:8081/metrics/' });
     const compressed = answer(200, 'garbage', { 'content-encoding': 'gzip' });
     const { text } = await merge({ 15_090: compressed, 8080: moved, 8081: answer(200, 'app 1\n') }, ports);
     assert.deepEqual([text.includes('app 1'), text.includes('garbage')], [true, false]);
