@@ -72,7 +72,8 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
     host: parsed.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: parsed.port === '' ? (tls ? 443 : 80) : Number(parsed.port),
     path: `${parsed.pathname}${parsed.search}`,
-    headers: { host: parsed.host, ...loginOf(parsed), ...headers },
+    // Web application firewalls reject requests without a user agent.
+    headers: { host: parsed.host, 'user-agent': 'fairway-agent', ...loginOf(parsed), ...headers },
     tls,
     verify: !isInsecure(parsed.host) && !isInsecure(parsed.hostname),
     timeoutMs: Math.min(requestTimeoutMs, remainingMs),

@@ -76,7 +76,7 @@ function registryClient(downloads: Downloads, { registry, repository }: ImageRef
     };
     let response = await get();
     if (response.kind === 'answer' && response.status === 401) {
-      const authorized = await authorize(downloads, image, { registry, response });
+      const authorized = await authorize(downloads, image, { registry, repository, response });
       if (authorized.kind === 'failed') return authorized;
       authorization = authorized.header;
       response = await get();
@@ -96,6 +96,7 @@ function usesHttp(registry: string): boolean {
 
 interface Unauthorized {
   readonly registry: string;
+  readonly repository: string;
   readonly response: Response;
 }
 
@@ -103,7 +104,7 @@ interface Unauthorized {
 async function authorize(
   downloads: Downloads,
   { pullSecret = '', untilMs }: ImageRequest,
-  { registry, response }: Unauthorized,
+  { registry, repository, response }: Unauthorized,
 ): Promise<{ readonly kind: 'authorized'; readonly header: string } | Failed> {
   const challenge = parseChallenge(String(response.headers['www-authenticate'] ?? ''));
   if (challenge === undefined) return failed(`${registry} asks for an unknown kind of credentials`);
@@ -115,7 +116,7 @@ async function authorize(
   if (!isSafeRealm(challenge.realm))
     return failed(`${registry} requests a token from ${challenge.realm}: not followed`);
   const headers = basic === undefined ? {} : { authorization: basic };
-  const answer = await download(downloads, { url: tokenUrl(challenge), headers, untilMs });
+  const answer = await download(downloads, { url: tokenUrl(challenge, repository), headers, untilMs });
   if (answer.kind === 'failed') return answer;
   const token = tokenIn(new TextDecoder().decode(answer.body));
   return answer.status === 200 && token !== undefined
@@ -128,10 +129,10 @@ function basicHeader(credential: Credential | undefined): string | undefined {
   return `Basic ${credential.kind === 'encoded' ? credential.text : base64(encodeUtf8(`${credential.user}:${credential.password}`))}`;
 }
 
-function tokenUrl({ realm, service, scope }: Challenge): string {
+function tokenUrl({ realm, service, scope }: Challenge, repository: string): string {
   const url = new URL(realm);
   if (service !== '') url.searchParams.set('service', service);
-  if (scope !== '') url.searchParams.set('scope', scope);
+  url.searchParams.set('scope', scope || `repository:${repository}:pull`);
   return url.href;
 }
 

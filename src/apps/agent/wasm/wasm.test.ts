@@ -253,3 +253,14 @@ test("the login in a module's URL is sent", timeLimit, async () => {
   );
   assert.equal(problemOf(await getModule(it, remoteModule('https://ci:a%40b@m.test/a.wasm'))), 'none');
 });
+
+test('all requests name a user agent, and a token is requested for the repository if the registry names no scope', async () => {
+  const it = scene((request) => {
+    const response = registry(request);
+    if (response.kind === 'failed' || response.status !== 401) return response;
+    return answer(401, '', { 'www-authenticate': 'Bearer realm="https://auth.test/token"' });
+  });
+  assert.equal((await getModule(it, remoteModule('oci://self-signed.test/team/filter', { pullSecret }))).kind, 'file');
+  assert.equal(it.paths()[1], 'GET auth.test/token?scope=repository%3Ateam%2Ffilter%3Apull');
+  assert.deepEqual(new Set(it.requests.map(({ headers }) => headers?.['user-agent'])), new Set(['fairway-agent']));
+});

@@ -97,10 +97,11 @@ export function findCredential(secret: string, registry: string): Credential | u
   const auths = parseObject(secret)?.['auths'];
   if (!isObject(auths)) return undefined;
   const hostOf = (name: string): string => name.replace(/^https?:\/\//, '').replace(/\/.*/s, '');
-  const found = Object.entries(auths).find(([name]) => hostOf(name) === registry)?.[1];
+  const names = Object.keys(auths);
+  const found = auths[names.includes(registry) ? registry : (names.find((name) => hostOf(name) === registry) ?? '')];
   if (!isObject(found)) return undefined;
-  const auth = textAt(found, 'auth');
-  if (auth !== undefined) return { kind: 'encoded', text: auth };
+  const auth = textAt(found, 'auth') ?? '';
+  if (auth !== '') return { kind: 'encoded', text: auth };
   return { kind: 'plain', user: textAt(found, 'username') ?? '', password: textAt(found, 'password') ?? '' };
 }
 

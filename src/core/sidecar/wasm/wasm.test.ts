@@ -191,7 +191,11 @@ test('challenges are parsed, and unsafe realms are rejected', () => {
 
 test('credentials are found in pull secrets', () => {
   const secret = JSON.stringify({
-    auths: { 'https://registry.test/v1/': { auth: 'dTpw' }, 'other.test': { username: 'u', password: 'p' } },
+    auths: {
+      'https://registry.test/v1/': { auth: 'dTpw' },
+      'other.test/team': { auth: 'eDp5' },
+      'other.test': { auth: '', username: 'u', password: 'p' },
+    },
   });
   assert.deepEqual(findCredential(secret, 'registry.test'), { kind: 'encoded', text: 'dTpw' });
   assert.deepEqual(findCredential(secret, 'other.test'), { kind: 'plain', user: 'u', password: 'p' });
