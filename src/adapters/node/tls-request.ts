@@ -8,9 +8,10 @@ import {
   type IncomingHttpHeaders,
   type IncomingHttpStatusHeader,
 } from 'node:http2';
-import { isIP, type Socket, type TcpNetConnectOpts } from 'node:net';
+import { type Socket, type TcpNetConnectOpts } from 'node:net';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
+import { goTrust } from './go-trust.ts';
 import { machineRoots } from './machine-roots.ts';
 import { sourceOptions } from './source-options.ts';
 
@@ -53,9 +54,7 @@ function optionsOf({
   verify = false,
 }: HttpRequest): ConnectionOptions & TcpNetConnectOpts {
   const versions = http2 === true ? ['h2', 'http/1.1'] : ['http/1.1'];
-  const trust = verify
-    ? { ca: machineRoots(), allowPartialTrustChain: true, ...(isIP(host) === 0 ? { servername: host } : {}) }
-    : {};
+  const trust = verify ? { ca: machineRoots(), ...goTrust(host) } : {};
   const options = { host, port, rejectUnauthorized: verify, ...trust, ALPNProtocols: versions };
   return { ...options, ...sourceOptions(localAddress) };
 }

@@ -1,6 +1,6 @@
 // Connects to a webhook's server, and verifies its certificate with the rules of API servers (Go's crypto/x509).
-import { X509Certificate } from 'node:crypto';
-import { type ConnectionOptions, connect, type PeerCertificate } from 'node:tls';
+import { type ConnectionOptions, connect } from 'node:tls';
+import { goTrust } from '../../adapters/node/go-trust.ts';
 
 const handshakeMs = 3000;
 
@@ -23,8 +23,8 @@ export function handshake({
 }: Address & { readonly ca: string; readonly servername: string }): Promise<Shown> {
   const by = `${host}:${port}`;
   const { promise, resolve } = Promise.withResolvers<Shown>();
-  const options: ConnectionOptions = { host, port, ca, servername, rejectUnauthorized: false, timeout: handshakeMs };
-  const socket = connect({ ...options, ...goRules }, () => {
+  const options: ConnectionOptions = { host, port, ca, rejectUnauthorized: false, timeout: handshakeMs };
+  const socket = connect({ ...options, ...goTrust(servername) }, () => {
     const { authorized, authorizationError: error } = socket;
     resolve(authorized ? { kind: 'trusted' } : { kind: 'refused', by: `what ${by} serves`, reason: String(error) });
     socket.destroy();
@@ -36,13 +36,4 @@ export function handshake({
   socket.on('timeout', () => giveUp('no answer'));
   socket.on('error', (error: NodeJS.ErrnoException) => giveUp(error.code ?? error.message));
   return promise;
-}
-
-/** Go trusts each certificate of the bundle, also one that is not a root. */
-const goRules: ConnectionOptions = { allowPartialTrustChain: true, checkServerIdentity };
-
-/** Unlike Node, Go ignores the common name, and accepts `*` only as a whole label. */
-function checkServerIdentity(name: string, { raw }: PeerCertificate): Error | undefined {
-  const match = new X509Certificate(raw).checkHost(name, { subject: 'never', partialWildcards: false });
-  return match === undefined ? new Error(`${name} is not among its subject alternative names`) : undefined;
 }

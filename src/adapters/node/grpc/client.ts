@@ -1,8 +1,9 @@
 // A gRPC client over TCP (with or without TLS) or a unix socket. A channel has one connection, which the first call opens.
 import { connect as connectHttp2 } from 'node:http2';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { GrpcAnswer, GrpcChannel, GrpcClientCall, GrpcTarget, GrpcUnaryOptions } from '../../../ports/grpc.ts';
+import { goTrust } from '../go-trust.ts';
 import { machineRoots } from '../machine-roots.ts';
 import { type Connection, openCall } from './call.ts';
 import { keepAlive } from './keep-alive.ts';
@@ -64,15 +65,12 @@ function openConnection(target: GrpcTarget): Connection {
 function socketTo({ at, tls }: GrpcTarget): Socket | TLSSocket {
   if (at.kind === 'unix') return connectTcp({ path: at.path });
   if (tls === undefined) return connectTcp({ host: at.host, port: at.port });
-  const name = tls.serverName ?? at.host;
   return connectTls({
     host: at.host,
     port: at.port,
     ALPNProtocols: ['h2'],
     ca: tls.roots ?? machineRoots(),
-    // As in Go and Envoy, an intermediate or a cross-signed root can be the anchor.
-    allowPartialTrustChain: true,
-    ...(isIP(name) === 0 ? { servername: name } : {}),
+    ...goTrust(tls.serverName ?? at.host),
     ...(tls.client === undefined ? {} : { cert: tls.client.chain, key: tls.client.key }),
     ...(tls.limits === undefined ? {} : { minVersion: 'TLSv1.2' as const, ...tls.limits }),
   });

@@ -73,7 +73,10 @@ test('a wrong root or name gives UNAVAILABLE with the reason', { timeout: 60_000
   const other = await newAuthority('other');
   assert.match(await ask({ roots: other.root }), /^UNAVAILABLE .*certificate/i);
   assert.match(await ask({ roots: undefined }), /^UNAVAILABLE .*certificate/i);
-  assert.match(await ask({ roots: authority.root, serverName: 'else.test' }), /^UNAVAILABLE .*(altname|host)/i);
+  assert.match(
+    await ask({ roots: authority.root, serverName: 'else.test' }),
+    /^UNAVAILABLE .*else.test is not among its subject alternative names/,
+  );
 });
 
 test('the limits for TLS version and cipher apply', { timeout: 60_000 }, async () => {

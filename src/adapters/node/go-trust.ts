@@ -1,0 +1,25 @@
+// Verifies the certificate of a server with the rules of Go's crypto/x509, which Istio and Kubernetes use.
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
+
+/**
+ * Unlike Node, Go trusts each given certificate, also one that is not a root. It ignores the common name, and accepts
+ * `*` only as a whole label.
+ * @param name the server's name or IP address
+ */
+export function goTrust(name: string): ConnectionOptions {
+  return {
+    allowPartialTrustChain: true,
+    ...(isIP(name) === 0 ? { servername: name } : {}),
+    checkServerIdentity: (_, { raw }) =>
+      isNamed(new X509Certificate(raw), name)
+        ? undefined
+        : new Error(`${name} is not among its subject alternative names`),
+  };
+}
+
+function isNamed(certificate: X509Certificate, name: string): boolean {
+  if (isIP(name) !== 0) return certificate.checkIP(name) !== undefined;
+  return certificate.checkHost(name.replace(/\.$/, ''), { subject: 'never', partialWildcards: false }) !== undefined;
+}
