@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { answer, fakeHost } from '../testing/fake-host.ts';
 import { runMxagent } from './commands.ts';
+import { coverScript } from './hide-sockets.ts';
+
+const listeners = 'a::0.0.0.0:15001\nb::[::1]:80\nc::@abstract\nunix:///run/shop/a_0::/run/shop/a\nd::/run/shop/b\n';
 
 /** The ends of the relays that a command of mxagent opens. */
 async function relaysOf(args: readonly string[], env: Readonly<Record<string, string>>) {
@@ -11,6 +14,7 @@ async function relaysOf(args: readonly string[], env: Readonly<Record<string, st
       '/etc/mxagent/revision': 'b',
       '/etc/nsswitch.conf': 'passwd: files sss\nhosts: resolve [!UNAVAIL=return] files\n',
       '/var/run/nscd': '',
+      '/run/mxagent/old-proxy.json': JSON.stringify({ '/listeners': listeners }),
       '/var/lib/mxagent/versions/b/start.sh': '',
       '/var/lib/mxagent/versions/b/discovery-address': 'mesh.test:15012',
     },
@@ -59,4 +63,12 @@ test('a trial asks no service of the machine for the addresses of names', async 
     'mount --bind /run/mxagent/nsswitch.conf /etc/nsswitch.conf',
     'mount -t tmpfs tmpfs /var/run/nscd',
   ]);
+});
+
+test('a trial covers each folder in which the old proxy has Unix sockets', async () => {
+  const { programs } = await relaysOf(['try', 'b'], {});
+  assert.deepEqual(
+    programs.filter((line) => line.includes(coverScript)),
+    [`/bin/sh -ec ${coverScript} /run/shop`],
+  );
 });

@@ -59,6 +59,14 @@ test("mxagent's unit reads Istio's settings as a shell does", () => {
   assert.deepEqual(stdout.match(/^[AB]=.*/gm)?.sort(), ['A=1', 'B=1,22']);
 });
 
+for (const unit of ['mxagent', 'fairway-agent'])
+  test(`${unit}.service resolves names without nscd, whose queries are intercepted`, () => {
+    assert.match(
+      readFileSync(`deploy/vm/${unit}.service`, 'utf8'),
+      /^After=.* nscd\.service$[^]*^InaccessiblePaths=-\/run\/nscd$/m,
+    );
+  });
+
 test('a proxy starts in an empty folder, and a link of the last one is not followed', () => {
   const [run, other] = [join(folder, 'run'), join(folder, 'other')];
   mkdirSync(join(run, '0'), { recursive: true });

@@ -9,6 +9,7 @@ import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
 import { describeExit } from './describe-exit.ts';
+import { hideSockets } from './hide-sockets.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
 import { findRunning, isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
 
@@ -85,9 +86,9 @@ async function recordOldProxy(host: Host, folders: Folders): Promise<void> {
   host.files.write(answersFile(folders), JSON.stringify(answers));
 }
 
-function replayOldProxy(host: Host, folders: Folders): ReadAdmin {
+function recordedAnswers(host: Host, folders: Folders): (path: string) => string {
   const answers = parseObject(host.files.read(answersFile(folders)) ?? '') ?? {};
-  return (path, onLines) => Promise.resolve(onLines(textAt(answers, path) ?? ''));
+  return (path) => textAt(answers, path) ?? '';
 }
 
 /** The folder is new, because root would follow links that the last trial has left in it. */
@@ -106,6 +107,8 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
   await mustRun(host, 'ip', 'link', 'set', 'lo', 'up');
   // Listeners can have an address of the machine, which this namespace lacks. Without IPv6, the second setting fails.
   await host.processes.run('sysctl', ['-qw', 'net.ipv4.ip_nonlocal_bind=1', 'net.ipv6.ip_nonlocal_bind=1']);
+  const old = recordedAnswers(host, folders);
+  await hideSockets(host, old('/listeners'));
   await reachControlPlane(host, settings, revision);
   const { ended } = host.processes.spawn({
     path: '/bin/sh',
@@ -115,7 +118,7 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
   });
   const end = await Promise.race([
     ended.then((exit) => describeExit(artifactFiles.start, exit)),
-    waitUntilReady(host, folders),
+    waitUntilReady(host, (path, onLines) => Promise.resolve(onLines(old(path)))),
   ]);
   if (end === undefined) return 0;
   host.printError(`its proxy did not get ready: ${end}`);
@@ -123,8 +126,8 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
 }
 
 /** Returns why the proxy is not ready. The limit is for a daemon that was killed and does not start again. */
-async function waitUntilReady(host: Host, folders: Folders): Promise<string | undefined> {
-  const proxies = { old: replayOldProxy(host, folders), fresh: readAdmin(host, trialSlot) };
+async function waitUntilReady(host: Host, old: ReadAdmin): Promise<string | undefined> {
+  const proxies = { old, fresh: readAdmin(host, trialSlot) };
   for (let waitedMs = 0; waitedMs < usualHostPolicy.startMs; waitedMs += pollMs) {
     const hasStarted = await isReady(host, trialSlot);
     const defect = await (hasStarted ? findLostConfiguration : findRejection)(proxies).catch(() => undefined);

@@ -1,0 +1,26 @@
+// Keeps a trial away from the Unix sockets of the proxy that serves. A `Sidecar` resource can bind a listener to a path, and
+// Envoy replaces the file there. The trial would get the machine's clients, and leave a dead socket behind.
+import type { Host } from '../../../ports/host.ts';
+import { mustRun } from './control-plane.ts';
+
+/** Covers the folder `$0` with one that has the same entries, except for sockets. The working folder is still the old one. */
+export const coverScript = `
+cd -P "$0"
+mount -t tmpfs -o "$(stat -c mode=%a,uid=%u,gid=%g .)" tmpfs "$PWD"
+for name in * .[!.]*; do
+  if [ -L "$name" ]; then cp -P "./$name" "$PWD"; continue
+  elif [ -d "$name" ]; then mkdir "$PWD/$name"
+  elif [ -f "$name" ]; then touch "$PWD/$name"
+  else continue
+  fi
+  mount --no-canonicalize --rbind "./$name" "$PWD/$name"
+done`;
+
+/**
+ * Runs in the trial's mount namespace.
+ * @param listeners the answer of Envoy's `/listeners`: lines `NAME::ADDRESS`
+ */
+export async function hideSockets(host: Host, listeners: string): Promise<void> {
+  const folders = Array.from(listeners.matchAll(/::(\/.*)\/[^/\n]+$/gm), ([, folder = '']) => folder);
+  for (const folder of new Set(folders)) await mustRun(host, '/bin/sh', '-ec', coverScript, folder);
+}

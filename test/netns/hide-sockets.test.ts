@@ -1,0 +1,31 @@
+// A trial of mxagent binds the path of a Unix socket on which another proxy serves.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { coverScript } from '../../src/apps/agent/vm/hide-sockets.ts';
+
+test('a trial sees the other entries of the folder, and does not replace the socket', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'hide sockets-'));
+  const socket = join(folder, 'egress.sock');
+  const server = createServer().listen(socket);
+  t.after(() => server.close(() => rmSync(folder, { recursive: true })));
+  await once(server, 'listening');
+  mkdirSync(join(folder, '-certs'));
+  writeFileSync(join(folder, '-certs/root'), 'root\n');
+  writeFileSync(join(folder, '.token'), 'token\n');
+  symlinkSync('.token', join(folder, 'link'));
+  chmodSync(folder, 0o1777);
+  const { ino } = statSync(socket);
+  const trial =
+    'sh -ec "$1" "$0"; cd "$0"; cat ./-certs/root link; stat -c %a .; test ! -e egress.sock; touch egress.sock';
+  const { status, stdout, stderr } = spawnSync('unshare', ['--mount', 'sh', '-ec', trial, folder, coverScript], {
+    encoding: 'utf8',
+  });
+  assert.deepEqual([status, stdout, stderr], [0, 'root\ntoken\n1777\n', '']);
+  assert.equal(statSync(socket).ino, ino);
+});
