@@ -1,6 +1,6 @@
 // Keeps the trusted roots in the `caBundle` of the webhook configurations that call this server, and adds the webhooks
 // that a Helm release has declared.
-import { isRolledOut, missingWebhooks } from '../../core/admission/install/index.ts';
+import { awaitsSuccessor, isRolledOut, missingWebhooks } from '../../core/admission/install/index.ts';
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import type { Certificate } from './server.ts';
@@ -35,17 +35,29 @@ interface Webhook {
  */
 export async function updateCaBundles(roots: readonly Certificate[], options: Options): Promise<readonly string[]> {
   const caBundle = Buffer.from(roots.map(({ cert }) => cert).join(''), 'utf8').toString('base64');
-  const results = await Promise.all(options.configurations.map((name) => updateConfiguration(name, caBundle, options)));
+  const read = await Promise.all(options.configurations.map((name) => readConfiguration(name, options)));
+  const existing = read.filter(({ status }) => status !== 404);
+  const all = existing.map(({ status, body }) => (status === 200 ? body : undefined));
+  const results = await Promise.all(existing.map((each) => updateConfiguration(each, { all, caBundle }, options)));
   return results.filter((problem) => problem !== undefined);
 }
 
-async function updateConfiguration(name: string, caBundle: string, options: Options): Promise<string | undefined> {
-  const { cluster, log } = options;
+type Read = Awaited<ReturnType<typeof readConfiguration>>;
+
+async function readConfiguration(name: string, { cluster }: Options) {
   const path = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/${name}`;
-  const { status, body } = await cluster.send({ method: 'GET', path });
-  if (status === 404) return undefined;
+  return { name, path, ...(await cluster.send({ method: 'GET', path })) };
+}
+
+async function updateConfiguration(
+  { name, path, status, body }: Read,
+  { all, caBundle }: { readonly all: readonly unknown[]; readonly caBundle: string },
+  options: Options,
+): Promise<string | undefined> {
+  const { cluster, log } = options;
   if (status !== 200) return `${name}: reading it: HTTP ${status}`;
-  const missing = mayAddWebhooks(name, body, options) ? missingWebhooks(body, caBundle) : undefined;
+  const missing =
+    mayAddWebhooks(name, body, options) && !awaitsSuccessor(body, all) ? missingWebhooks(body, caBundle) : undefined;
   const change = missing === undefined ? newBundles(path, body, caBundle, options) : replacement(path, body, missing);
   if (change === undefined) return undefined;
   const changed = await cluster.send(change);

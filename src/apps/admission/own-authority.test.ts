@@ -212,6 +212,16 @@ describe('the authority', () => {
     await runs(3);
     kept.put(path, { ...kept.get(path), webhooks: [] });
     await until(() => webhooks().length === 1);
+    // The webhook goes to another configuration, which the server cannot answer yet.
+    setStatus(counts);
+    unserved.add('fairway-1-krispr');
+    kept.put(configurationPath, { metadata: { annotations: { 'fairway.dev/webhooks': declared } } });
+    kept.put(path, { ...kept.get(path), metadata: { annotations: { 'fairway.dev/webhooks': '[]' } } });
+    await runs(4);
+    assert.deepEqual([webhooks().length, webhooksOf(kept).length], [1, 0]);
+    unserved.clear();
+    await until(() => webhooks().length === 0);
+    assert.equal(webhooksOf(kept).length, 1);
   });
 
   test('a configuration that the leader may not change is reported once, and the others always trust the served leaf', async () => {

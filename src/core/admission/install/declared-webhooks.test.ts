@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { declaredWebhooksKey, isRolledOut, missingWebhooks } from './declared-webhooks.ts';
+import { awaitsSuccessor, declaredWebhooksKey, isRolledOut, missingWebhooks } from './declared-webhooks.ts';
 
 const metadata = { annotations: { [declaredWebhooksKey]: '- {name: a, clientConfig: {service: {name: s}}}\n' } };
 const webhook = { name: 'a', clientConfig: { service: { name: 's', port: 443 }, caBundle: 'old' } };
@@ -26,6 +26,26 @@ test('exclusions that another program has appended to a namespaceSelector stay',
     missingWebhooks({ metadata: { annotations }, webhooks: [webhookWith(...keys)] }, 'CA') !== undefined;
   assert.deepEqual([isMissing('a', 'aks'), isMissing('aks'), isMissing()], [false, true, true]);
 });
+
+function injector(declared: string, actual: string): object {
+  const webhooksOf = (names: string) => Array.from(names, (name) => ({ ...webhook, name }));
+  const annotations = { [declaredWebhooksKey]: JSON.stringify(webhooksOf(declared)) };
+  return { metadata: { annotations }, webhooks: webhooksOf(actual) };
+}
+
+// `r` is the webhook of each revision, `d` that of the default revision.
+const successors: readonly (readonly [what: string, other: object | undefined, waits: boolean])[] = [
+  ['has no webhooks yet', injector('rd', ''), true],
+  ['has only its own webhook', injector('rd', 'r'), true],
+  ['cannot be read', undefined, true],
+  ['has the webhook', injector('rd', 'rd'), false],
+  ['does not declare the webhook', injector('r', ''), false],
+];
+for (const [what, other, waits] of successors)
+  test(`the old default revision ${waits ? 'keeps' : 'loses'} its webhook if another one ${what}`, () => {
+    const [old, fresh] = [injector('r', 'rd'), injector('r', '')];
+    assert.deepEqual([awaitsSuccessor(old, [old, other]), awaitsSuccessor(fresh, [fresh, other])], [waits, false]);
+  });
 
 const complete = { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2 };
 const statuses: readonly (readonly [what: string, status: object | undefined, result: boolean])[] = [

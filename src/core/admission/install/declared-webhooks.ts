@@ -6,25 +6,42 @@ import { type Json, readYaml } from '../../formats/yaml/index.ts';
 export const declaredWebhooksKey = 'fairway.dev/webhooks';
 
 interface Webhook {
+  readonly name: string;
   readonly clientConfig: object;
 }
 
 interface Configuration {
   readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
-  readonly webhooks?: unknown;
+  readonly webhooks?: readonly Webhook[];
 }
 
 /** The declared webhooks, if the configuration does not have them yet. @throws YamlError */
 export function missingWebhooks(configuration: unknown, caBundle: string): readonly Webhook[] | undefined {
-  const { metadata, webhooks } = configuration as Configuration;
-  const text = metadata?.annotations?.[declaredWebhooksKey];
-  if (text === undefined) return undefined;
-  const declared = readYaml(text);
-  if (includes(webhooks, declared)) return undefined;
-  return (declared as unknown as readonly Webhook[]).map((webhook) => ({
-    ...webhook,
-    clientConfig: { ...webhook.clientConfig, caBundle },
-  }));
+  const declared = declaredIn(configuration);
+  if (declared === undefined || includes((configuration as Configuration).webhooks, declared as unknown as Json))
+    return undefined;
+  return declared.map((webhook) => ({ ...webhook, clientConfig: { ...webhook.clientConfig, caBundle } }));
+}
+
+/**
+ * Whether the configuration must keep a webhook until another one has it. This happens when the default revision changes.
+ * Without that webhook, pods would start without a sidecar.
+ * @param all the server's configurations; undefined for one that cannot be read, and so may be the successor
+ * @throws YamlError
+ */
+export function awaitsSuccessor(configuration: unknown, all: readonly unknown[]): boolean {
+  const actualIn = (each: unknown) => (each as Configuration).webhooks ?? [];
+  const namesWithout = (some: readonly Webhook[], others: readonly Webhook[]): readonly string[] =>
+    some.map(({ name }) => name).filter((name) => !others.some((other) => other.name === name));
+  const leaving = namesWithout(actualIn(configuration), declaredIn(configuration) ?? []);
+  const awaits = (each: unknown, name: string): boolean =>
+    each === undefined || namesWithout(declaredIn(each) ?? [], actualIn(each)).includes(name);
+  return leaving.some((name) => all.some((each) => awaits(each, name)));
+}
+
+function declaredIn(configuration: unknown): readonly Webhook[] | undefined {
+  const text = (configuration as Configuration).metadata?.annotations?.[declaredWebhooksKey];
+  return text === undefined ? undefined : (readYaml(text) as unknown as readonly Webhook[]);
 }
 
 /** Whether `actual` is `expected`, or has further fields: API servers add defaults, and AKS appends exclusions to each `namespaceSelector`. */

@@ -1,5 +1,5 @@
 // Public API of install: the Kubernetes objects of the admission server.
-export { declaredWebhooksKey, isRolledOut, missingWebhooks } from './declared-webhooks.ts';
+export { awaitsSuccessor, declaredWebhooksKey, isRolledOut, missingWebhooks } from './declared-webhooks.ts';
 export { injectorConfigMaps } from './injector-config-maps.ts';
 export { affectsPods, installManifests } from './manifests.ts';
 export {
