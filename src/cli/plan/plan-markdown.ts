@@ -3,11 +3,11 @@ import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { markdownCode as code, markdownText as escape } from '../../core/std/escape-markdown.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { headline } from './headline.ts';
 import {
   boundSentences,
   bucketLine,
   hasDate,
-  headline,
   lateLine,
   lateTitle,
   moveReason,

@@ -2,11 +2,11 @@
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { section, table } from '../shared/print.ts';
+import { headline } from './headline.ts';
 import {
   boundSentences,
   bucketLine,
   hasDate,
-  headline,
   lateLine,
   lateTitle,
   moveReason,

@@ -5,9 +5,10 @@ import { markdownText as escape, htmlCode } from '../../core/std/escape-markdown
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table } from '../shared/print.ts';
+import { relabelSentence, settingsSentence, withRelabels } from './headline.ts';
 import { marker, planMarkdown, problemList } from './plan-markdown.ts';
 import { planData } from './print.ts';
-import { hasDate, podsText, relabelSentence, revisionPairs, scaleCell, settingsSentence } from './sentences.ts';
+import { hasDate, podsText, revisionPairs, scaleCell } from './sentences.ts';
 
 type Plans = ReadonlyMap<string, Plan>;
 
@@ -34,9 +35,10 @@ function headline(plans: Plans): string {
   const all = [...plans.values()];
   const sum = (of: (plan: Plan) => number): number => all.reduce((total, plan) => total + of(plan), 0);
   const moving = all.filter(({ somethingMoves }) => somethingMoves).length;
+  const relabelled = sum(({ relabels }) => relabels.length);
   if (moving === 0)
     return (
-      relabelSentence(sum(({ relabels }) => relabels.length)) ??
+      relabelSentence(relabelled) ??
       settingsSentence(all.flatMap(({ movingSettings = [] }) => movingSettings)) ??
       `Nothing moves in ${pluralize(plans.size, 'cluster')}.`
     );
@@ -49,7 +51,7 @@ function headline(plans: Plans): string {
     sum(({ totals }) => totals.namespaces),
     'namespace',
   )}`;
-  return `${namespaces} move in ${moving} of ${pluralize(plans.size, 'cluster')}${scale}.`;
+  return withRelabels(`${namespaces} move in ${moving} of ${pluralize(plans.size, 'cluster')}${scale}.`, relabelled);
 }
 
 const hasMovedSlots = ({ buckets }: Plan): boolean => buckets.some(({ moved }) => moved.length > 0);

@@ -5,46 +5,8 @@ import { dayMs, formatDuration } from '../../core/std/duration.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { formatRfc3339 } from '../../core/std/rfc3339.ts';
 
-export function headline({ totals, moves, somethingMoves, buckets, relabels, movingSettings }: Plan): string {
-  if (totals.namespaces === 0) {
-    const slots = buckets.flatMap(({ moved }) => moved).reduce((sum, move) => sum + move.slots, 0);
-    return somethingMoves
-      ? `${slots === 0 ? 'Namespaces may' : `${slots} slots`} move. To see which namespaces these are, give an inventory.`
-      : (settingsSentence(movingSettings) ?? 'Nothing moves.');
-  }
-  if (moves.length === 0)
-    return (
-      relabelSentence(relabels.length) ??
-      settingsSentence(movingSettings) ??
-      `Nothing moves: ${stay(totals.namespaces)}.`
-    );
-  const { workloads, pods, machines, owners } = totals.moving;
-  const parts = [pluralize(workloads, 'workload'), podsText(pods, machines)];
-  if (owners.length > 0) parts.push(pluralize(owners.length, 'owner'));
-  const scale = totals.workloads > 0 ? ` (${parts.join(', ')})` : '';
-  return `${moves.length} of ${pluralize(totals.namespaces, 'namespace')} move${scale}; ${totals.needless} needless, ${totals.backward} to an older revision.`;
-}
-
-/** The headline if nothing moves by itself, but labels of namespaces must change. */
-export function relabelSentence(namespaces: number): string | undefined {
-  if (namespaces === 0) return undefined;
-  return namespaces === 1
-    ? '1 namespace moves only after you change its label.'
-    : `${namespaces} namespaces move only after you change their labels.`;
-}
-
-/** The headline if only settings of fairway.yml can move pods. */
-export function settingsSentence(keys: readonly string[] = []): string | undefined {
-  if (keys.length === 0) return undefined;
-  return `No namespace gets another revision, but the edit of ${[...new Set(keys)].join(' and ')} can move pods.`;
-}
-
 export function podsText(pods: number, machines = 0): string {
   return `${pluralize(pods, 'pod')}${machines === 0 ? '' : `, ${pluralize(machines, 'VM')}`}`;
-}
-
-function stay(namespaces: number): string {
-  return namespaces === 1 ? '1 namespace stays where it is' : `${namespaces} namespaces stay where they are`;
 }
 
 /** Formats a number of workloads or pods; `-` if the inventory has only names of namespaces. */

@@ -130,6 +130,9 @@ for (const labels of [{ 'istio.io/rev': '1-25-2' }, { 'istio-injection': 'enable
     assert.match((await run(line, snapshot)).stdout, /^1 namespace moves only after you change its label/);
     assert.match((await run(line, fleetOf(snapshot))).stdout, /^2 namespaces move only after .*after a new label: 1/s);
     assert.match((await run(`${line} --to old.yml`, snapshot)).stdout, /^Nothing moves/);
+    const mixed = await snapshotOf(namespace('shop', labels), deployment('shop/web'), namespace('cart'));
+    assert.match((await run(line, mixed)).stdout, /^1 of 2 namespaces move.* 1 more namespace moves only after/s);
+    assert.match((await run(line, fleetOf(mixed))).stdout, /^2 of 4 namespaces move.* 2 more namespaces move only/s);
   });
 
 for (const [labels, step, isInSnapshot] of [
