@@ -37,12 +37,26 @@ function write(bytes: Uint8Array, start: number, code: number): number {
 
 /** Decodes bytes. Each invalid byte becomes one U+FFFD. */
 export function decodeUtf8(bytes: ArrayLike<number>): string {
+  const plain = decodeLatin1(bytes);
+  if (!/[\x80-\xff]/.test(plain)) return plain;
   let text = '';
   for (let at = 0; at < bytes.length; ) {
     const [code, length] = codeAt(bytes, at);
     text += String.fromCodePoint(code);
     at += length;
   }
+  return text;
+}
+
+/** Far below the number of arguments that a call can have. */
+const pieceLength = 8192;
+
+/** Each byte becomes the character with its number. This is fast also without a just-in-time compiler. */
+export function decodeLatin1(bytes: ArrayLike<number>): string {
+  if (bytes.length <= pieceLength) return Reflect.apply(String.fromCharCode, undefined, bytes);
+  const all = Uint8Array.from(bytes);
+  let text = '';
+  for (let at = 0; at < all.length; at += pieceLength) text += decodeLatin1(all.subarray(at, at + pieceLength));
   return text;
 }
 

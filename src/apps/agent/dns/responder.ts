@@ -4,9 +4,10 @@ import {
   answerQuery,
   type LookupTable,
   lookupTable,
-  type NameTable,
   nameTableJson,
   type PodDomains,
+  type PreparedHosts,
+  readHosts,
   readNameTable,
   readQuery,
 } from '../../../core/sidecar/dns/index.ts';
@@ -75,19 +76,17 @@ export function responder({ place, beforeTable, forwarding, nowMs }: ResponderOp
 }
 
 function nameTableHolder(place: PodDomains): NameTableHolder & { readonly lookup: () => LookupTable | undefined } {
-  let names: NameTable | undefined;
-  let table: LookupTable | undefined;
+  let last: { readonly bytes: Uint8Array; readonly hosts: PreparedHosts; readonly table: LookupTable } | undefined;
   return {
-    lookup: () => table,
+    lookup: () => last?.table,
     setTable: (bytes) => {
-      const read = readNameTable(bytes);
-      if (read === undefined) return 'not a table of names';
-      names = read;
-      table = lookupTable(read, place);
+      const hosts = readHosts(bytes, place, last?.hosts);
+      if (hosts === undefined) return 'not a table of names';
+      last = { bytes, hosts, table: lookupTable(hosts.values(), place) };
       return undefined;
     },
-    tableState: () => (table === undefined ? 'missing' : 'received'),
-    tableJson: () => (names === undefined ? undefined : nameTableJson(names, place)),
+    tableState: () => (last === undefined ? 'missing' : 'received'),
+    tableJson: () => last && nameTableJson(readNameTable(last.bytes) ?? new Map(), place),
   };
 }
 

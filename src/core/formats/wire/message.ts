@@ -26,8 +26,11 @@ export function readMessage(bytes: Uint8Array): Message | undefined {
 const none = new Uint8Array(0);
 
 function messageOf(fields: readonly Field[]): Message {
-  const all = (number: number): Uint8Array[] =>
-    fields.flatMap((field) => (field.kind === 'bytes' && field.number === number ? [field.bytes] : []));
+  const all = (number: number): Uint8Array[] => {
+    const values: Uint8Array[] = [];
+    for (const field of fields) if (field.kind === 'bytes' && field.number === number) values.push(field.bytes);
+    return values;
+  };
   const bytes = (number: number): Uint8Array | undefined => all(number).at(-1);
   const integer = (number: number): number => {
     const field = fields.findLast((each) => each.kind === 'varint' && each.number === number);

@@ -8,7 +8,8 @@ import {
   isAnswerTo,
   lookupTable,
   podDomains,
-  readNameTable,
+  prepareHost,
+  readHosts,
   readQuery,
   truncateReply,
 } from './index.ts';
@@ -52,7 +53,8 @@ const host: HostEntry = {
   namespace: '',
   altHosts: [],
 };
-const table = lookupTable(new Map([['*.a', host]]), podDomains('n', 'n.svc', ['n.svc']));
+const place = podDomains('n', 'n.svc', ['n.svc']);
+const table = lookupTable([prepareHost('*.a', host, place)], place);
 const hostile = fc.oneof(
   fc.uint8Array({ maxLength: 80 }),
   // A valid header, so that the rest is parsed too.
@@ -72,7 +74,7 @@ test('no input throws or loops, and every reply is valid and short enough', () =
     fc.property(hostile, (bytes) => {
       const received = readQuery(bytes);
       if (received.kind === 'refused') assert.ok(readMessageText(received.reply));
-      readNameTable(bytes);
+      readHosts(bytes, place);
       truncateReply(bytes, 20);
       if (received.kind !== 'query') return;
       isAnswerTo(received, bytes);

@@ -7,10 +7,14 @@ import {
   type HostEntry,
   isAnswerTo,
   lookupTable,
+  type NameTable,
   nameTableJson,
+  type PodDomains,
   parseResolvConf,
   podDomains,
+  prepareHost,
   type Query,
+  readHosts,
   readNameTable,
   readQuery,
   truncateReply,
@@ -45,8 +49,13 @@ const names = new Map<string, HostEntry>([
   external('dotted.example.com.', '192.0.2.4'),
   external(`${'long.'.repeat(60)}example.com`, '192.0.2.5'),
 ]);
+const tableOf = (hosts: NameTable, where: PodDomains) =>
+  lookupTable(
+    Array.from(hosts, (each) => prepareHost(...each, where)),
+    where,
+  );
 const place = podDomains('shop', 'shop.svc.cluster.local', ['shop.svc.cluster.local', 'svc.cluster.local']);
-const table = lookupTable(names, place);
+const table = tableOf(names, place);
 const state = { table, beforeTable: 'refuse', prng: prng(1) } as const;
 
 function asQuery(bytes: Uint8Array): Query {
@@ -163,7 +172,7 @@ for (const [room, expected] of [
   });
 }
 
-const many = lookupTable(
+const many = tableOf(
   new Map([external('many.example.com', ...Array.from({ length: 100 }, (_, i) => `10.9.0.${i}`))]),
   place,
 );
@@ -273,6 +282,21 @@ test("istiod's name table is decoded, and shown with every name", () => {
   assert.equal(readNameTable(encode([1, Uint8Array.from([10, 200])])), undefined);
 });
 
+test('a later table reuses the hosts that have not changed', () => {
+  const entry = (host: string, address: string) => [1, encode([1, host], [2, encode([1, address])])] as const;
+  const first = readHosts(encode(entry('a', '10.0.0.1'), entry('b', '10.0.0.2'), entry('c', '10.0.0.3')), place);
+  const second = readHosts(encode(entry('b', '10.0.0.9'), entry('a', '10.0.0.1')), place, first);
+  const [[a], [b, again, ...others]] = [[...(first?.values() ?? [])], [...(second?.values() ?? [])]];
+  assert.equal(again, a);
+  assert.deepEqual([b?.v4, others], [[Uint8Array.of(10, 0, 0, 9)], []]);
+  for (const malformed of [Uint8Array.of(10, 200), encode([1, Uint8Array.of(10, 200)])])
+    assert.equal(readHosts(malformed, place, first), undefined);
+});
+
+test('the order of the hosts does not change which one has a name', () => {
+  assert.deepEqual(tableOf(new Map([...names].toReversed()), place), table);
+});
+
 test('resolv.conf has servers in order, and the last of search and domain', () => {
   const text = '# x\nnameserver 10.0.0.10\n nameserver\t::1 #no\nnameserver\ndomain a\nsearch b c\noptions ndots:5\n';
   assert.deepEqual(parseResolvConf(text), { servers: ['10.0.0.10', '::1'], search: ['b', 'c'] });
@@ -290,7 +314,7 @@ for (const [namespace, domain, expected] of [
 }
 
 test('without a search domain longer names are not found', () => {
-  const own = lookupTable(names, podDomains('shop', 'shop.svc.cluster.local', []));
+  const own = tableOf(names, podDomains('shop', 'shop.svc.cluster.local', []));
   const query = asQuery(queryBytes({ name: `api.example.com.${searched}` }));
   assert.equal(answerQuery({ ...state, table: own }, query, 512).kind, 'forward');
 });

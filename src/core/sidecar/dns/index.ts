@@ -7,9 +7,10 @@ export {
   type NameTable,
   type PodDomains,
   podDomains,
+  prepareHost,
 } from './lookup-table.ts';
 export type { Query } from './message.ts';
-export { nameTableJson, readNameTable } from './name-table.ts';
+export { nameTableJson, type PreparedHosts, readHosts, readNameTable } from './name-table.ts';
 export { type ReceivedMessage, readQuery } from './query.ts';
 export { parseResolvConf, type ResolvConf } from './resolv-conf.ts';
 export { isAnswerTo, truncateReply } from './server-answer.ts';

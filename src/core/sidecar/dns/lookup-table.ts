@@ -36,6 +36,13 @@ interface Addresses {
   readonly v6: readonly Uint8Array[];
 }
 
+export interface PreparedHost extends Addresses {
+  readonly host: string;
+  /** In lower case. Invalid names are left out, and so are all names of a host without addresses. */
+  readonly fullName: string | undefined;
+  readonly shortNames: readonly string[];
+}
+
 export interface LookupTable {
   /** By fully qualified name in lower case. */
   readonly hosts: ReadonlyMap<string, Addresses>;
@@ -52,23 +59,35 @@ export function podDomains(namespace: string, proxyDomain: string, search: reado
   return { namespace, serviceDomain: first === namespace ? rest.join('.') : proxyDomain, searchDomain: search[0] };
 }
 
+/** The part of the table's construction that depends on one host only. */
+export function prepareHost(host: string, entry: HostEntry, place: PodDomains): PreparedHost {
+  const addresses = split(entry.addresses);
+  const names = addresses.v4.length + addresses.v6.length === 0 ? [] : namesOf(host, entry, place).map(lowerName);
+  const [fullName, ...shortNames] = names.map((name) => (isName(name) ? name : undefined));
+  return { ...addresses, host, fullName, shortNames: shortNames.filter((name) => name !== undefined) };
+}
+
 /**
  * If two hosts have the same name, a full name takes precedence over a short one, and then the first host in code point
  * order.
  */
-export function lookupTable(table: NameTable, place: PodDomains): LookupTable {
-  const hosts = new Map<string, Addresses>();
-  const sorted = [...table].toSorted(([a], [b]) => compareCodePoints(a, b));
-  const entries = sorted.map(([host, named]) => ({ names: namesOf(host, named, place), to: split(named.addresses) }));
-  const add = (name: string | undefined, to: Addresses): void => {
-    const key = lowerName(name ?? '');
-    if (isName(key) && !hosts.has(key)) hosts.set(key, to);
+export function lookupTable(prepared: Iterable<PreparedHost>, place: PodDomains): LookupTable {
+  const hosts = new Map<string, PreparedHost>();
+  const add = (name: string, to: PreparedHost): void => {
+    const other = hosts.get(name);
+    if (other === undefined || takesPrecedence(name, to, other)) hosts.set(name, to);
   };
-  const reachable = entries.filter(({ to }) => to.v4.length + to.v6.length > 0);
-  for (const { names, to } of reachable) add(names[0], to);
-  for (const { names, to } of reachable) for (const name of names.slice(1)) add(name, to);
+  for (const each of prepared) {
+    if (each.fullName !== undefined) add(each.fullName, each);
+    for (const name of each.shortNames) add(name, each);
+  }
   const search = place.searchDomain?.replace(/\.$/, '') ?? '';
   return { hosts, searchSuffix: search === '' ? undefined : `.${lowerName(search)}.` };
+}
+
+function takesPrecedence(name: string, one: PreparedHost, other: PreparedHost): boolean {
+  const isFull = one.fullName === name;
+  return isFull === (other.fullName === name) ? compareCodePoints(one.host, other.host) < 0 : isFull;
 }
 
 /** All names of a host, the full name first. A Kubernetes service whose name ends in a dot is ignored. */

@@ -2,24 +2,52 @@
 // JSON for debugging.
 import { readMessage } from '../../formats/wire/index.ts';
 import { ipAddressBytes } from '../../std/ip-address.ts';
-import { type HostEntry, type NameTable, namesOf, type PodDomains } from './lookup-table.ts';
+import { decodeLatin1 } from '../../std/utf8.ts';
+import {
+  type HostEntry,
+  type NameTable,
+  namesOf,
+  type PodDomains,
+  type PreparedHost,
+  prepareHost,
+} from './lookup-table.ts';
 
 /** Undefined if the bytes are not a valid message. */
 export function readNameTable(bytes: Uint8Array): NameTable | undefined {
-  const table = new Map<string, HostEntry>();
-  for (const entry of readMessage(bytes)?.all(1) ?? [undefined]) {
-    const pair = entry === undefined ? undefined : readMessage(entry);
-    const info = pair?.message(2);
-    if (pair === undefined || info === undefined) return undefined;
-    table.set(pair.text(1), {
-      addresses: info.texts(1),
-      registry: info.text(2),
-      shortName: info.text(3),
-      namespace: info.text(4),
-      altHosts: info.texts(5),
-    });
+  const entries = readMessage(bytes)?.all(1).map(readEntry);
+  return entries?.every((entry) => entry !== undefined) === true ? new Map(entries) : undefined;
+}
+
+function readEntry(bytes: Uint8Array): readonly [host: string, entry: HostEntry] | undefined {
+  const pair = readMessage(bytes);
+  const info = pair?.message(2);
+  if (pair === undefined || info === undefined) return undefined;
+  const [registry = '', shortName = '', namespace = ''] = [2, 3, 4].map(info.text);
+  return [pair.text(1), { addresses: info.texts(1), registry, shortName, namespace, altHosts: info.texts(5) }];
+}
+
+/** A table's hosts, by the bytes of their entries. */
+export type PreparedHosts = ReadonlyMap<string, PreparedHost>;
+
+/**
+ * istiod sends the whole table at each change, and the agent answers nothing else while it reads one. So only the entries
+ * that `last` does not have are decoded. Undefined if the bytes are not a valid message.
+ */
+export function readHosts(bytes: Uint8Array, place: PodDomains, last?: PreparedHosts): PreparedHosts | undefined {
+  const entries = readMessage(bytes)?.all(1);
+  if (entries === undefined) return undefined;
+  const hosts = new Map<string, PreparedHost>();
+  const prepare = (entry: Uint8Array): PreparedHost | undefined => {
+    const read = readEntry(entry);
+    return read && prepareHost(...read, place);
+  };
+  for (const entry of entries) {
+    const key = decodeLatin1(entry);
+    const host = last?.get(key) ?? prepare(entry);
+    if (host === undefined) return undefined;
+    hosts.set(key, host);
   }
-  return table;
+  return hosts;
 }
 
 /** The table as `/debug/ndsz` of Istio's agent shows it: every short name has its own entry. */

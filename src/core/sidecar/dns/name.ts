@@ -52,9 +52,12 @@ function labelText(label: Uint8Array): string {
   return String.fromCharCode(...label).replace(/[.\\]/g, '\\$&');
 }
 
+/** Nearly all names match this, which is much faster to check. */
+const usualName = /^(?:[\w*-]{1,63}\.)+$/;
+
 /** Whether a name can be written in a DNS message. */
 export function isName(name: string): boolean {
-  if (name === '.') return true;
+  if (name === '.' || (name.length < maxNameBytes && usualName.test(name))) return true;
   const labels = rawLabels(name);
   const isComplete = labels.join('.').length + 1 === name.length;
   const sizes = labels.map((label) => plainLabel(label).length);
