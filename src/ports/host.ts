@@ -42,6 +42,8 @@ export interface HostFiles {
   readonly write: (path: string, content: string | Uint8Array, options?: WriteOptions) => string | undefined;
   /** Undefined if the bytes are not gzip, or if the result is longer than `maxBytes`. */
   readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Promise<Uint8Array | undefined>;
+  /** The SHA-256 checksum in hexadecimal. The one of core would block the agent for half a second per megabyte. */
+  readonly sha256: (bytes: Uint8Array) => Promise<string>;
   readonly remove: (path: string) => void;
 }
 

@@ -25,6 +25,8 @@ export const nodeFiles: HostFiles = {
     new Promise((resolve) => {
       gunzip(bytes, { maxOutputLength: maxBytes }, (error, unpacked) => resolve(error === null ? unpacked : undefined));
     }),
+  sha256: async (bytes) =>
+    Buffer.from(await crypto.subtle.digest('SHA-256', bytes as Uint8Array<ArrayBuffer>)).toString('hex'),
   write: (path, content, options) => {
     try {
       writeWhole(path, content, { mode: 0o644, ...options });

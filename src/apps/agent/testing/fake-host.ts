@@ -1,5 +1,6 @@
 // A host in virtual time, for tests: files are in memory, and the test decides how Envoy and other servers respond.
 // Time passes only by `advance`, which runs due timers in order, and lets all promises settle after each.
+import { sha256Hex } from '../../../core/std/sha256.ts';
 import type { GrpcHandler, GrpcTarget } from '../../../ports/grpc.ts';
 import type {
   DialResult,
@@ -119,6 +120,7 @@ export function fakeHost(behaviour: Behaviour = {}): FakeHost {
       write: (path, content) =>
         void written.set(path, typeof content === 'string' ? content : `${content.length} bytes`),
       gunzip: (bytes) => Promise.resolve(bytes.subarray(2)),
+      sha256: (bytes) => Promise.resolve(sha256Hex(bytes)),
       remove: (path) => void written.delete(path),
     },
     nonce: () => 'nonce',

@@ -1,6 +1,5 @@
 // Downloads a Wasm module by HTTP or from an OCI registry, and unpacks it.
 import { detectFormat, fileInTar, type RemoteModule } from '../../../core/sidecar/wasm/index.ts';
-import { sha256Hex } from '../../../core/std/sha256.ts';
 import { type Downloads, download, type Failed, failed } from './download.ts';
 import { type ImageRequest, pullManifest } from './registry.ts';
 
@@ -32,7 +31,7 @@ async function fetchFile(downloads: Downloads, url: string, untilMs: number): Pr
   // This is the checksum of the module, not of the archive that contains it.
   return bytes === undefined
     ? failed(`${url} is not a Wasm module`)
-    : { kind: 'module', sha256: sha256Hex(bytes), bytes };
+    : { kind: 'module', sha256: await downloads.host.files.sha256(bytes), bytes };
 }
 
 async function fetchImage(downloads: Downloads, request: ImageRequest, isStored: IsStored): Promise<FetchedModule> {

@@ -13,7 +13,6 @@ import {
   parseImage,
 } from '../../../core/sidecar/wasm/index.ts';
 import { base64 } from '../../../core/std/base64.ts';
-import { sha256Hex } from '../../../core/std/sha256.ts';
 import { encodeUtf8 } from '../../../core/std/utf8.ts';
 import { type Downloaded, type Downloads, download, type Failed, failed, type Response } from './download.ts';
 
@@ -47,7 +46,7 @@ export async function pullManifest(downloads: Downloads, request: ImageRequest):
 async function getManifest(get: Get, identifier: string) {
   const response = await get(`manifests/${identifier}`, manifestTypes);
   if (response.kind === 'failed') return response;
-  const sha256 = sha256Hex(response.body);
+  const { sha256 } = response;
   if (identifier.includes(':') && identifier !== `sha256:${sha256}`)
     return failed(`the manifest has digest sha256:${sha256} instead of ${identifier}`);
   return { kind: 'found', sha256, text: new TextDecoder().decode(response.body) } as const;
@@ -56,11 +55,11 @@ async function getManifest(get: Get, identifier: string) {
 async function pullLayer(get: Get, digest: string): Promise<Layer> {
   const blob = await get(`blobs/${digest}`, '*/*');
   if (blob.kind === 'failed') return blob;
-  const found = `sha256:${sha256Hex(blob.body)}`;
+  const found = `sha256:${blob.sha256}`;
   return found === digest ? { kind: 'layer', bytes: blob.body } : failed(`the layer ${digest} has digest ${found}`);
 }
 
-type Get = (path: string, accept: string) => Promise<Response | Failed>;
+type Get = (path: string, accept: string) => Promise<(Response & { readonly sha256: string }) | Failed>;
 
 /**
  * After a response 401 the request is repeated with the credentials that the registry asks for, and so are all later
@@ -81,7 +80,8 @@ function registryClient(downloads: Downloads, { registry, repository }: ImageRef
       authorization = authorized.header;
       response = await get();
     }
-    if (response.kind === 'failed' || response.status === 200) return response;
+    if (response.kind === 'failed') return response;
+    if (response.status === 200) return { ...response, sha256: await downloads.host.files.sha256(response.body) };
     return failed(`${base}/${path}: status ${response.status}`);
   };
 }
