@@ -357,3 +357,12 @@ test('with DNS on port 53 and as root, Envoy runs as user 1337; a compliance pol
   assert.deepEqual(host.spawned[0]?.user, { uid: 1337, gid: 1337 });
   assert.match(host.spawned[0]?.env['GRPC_SSL_CIPHER_SUITES'] ?? '', /GCM/);
 });
+
+for (const port of ['15090', 'http-metrics'])
+  test(`the agent starts with prometheus.io/port ${port}, and warns`, async () => {
+    const host = fakeHost({ fetch: readyEnvoy });
+    void runProxy([], { ...env, ISTIO_PROMETHEUS_ANNOTATIONS: JSON.stringify({ port }) }, host);
+    await host.advance(100);
+    assert.equal(host.spawned.length, 1);
+    assert.match(host.lines.join('\n'), new RegExp(`warn.*cannot scrape port ${port}`));
+  });

@@ -83,7 +83,7 @@ export async function readSources({ settings, role: name, env }: Invocation, hos
   };
   const unknownRole = usageProblem(`"${name}" is not a type of proxy: ${roles.join(', ')}`);
   const problems = [...(role === undefined ? [unknownRole] : []), ...found.problems, ...app.problems];
-  return { value, problems, warnings: [...found.warnings, ...override.warnings] };
+  return { value, problems, warnings: [...found.warnings, ...app.warnings, ...override.warnings] };
 }
 
 interface Application extends Pick<Sources, 'probes' | 'scrapeTargets'> {
@@ -110,8 +110,8 @@ function readApplication(
       probes,
       scrapeTargets: targets,
     },
-    problems: [...ofPorts, ...ofProbes, ...ofTargets],
-    warnings: [],
+    problems: [...ofPorts, ...ofProbes, ...ofTargets.filter(({ severity }) => severity === 'error')],
+    warnings: ofTargets.filter(({ severity }) => severity !== 'error').map(({ message }) => message),
   };
 }
 

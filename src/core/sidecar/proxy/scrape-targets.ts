@@ -22,9 +22,12 @@ export function parseScrapeTargets(
   const listed = asList(annotations['targets']).map(asObject);
   const targets: ScrapeTarget[] = [];
   const problems: Problem[] = [];
-  for (const target of (listed.length > 0 ? listed : [annotations]).map(readTarget)) {
+  for (const given of listed.length > 0 ? listed : [annotations]) {
+    const target = readTarget(given);
+    const message = `cannot scrape port ${String(given['port'])}: it is not a valid port, or the proxy uses it`;
     if (isScrapable(target.port, statusPort)) targets.push(target);
-    else problems.push(problem(`cannot scrape port ${target.port}: it is not a valid port, or the proxy uses it`));
+    // Most versions of Istio's agent start with any port but the status port.
+    else problems.push(problem(message, target.port === statusPort ? 'error' : 'warning'));
   }
   return { targets, problems };
 }
@@ -40,6 +43,6 @@ function readTarget(target: JsonObject): ScrapeTarget {
   return { port: port === '' ? 80 : Number(port), path: path.startsWith('/') ? path : `/${path}` };
 }
 
-function problem(message: string): Problem {
-  return { code: 'scrape-target-invalid', severity: 'error', message };
+function problem(message: string, severity: Problem['severity'] = 'error'): Problem {
+  return { code: 'scrape-target-invalid', severity, message };
 }
