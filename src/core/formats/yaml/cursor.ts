@@ -69,12 +69,12 @@ export function isBlank(code: number): boolean {
   return code === space || code === newline || code === tab || code === 13 || Number.isNaN(code);
 }
 
-/** Skips spaces, comments and line ends. Returns false at the end of the text. */
-export function toContent(reader: Reader): boolean {
+/** Skips spaces, comments and line ends. Returns false at the end of the text. Tabs may indent only between brackets. */
+export function toContent(reader: Reader, isInBrackets = false): boolean {
   const { text } = reader;
   for (;;) {
     const code = text.charCodeAt(reader.at);
-    if (code === space || code === 13) reader.at++;
+    if (code === space || code === 13 || (isInBrackets && code === tab)) reader.at++;
     else if (code === newline) reader.lineStart = ++reader.at;
     else if (code === hash && isCommentPlace(reader)) toLineEnd(reader);
     else if (code === tab) skipTab(reader);

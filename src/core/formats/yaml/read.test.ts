@@ -10,3 +10,9 @@ const rows: readonly (readonly [what: string, text: string, value: string])[] = 
 ];
 for (const [what, text, value] of rows)
   test(`millions of ${what} do not block the program`, () => assert.ok(readYaml(text) === value));
+
+test('tabs may indent JSON, but not a block', () => {
+  const value = { a: { b: [1, 'c'] } };
+  assert.deepEqual(readYaml(JSON.stringify(value, null, '\t')), value);
+  assert.throws(() => readYaml('a:\n\tb: 1'), /cannot start any token/);
+});

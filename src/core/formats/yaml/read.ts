@@ -348,7 +348,7 @@ function flow(reader: Reader): Json {
 }
 
 function flowContent(reader: Reader): number {
-  if (!toContent(reader)) fail(reader, 'a flow collection is not closed');
+  if (!toContent(reader, true)) fail(reader, 'a flow collection is not closed');
   if (++reader.nodes > maxNodes) fail(reader, `more than ${maxNodes} values`);
   return reader.text.charCodeAt(reader.at);
 }
