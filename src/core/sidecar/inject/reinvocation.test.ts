@@ -83,6 +83,18 @@ test('a reinvocation keeps an init container that a webhook put before a native 
   assert.equal(patchOf(pod), '[]');
 });
 
+test('a reinvocation does not rewrite the startup probe and postStart hook of a sidecar before a native proxy', () => {
+  const pod = changedPod();
+  const action = { httpGet: { path: '/h', port: 3501 } };
+  const sidecar = { name: 'db', image: 'db', restartPolicy: 'Always', startupProbe: action, livenessProbe: action };
+  setContainers(pod, 'initContainers', [
+    { ...sidecar, lifecycle: { postStart: action } },
+    ...containersOf(pod, 'initContainers'),
+  ]);
+  assert.match(patchOf(pod), /initContainers\/0\/livenessProbe/);
+  assert.doesNotMatch(patchOf(pod), /initContainers\/0\/(?:startupProbe|lifecycle)/);
+});
+
 test("a reinvocation restores the pod's own resources that istiod has reset, and keeps those of another webhook", () => {
   const own = { name: 'istio-proxy', image: 'auto', resources: { limits: { memory: '8Gi' } } };
   const overrides = JSON.stringify({ initContainers: [own] });

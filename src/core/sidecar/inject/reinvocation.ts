@@ -66,8 +66,17 @@ function keepVolumes({ before, pod }: Pick<Injected, 'before' | 'pod'>): void {
 function keepFirst({ before, pod }: Pick<Injected, 'before' | 'pod'>): void {
   if (findContainer(pod, 'initContainers', proxyName) === undefined) return;
   const names = containersOf(before, 'initContainers').map(nameOf);
-  for (const name of names.slice(0, names.indexOf(proxyName) + 1).toReversed())
-    moveTo(pod, 'initContainers', name, 'first');
+  const first = names.slice(0, names.indexOf(proxyName) + 1);
+  for (const name of first.toReversed()) moveTo(pod, 'initContainers', name, 'first');
+  for (const name of first.slice(0, -1))
+    keepStart(findContainer(pod, 'initContainers', name) ?? {}, findContainer(before, 'initContainers', name) ?? {});
+}
+
+/** The proxy starts only after an earlier sidecar's startup probe and postStart hook, so it cannot forward them. */
+function keepStart(container: JsonObject, { startupProbe, lifecycle }: JsonObject): void {
+  const { postStart } = asObject(lifecycle);
+  if (startupProbe !== undefined) container['startupProbe'] = startupProbe;
+  if (postStart !== undefined) objectAt(container, 'lifecycle')['postStart'] = postStart;
 }
 
 /** The annotations from webhooks. The API server records the client's fields in managedFields before it calls them. */
