@@ -1,8 +1,8 @@
 // The time of a workload's last deploy, from facts about its owners. The pod's creation cannot be used, because the pod is always new. The creation
 // of the Deployment alone cannot be used either, because then all old Deployments would move on the first day.
 //
-//   with a stamp      the later of the stamp and the time when it was written. So deploying an old build again, or `rollout undo`, counts as a
-//                     deploy. `rollout restart` does not write a stamp, so it does not count
+//   with a stamp      the later of the stamp and the time when it was written. So deploying an old build again, or `rollout undo` of a Deployment,
+//                     counts as a deploy. `rollout restart` does not write a stamp, so it does not count
 //   a stamp that is ahead of the clock counts as none
 //   without a stamp   the newest creation among the workload and all its ReplicaSets or ControllerRevisions. All of them count, because
 //                     `rollout undo` reuses an old one, while the one that it replaces is newer
