@@ -63,7 +63,7 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     probesOf(options, configurations, namespaces, rules),
   ]);
   const looked = { configurations, namespaces, nodes, ...services, policy, stuck, ...lost, probes };
-  const ofPods = { ...podFacts({ pods, replicaSets, kinds }), ...istiodFacts(istiods, configurations) };
+  const ofPods = { ...podFacts({ pods, replicaSets, kinds, workloads }), ...istiodFacts(istiods, configurations) };
   return { ...looked, ...ofPods, workloads: described, rules, held, bundleExpiry, nowMs };
 }
 

@@ -326,3 +326,14 @@ test('plan requests no other label of a namespace whose tag is that of rollouts.
   const snapshot = await snapshotOf(namespace('shop', { 'istio-injection': 'enabled' }), deployment('shop/web'));
   assert.match((await run('plan --from tag.yml --to tag.yml --snapshot -', snapshot)).stdout, /^Nothing moves/);
 });
+
+test("a workload of an operator does not move by itself, because Krispr does not know the age of the operator's object", async () => {
+  const web = deployment('shop/web', { 'istio.io/rev': '1-25-2' }) as { readonly metadata: object };
+  const ownerReferences = [{ apiVersion: 'example.test/v1', kind: 'Shop', name: 'a', uid: 'a', controller: true }];
+  const planOf = async (object: object) => (await run(`${plan} --snapshot -`, await snapshotOf(object))).stdout;
+  assert.match(
+    await planOf({ ...web, metadata: { ...web.metadata, ownerReferences } }),
+    /Deployment\/web +2 +unwatched-owner/,
+  );
+  assert.doesNotMatch(await planOf(web), /unwatched-owner/);
+});

@@ -6,15 +6,18 @@ import type { Problem } from '../../core/std/errors.ts';
 import {
   type Controller,
   injectedRevision,
+  managedGatewayKey,
   membershipOf,
   moverKey,
   notEnded,
+  ownerOf,
   proxyRevision,
   revisionKey,
   revisionName,
   topControllers,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import type { Workload } from './lean-workload.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
 
 const onlyRunning = `fieldSelector=${encodeURIComponent(notEnded)}`;
@@ -31,6 +34,8 @@ export interface PodOptions {
   readonly replicaSets: readonly Named[];
   /** Further kinds that Krispr watches. */
   readonly kinds: readonly { readonly kind: string }[];
+  /** Operators may own them. */
+  readonly workloads?: readonly Workload[];
 }
 
 type FactsOfPods = Pick<
@@ -39,12 +44,13 @@ type FactsOfPods = Pick<
 >;
 
 /** Owners of pods whose kinds Krispr does not watch, pods of the mesh without an owner, and the revisions of the proxies of each workload. */
-export function podFacts({ pods, replicaSets, kinds }: PodOptions): FactsOfPods {
+export function podFacts({ pods, replicaSets, kinds, workloads = [] }: PodOptions): FactsOfPods {
   const controllerOf = topControllers(replicaSets);
   const owned = pods.map(({ metadata }) => ({ metadata, owner: controllerOf({ metadata }) }));
   // A node owns the mirror pods of its static pods.
   const unwatched = owned.filter(({ owner: { kind } }) => kind !== 'Node' && !isWatchedKind(kind, kinds));
-  const counts = Map.groupBy(unwatched, ({ owner }) => owner.kind);
+  const indirect = ofOperators(owned, workloads).filter(({ owner }) => !isWatchedKind(owner.kind, kinds));
+  const counts = Map.groupBy([...unwatched, ...indirect], ({ owner }) => owner.kind);
   return {
     operatorPods: labelledPods(unwatched),
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
@@ -66,6 +72,21 @@ interface OwnedPod {
 
 function keyOf({ metadata, owner }: OwnedPod): string {
   return `${metadata.namespace}/${owner.kind}/${owner.name}`;
+}
+
+/** The pods in the mesh whose workload has an owner itself, with that owner. istiod, not Krispr, moves its Gateways. */
+function ofOperators(owned: readonly OwnedPod[], workloads: readonly Workload[]): readonly OwnedPod[] {
+  const others = workloads.filter(({ metadata }) => !(managedGatewayKey in (metadata.labels ?? {})));
+  const owners = new Map(
+    others.map((each) => [
+      keyOf({ metadata: each.metadata, owner: { kind: each.kind, name: each.metadata.name } }),
+      ownerOf(each),
+    ]),
+  );
+  return owned.flatMap((pod) => {
+    const owner = owners.get(keyOf(pod));
+    return owner !== undefined && isInMesh(pod.metadata) ? [{ ...pod, owner }] : [];
+  });
 }
 
 function labelledPods(owned: readonly OwnedPod[]): NonNullable<Snapshot['operatorPods']> {

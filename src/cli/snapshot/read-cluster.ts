@@ -18,6 +18,7 @@ import {
   type Labels,
   managedGatewayKey,
   overridingKeys,
+  ownerOf,
   prunedWith,
   selectableLabels,
 } from '../../core/workload/index.ts';
@@ -136,7 +137,7 @@ const countOf = (value: unknown): number => Math.min(Math.max(Math.trunc(Number(
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
   const { metadata, spec, status } = workload;
-  const identity = identityOf(workload);
+  const [identity, controllerKind] = [identityOf(workload), ownerOf(workload)?.kind || undefined];
   const grace = spec?.template?.spec?.terminationGracePeriodSeconds;
   return {
     namespace,
@@ -149,7 +150,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,
       installedWith: prunedWith(metadata.labels),
-      stuck: identity.kind === 'Gateway' ? 'gateway' : unreached,
+      ...(identity.kind === 'Gateway' ? { stuck: 'gateway' as const } : { stuck: unreached, controllerKind }),
       isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
       pinnedImage: workload.pinnedImage,
       hasOutdatedAgent: workload.hasOutdatedAgent,

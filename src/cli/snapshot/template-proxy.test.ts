@@ -89,5 +89,5 @@ test('the Deployment of a Gateway of another implementation is an ordinary workl
   const metadata = { namespace: 'shop', name: 'web', labels, ownerReferences };
   const { stdout } = await run('snapshot', { ...deployment('shop/web', { 'istio.io/rev': '1-25-2' }), metadata });
   assert.match(stdout, /"kind": ?"Deployment"/);
-  assert.doesNotMatch(stdout, /gateway/i);
+  assert.doesNotMatch(stdout, /"(?:kind|stuck)":"gateway"/i);
 });

@@ -2,7 +2,13 @@
 // (`src/core/rollout/reach`), those whose restarts keep them young, and those without a revision label.
 
 import { isStampAhead } from '../../rollout/mutate/index.ts';
-import { isMeshedOrGateway, type Unreached, unassignedProblems, unreachedProblems } from '../../rollout/reach/index.ts';
+import {
+  isMeshedOrGateway,
+  type Unreached,
+  unassignedProblems,
+  unreachedHint,
+  unreachedProblems,
+} from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
@@ -118,11 +124,16 @@ function isKeptYoung(workload: WorkloadFacts, { rules, nowMs }: AgingFacts): boo
   return limitMs > 0 && nowMs - restartedMs <= limitMs && createdMs !== undefined && nowMs - createdMs > limitMs;
 }
 
+/** A Rollout with `workloadRef` uses that of a Deployment. */
+function hasTemplate({ isIndirect, podLabels = {} }: WorkloadFacts): boolean {
+  return isIndirect !== true || Object.keys(podLabels).length > 0;
+}
+
 /** Workloads without a revision label, in namespaces whose labels do not override it. */
 export function unlabelledFindings({ workloads, namespaces, rules }: AgingFacts): readonly Problem[] {
   if (rules === undefined) return [];
   const labels = new Map(namespaces.map((each) => [each.name, each.labels]));
-  const unlabelled = workloads.filter(({ namespace, revision, isOutside }) => {
+  const unlabelled = workloads.filter(hasTemplate).filter(({ namespace, revision, isOutside }) => {
     const of = labels.get(namespace) ?? {};
     const isPlain = overridingLabel(of) === undefined;
     const isOut = membershipOf({ namespace: { name: namespace, labels: of } }).kind === 'out';
@@ -146,7 +157,7 @@ function unwatchedKind({ kind, pods }: AgingFacts['unwatched'][number]): Problem
     severity: 'warning',
     path: kind,
     message: `${pods} pods have owners of a kind that Krispr does not watch: their age counts from the first pod that Krispr reviewed, not from the last deploy. Pods that such an object owns directly keep their label`,
-    hint: 'add the kind to fairway.yml',
+    hint: unreachedHint('unwatched-owner'),
   };
 }
 

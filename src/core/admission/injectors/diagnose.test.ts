@@ -219,6 +219,7 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     ['revision-in-use'],
   ],
   ['no label', { workloads: workload(undefined) }, ['unlabelled']],
+  ['a Rollout with workloadRef', { workloads: [{ ...old, revision: undefined, isIndirect: true }] }, []],
   ['no label, without rules', { workloads: workload(undefined), rules: undefined }, []],
   [
     'no label, in a namespace outside the mesh',

@@ -39,6 +39,8 @@ export interface InventoryWorkload {
   readonly installedWith?: string;
   /** Why it does not move automatically, if the manifest or snapshot shows a reason. */
   readonly stuck?: Unreached;
+  /** The kind of the object that controls it, such as that of an operator. */
+  readonly controllerKind?: string;
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */

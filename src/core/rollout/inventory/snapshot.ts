@@ -64,6 +64,9 @@ const clusterShape = {
           .describe(
             'Why it does not move automatically. Not needed for Pods, Jobs and kinds that Krispr does not watch.',
           ),
+        controllerKind: name
+          .optional()
+          .describe('The kind of the object that controls it, such as that of an operator.'),
         pinnedImage: name.optional().describe('The proxy image that its pod template names.'),
         lostWith: z
           .record(name, z.array(name))

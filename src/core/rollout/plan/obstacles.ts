@@ -88,7 +88,8 @@ export function stuckAmong(workloads: readonly InventoryWorkload[], movement: Mo
     const stuck = keepsImage(workload, versionIn) ? 'pinned-image' : workload.stuck;
     const hasTag =
       revision !== undefined && isTag(revision) && (injected === undefined || injected !== revisionIn(namespace));
-    const own = stuck ?? unreachedBecause({ kind, isWatched: isWatchedKind(kind, kinds), hasTag });
+    const isWatched = [kind, workload.controllerKind ?? kind].every((each) => isWatchedKind(each, kinds));
+    const own = stuck ?? unreachedBecause({ kind, isWatched, hasTag });
     const skipped = kind === 'Job' ? undefined : skippedBecause(workload, movement);
     const because = unreached.find((reason) => reason === own || reason === skipped);
     if (mover !== undefined && isMovable(mover, { kind, stuck: because })) return [];

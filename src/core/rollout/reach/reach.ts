@@ -177,8 +177,8 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'remove the old revision after the Job has ended, or recreate the Job',
   ],
   'unwatched-owner': [
-    'Krispr does not watch this kind, so the age starts with the first pod that Krispr reviews instead of the last deploy, and pods that it owns directly keep their label',
-    'add the kind to fairway.yml',
+    'Krispr does not watch the kind of the topmost owner, so the age starts with the first pod that Krispr reviews instead of the last deploy, and pods that this owner has directly keep their label',
+    'add the kind to fairway.yml if it has a pod template, or run `fairway move`',
   ],
   undisrupted: [
     'annotations or a PodDisruptionBudget protect the pods from every disruption, so their nodes are kept and only a deploy moves them',
