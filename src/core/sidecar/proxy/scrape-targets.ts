@@ -24,7 +24,7 @@ export function parseScrapeTargets(
   const problems: Problem[] = [];
   for (const given of listed.length > 0 ? listed : [annotations]) {
     const target = readTarget(given);
-    const message = `cannot scrape port ${String(given['port'])}: it is not a valid port, or the proxy uses it`;
+    const message = `cannot scrape port ${textAt(given, 'port') || target.port}: it is not a valid port, or the proxy uses it`;
     if (isScrapable(target.port, statusPort)) targets.push(target);
     // Most versions of Istio's agent start with any port but the status port.
     else problems.push(problem(message, target.port === statusPort ? 'error' : 'warning'));
