@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readYaml } from './read.ts';
+import { readFirstValue, readYaml } from './read.ts';
 
 // The admission server reads annotations as YAML. In quadratic time, each of these rows would take an hour.
 const [spaces, breaks] = [' '.repeat(2e6), '\n'.repeat(2e6)];
@@ -16,3 +16,9 @@ test('tabs may indent JSON, but not a block', () => {
   assert.deepEqual(readYaml(JSON.stringify(value, null, '\t')), value);
   assert.throws(() => readYaml('a:\n\tb: 1'), /cannot start any token/);
 });
+
+for (const text of ['{"a": 1} }', '{"a": 1},', '{"a": 1}\n{"b": 2}', '  a: 1\nb: 2'])
+  test(`only readFirstValue ignores the rest of ${JSON.stringify(text)}`, () => {
+    assert.deepEqual(readFirstValue(text), { a: 1 });
+    assert.throws(() => readYaml(text));
+  });

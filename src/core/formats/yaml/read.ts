@@ -33,6 +33,12 @@ export function readYaml(text: string): Json {
   return document(readerOf(text));
 }
 
+/** Like `readYaml`, but ignores any text after the value, such as a second `}`. Istio does that too, so running pods can have such annotations. */
+export function readFirstValue(text: string): Json {
+  const reader = readerOf(text);
+  return toContent(reader) && text[reader.at] === '{' ? flow(reader) : firstValue(reader);
+}
+
 interface ReadPlaces {
   readonly value: Json;
   readonly places: readonly Place[] | undefined;
@@ -66,6 +72,14 @@ function readerOf(text: string): Reader {
 }
 
 function document(reader: Reader): Json {
+  const value = firstValue(reader);
+  if (toContent(reader) && !isMarker(reader, '---') && !isMarker(reader, '...')) {
+    fail(reader, 'did not find expected end of the document');
+  }
+  return value;
+}
+
+function firstValue(reader: Reader): Json {
   const { text } = reader;
   if (text.charCodeAt(0) === 0xfeff) reader.at = reader.lineStart = 1;
   if (!toContent(reader)) return null;
@@ -75,11 +89,7 @@ function document(reader: Reader): Json {
     if (!toContent(reader)) return null;
     if (isMarker(reader, '---') || isMarker(reader, '...')) return null;
   }
-  const value = node(reader, -1);
-  if (toContent(reader) && !isMarker(reader, '---') && !isMarker(reader, '...')) {
-    fail(reader, 'did not find expected end of the document');
-  }
-  return value;
+  return node(reader, -1);
 }
 
 /** Reads the block node at the reader's position, which is indented deeper than `parent`. */

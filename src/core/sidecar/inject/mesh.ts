@@ -1,6 +1,6 @@
 // Istio's MeshConfig and ProxyConfig: the defaults, and YAML that overrides them (whole fields; metadata by key). Data
 // is JSON without fields that have their zero value.
-import { readYaml, YamlError } from '../../formats/yaml/index.ts';
+import { readFirstValue, YamlError } from '../../formats/yaml/index.ts';
 import { clone, isObject, type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
 import { controlPlaneNamespace } from '../../workload/index.ts';
 import { applyMessage, mergeProxyConfig, meshType, proxyDefaults, type ReportInvalid } from '../mesh/index.ts';
@@ -89,7 +89,7 @@ function mergeProviders(base: JsonValue, settings: JsonValue): JsonValue {
 function readMap(yaml: string, what: string): JsonObject {
   let data: unknown;
   try {
-    data = readYaml(yaml);
+    data = readFirstValue(yaml);
   } catch (error) {
     if (error instanceof YamlError) throw new InjectError(`${what} is not YAML: ${error.message}`);
     throw error;

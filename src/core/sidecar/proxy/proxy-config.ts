@@ -1,7 +1,7 @@
 // The effective ProxyConfig of a node. The layers are: built-in defaults, mesh file, PROXY_CONFIG, the pod's
 // annotations. A later layer replaces whole fields, except that proxyMetadata merges by key and proxyHeaders by field.
 // Source: istio/istio pilot/cmd/pilot-agent/config.
-import { readYaml, YamlError } from '../../formats/yaml/index.ts';
+import { readFirstValue, YamlError } from '../../formats/yaml/index.ts';
 import { parseDurationMs } from '../../std/duration.ts';
 import type { Problem } from '../../std/errors.ts';
 import { isObject, type JsonObject, objectAt, textAt, textsAt } from '../../std/json.ts';
@@ -71,7 +71,7 @@ function reportInvalidIn(layer: string, problems: Problem[]): ReportInvalid {
 function readMap(text: string | undefined, layer: string, problems: Problem[]): JsonObject {
   if (text === undefined || text.trim() === '') return {};
   try {
-    const value = readYaml(text);
+    const value = readFirstValue(text);
     if (isObject(value)) return value;
     if (value !== null) problems.push(problem(layer, 'is not a map'));
   } catch (error) {
