@@ -26,7 +26,7 @@ export function headline({ totals, moves, somethingMoves, buckets, relabels, mov
 
 /** Adds the namespaces whose labels must change to a headline about those that move by themselves. */
 export function withRelabels(moving: string, namespaces: number): string {
-  return namespaces === 0 ? moving : `${moving} ${relabelSentence(namespaces, 'more ')}`;
+  return namespaces === 0 ? moving : `${moving}\n${relabelSentence(namespaces, 'more ')}`;
 }
 
 /** The sentence about namespaces whose labels must change. */

@@ -31,7 +31,7 @@ export function planMarkdown(plan: Plan): string {
   const buckets = plan.buckets.map((change) => `- ${escape(bucketLine(change))}`).join('\n');
   const parts = [
     marker,
-    `### Fairway plan\n\n**${escape(headline(plan))}**`,
+    `### Fairway plan\n\n**${escape(headline(plan).replace('\n', ' '))}**`,
     pairTable(plan),
     problemList(plan.problems),
     folded(`Namespaces that move (${plan.moves.length})`, moveTable(plan), plan.moves.length),

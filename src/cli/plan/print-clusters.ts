@@ -88,7 +88,12 @@ function markdown(plans: Plans): string {
     const names = some.map(([name]) => htmlCode(name)).join(', ');
     return `<details><summary>${names}</summary>\n\n${text}\n</details>`;
   });
-  const parts = [marker, `### Fairway plan\n\n**${escape(headline(plans))}**`, rows, problemList(problemsOf(plans))];
+  const parts = [
+    marker,
+    `### Fairway plan\n\n**${escape(headline(plans).replace('\n', ' '))}**`,
+    rows,
+    problemList(problemsOf(plans)),
+  ];
   return `${[...parts.filter((part) => part !== ''), ...folded].join('\n\n')}\n`;
 }
 

@@ -131,8 +131,9 @@ for (const labels of [{ 'istio.io/rev': '1-25-2' }, { 'istio-injection': 'enable
     assert.match((await run(line, fleetOf(snapshot))).stdout, /^2 namespaces move only after .*after a new label: 1/s);
     assert.match((await run(`${line} --to old.yml`, snapshot)).stdout, /^Nothing moves/);
     const mixed = await snapshotOf(namespace('shop', labels), deployment('shop/web'), namespace('cart'));
-    assert.match((await run(line, mixed)).stdout, /^1 of 2 namespaces move.* 1 more namespace moves only after/s);
-    assert.match((await run(line, fleetOf(mixed))).stdout, /^2 of 4 namespaces move.* 2 more namespaces move only/s);
+    assert.match((await run(line, mixed)).stdout, /^1 of 2 namespaces move.*\n1 more namespace moves only after/s);
+    assert.match((await run(`${line} -o markdown`, mixed)).stdout, /revision\\?\. 1 more namespace/);
+    assert.match((await run(line, fleetOf(mixed))).stdout, /^2 of 4 namespaces move.*\n2 more namespaces move only/s);
   });
 
 for (const [labels, step, isInSnapshot] of [
@@ -336,4 +337,32 @@ test("a workload of an operator does not move by itself, because Krispr does not
     /Deployment\/web +2 +unwatched-owner/,
   );
   assert.doesNotMatch(await planOf(web), /unwatched-owner/);
+});
+
+test('plan and status warn if the tag default hides the revision to which rollouts.yml goes back', async () => {
+  const folder = mkdtempSync(join(cwd, 'default-'));
+  const stdin = listText(...injectors, namespace('shop'), pod('shop/a', 'StatefulSet/a', '1-25-2'));
+  const warnings = async (revision: string, address: string): Promise<readonly boolean[]> => {
+    writeFileSync(join(folder, 'rollouts.yml'), `production: {${revision}: 100}`);
+    const revisions = { default: { discoveryAddress: address }, '1-25-2': { discoveryAddress: 'istiod-1-25-2:15012' } };
+    writeFileSync(join(folder, 'fairway.yml'), JSON.stringify({ revisions }));
+    const snapshot = await capture(['snapshot', '--manifests', '-'], { cwd: folder, stdin });
+    const results = [
+      await capture('plan --from rollouts.yml --snapshot -'.split(' '), { cwd: folder, stdin: snapshot.stdout }),
+      await capture('status --manifests - --edited 2026-01-01T00:00:00Z'.split(' '), { cwd: folder, stdin }),
+    ];
+    return results.map(({ stderr }) => stderr.includes('[revision-hidden]'));
+  };
+  assert.deepEqual(await warnings('default', 'istiod:15012'), [true, true]);
+  assert.deepEqual(await warnings('default', 'istiod-1-25-2:15012'), [false, false]);
+  assert.deepEqual(await warnings('1-25-2', 'istiod:15012'), [false, false]);
+});
+
+test('a namespace keeps its sidecars if its label is a tag with the name of a retired revision', async () => {
+  const folder = mkdtempSync(join(cwd, 'retired-'));
+  writeFileSync(join(folder, 'rollouts.yml'), 'production: {1-25-2: 100}');
+  writeFileSync(join(folder, 'fairway.yml'), 'revisions: {default: {retired: true}, 1-25-2: {}}');
+  const stdin = await snapshotOf(namespace('shop', { 'istio.io/rev': 'default' }), deployment('shop/web'));
+  const { stderr } = await capture('plan --from rollouts.yml --snapshot -'.split(' '), { cwd: folder, stdin });
+  assert.match(stderr, /istio.io\/rev=default overrides the labels/);
 });

@@ -2,7 +2,7 @@
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
-import { lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
+import { hiddenDefault, lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
 import { type Assignment, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
@@ -84,7 +84,12 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
   );
   const withProxies = workloads.filter(({ namespace, running }) => running !== undefined && !labelled.has(namespace));
   const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
-  const problems = [...lostPodWarnings(workloads, resolve), ...unservedWarnings({ following, revisions })];
+  const assignments = workloads.map(({ namespace }) => resolve(namespace));
+  const problems = [
+    ...lostPodWarnings(workloads, resolve),
+    ...unservedWarnings({ following, revisions }),
+    ...hiddenDefault(assignments, revisions, cluster.fleet),
+  ];
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }
 

@@ -2,6 +2,7 @@
 
 export { latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
+export { hiddenDefault } from './hidden-default.ts';
 export type { LatePair } from './late.ts';
 export { lostPodWarnings } from './lost-pods.ts';
 export { isLowerVersion, isNewer } from './lower-version.ts';

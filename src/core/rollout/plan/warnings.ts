@@ -6,9 +6,10 @@ import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, workloadKey } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, resolveTag, workloadKey } from '../inventory/index.ts';
 import { injectorProblems, unassignedProblems, unreachedProblems } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
+import { hiddenDefault } from './hidden-default.ts';
 import { lostPodWarnings } from './lost-pods.ts';
 import type { Move } from './moves.ts';
 import type { Relabel, Shadowed, StuckWorkload } from './obstacles.ts';
@@ -45,11 +46,12 @@ export function warningsOf(findings: Findings): readonly Problem[] {
   ];
   return [
     ...(file === undefined ? ofTheFile : ofTheFile.map((problem) => ({ ...problem, file }))),
-    ...shadowedProblems(findings.shadowed, findings.to.fleet, findings.nextSteps, findings.following),
+    ...shadowedProblems(findings.shadowed, findings.to.fleet, findings),
     ...keptByLabel(findings),
     ...(findings.lost ?? []),
     ...newlyExcluded(findings.moves),
     ...unservedWarnings(findings),
+    ...hiddenDefault([...findings.resolved.values()], findings.revisions, findings.to.fleet),
     ...retiredInUse(findings),
     // The label of a namespace decides about the proxy, but pods still get another label.
     ...lostPodWarnings(findings.workloads, (namespace) => findings.resolved.get(namespace)),
@@ -134,13 +136,14 @@ function revisionsOf({
 export function shadowedProblems(
   shadowed: readonly Shadowed[],
   fleet: Fleet,
-  nextSteps?: Findings['nextSteps'],
-  following?: Findings['following'],
+  { nextSteps, following, revisions = new Map() }: Partial<Findings> = {},
 ): readonly Problem[] {
   const groups = Map.groupBy(shadowed, ({ label, value }) => `${label}=${value}`);
   return Array.from(groups, ([text, some]) => {
     const names = listNames(some.map(({ namespace }) => namespace));
-    const isRetired = some.some(({ label, value }) => label === revisionKey && fleet.revisions?.get(value)?.retired);
+    const isRetired = some.some(
+      ({ label, value }) => label === revisionKey && fleet.revisions?.get(resolveTag(value, revisions))?.retired,
+    );
     const effect = isRetired
       ? `names a retired revision, so new pods start without a sidecar in ${names}`
       : `overrides the labels of pods, so rollouts.yml has no effect on ${names}`;
