@@ -30,6 +30,8 @@ export interface HostClock {
   readonly wallMs: () => number;
   /** Calls `run` once after a time; the returned function cancels that. */
   readonly after: (ms: number, run: () => void) => () => void;
+  /** Calls `run` after the input that waits has been handled. */
+  readonly nextTurn: (run: () => void) => void;
 }
 
 export interface HostFiles {

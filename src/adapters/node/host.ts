@@ -22,6 +22,7 @@ export function nodeHost(): Host {
         const timer = schedule(run, Math.min(Math.max(0, ms), longestMs));
         return () => clearTimeout(timer);
       },
+      nextTurn: (run) => void setImmediate(run),
     },
     files: nodeFiles,
     processes: nodeProcesses(),

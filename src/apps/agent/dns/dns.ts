@@ -7,6 +7,7 @@ import type { ListenAddress, Listener, SocketAddress, Transport } from '../../..
 import type { Context, Part } from '../part.ts';
 import type { Forwarding } from './forward.ts';
 import type { DnsOptions } from './options.ts';
+import { queryQueue } from './query-queue.ts';
 import { type Responder, responder } from './responder.ts';
 
 export interface DnsProxy extends Part, Omit<Responder, 'respond'> {
@@ -33,7 +34,7 @@ export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy 
     forwarding: forwardingTo(servers, options, context),
     nowMs: host.clock.nowMs,
   });
-  const queries = trackQueries(respond, host);
+  const queries = queryQueue(respond, host);
   let listeners: readonly Listener[] = [];
   const start = async (): Promise<string | undefined> => {
     if (text === undefined) return `DNS proxy: cannot read ${path}`;
@@ -46,24 +47,6 @@ export function createDnsProxy(options: DnsOptions, context: Context): DnsProxy 
   };
   const stop = (): void => listeners.forEach((listener) => listener.end());
   return { ...table, start, stop, close: () => queries.whenIdle(stop) };
-}
-
-const checkIdleEveryMs = 10;
-
-function trackQueries(
-  respond: Responder['respond'],
-  { clock }: Host,
-): Pick<Responder, 'respond'> & { readonly whenIdle: (run: () => void) => void } {
-  let unanswered = 0;
-  const whenIdle = (run: () => void): void =>
-    void clock.after(checkIdleEveryMs, () => (unanswered === 0 ? run() : whenIdle(run)));
-  return {
-    whenIdle,
-    respond: (transport, bytes) => {
-      unanswered++;
-      return respond(transport, bytes).finally(() => unanswered--);
-    },
-  };
 }
 
 function readResolvConf(

@@ -112,7 +112,12 @@ export function fakeHost(behaviour: Behaviour = {}): FakeHost {
     keys: fakeKeys(),
     messages: fakeMessages(behaviour.ask),
     advance: time.advance,
-    clock: { nowMs: time.nowMs, wallMs: () => 1_000_000_000_000 + time.nowMs(), after: time.after },
+    clock: {
+      nowMs: time.nowMs,
+      wallMs: () => 1_000_000_000_000 + time.nowMs(),
+      after: time.after,
+      nextTurn: queueMicrotask,
+    },
     files: {
       read: (path) => written.get(path),
       exists: (path) => written.has(path),

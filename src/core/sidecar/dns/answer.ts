@@ -17,6 +17,9 @@ export interface AnswerContext {
   readonly prng: Prng;
 }
 
+/** An IPv4 address with a compressed name. */
+const leastRecordBytes = 16;
+
 /** `maxBytes` is the longest reply that the client accepts. */
 export function answerQuery({ table, beforeTable, prng }: AnswerContext, query: Query, maxBytes: number): Decision {
   const { question } = query;
@@ -25,7 +28,7 @@ export function answerQuery({ table, beforeTable, prng }: AnswerContext, query: 
     return beforeTable === 'forward' ? { kind: 'forward' } : { kind: 'reply', bytes: serverFailure(query) };
   const known = lookUp(table, question.name, question.type);
   if (known === undefined) return { kind: 'forward' };
-  const records = shuffled(known, prng);
+  const records = shuffled(known, prng, Math.ceil(maxBytes / leastRecordBytes));
   const code = responseCode.success;
   return { kind: 'reply', bytes: writeReply({ query, code, authoritative: true, records, maxBytes }) };
 }
@@ -43,17 +46,20 @@ function emptyReply(query: Query, code: number): Uint8Array {
  * Changes the order of the addresses, because most clients use the first one; this spreads the load of a headless
  * service. CNAMEs stay first.
  */
-function shuffled(records: readonly ReplyRecord[], prng: Prng): readonly ReplyRecord[] {
-  const addresses = records.filter(({ kind }) => kind === 'address');
-  return [...records.filter(({ kind }) => kind === 'alias'), ...shuffle(addresses, prng)];
+function shuffled(records: readonly ReplyRecord[], prng: Prng, count: number): readonly ReplyRecord[] {
+  const aliases = records[0]?.kind === 'alias' ? 1 : 0;
+  return records.slice(0, aliases).concat(shuffle(records.slice(aliases), prng, count));
 }
 
-/** A copy in random order. */
-export function shuffle<T>(items: readonly T[], prng: Prng): readonly T[] {
-  const copy = [...items];
-  for (let i = copy.length - 1; i > 0; i--) {
-    const j = Math.floor(prng.next() * (i + 1));
-    [copy[i], copy[j]] = [copy[j] as T, copy[i] as T];
+/** At most `count` of the items, in random order. */
+export function shuffle<T>(items: readonly T[], prng: Prng, count = items.length): readonly T[] {
+  const rest = items.slice();
+  const chosen: T[] = [];
+  while (chosen.length < count && rest.length > 0) {
+    const at = Math.floor(prng.next() * rest.length);
+    chosen.push(rest[at] as T);
+    rest[at] = rest[rest.length - 1] as T;
+    rest.pop();
   }
-  return copy;
+  return chosen;
 }

@@ -81,20 +81,18 @@ export type Pointers = Map<string, number>;
 
 /** Appends a name for which `isName` is true. If the message already contains its end, a pointer replaces that end. */
 export function writeName(out: number[], name: string, pointers: Pointers): void {
-  const labels = rawLabels(name);
-  for (const [i, label] of labels.entries()) {
-    const tail = labels.slice(i).join('.');
-    const known = pointers.get(tail);
-    if (known !== undefined) {
-      out.push(0xc0 | (known >> 8), known & 0xff);
-      return;
-    }
+  let tail = name;
+  for (const label of pointers.has(name) ? [] : rawLabels(name)) {
+    if (pointers.has(tail)) break;
     if (out.length < pointerLimit) pointers.set(tail, out.length);
     const plain = plainLabel(label);
     out.push(plain.length);
     for (let j = 0; j < plain.length; j++) out.push(plain.charCodeAt(j));
+    tail = tail.slice(label.length + 1);
   }
-  out.push(0);
+  const known = pointers.get(tail);
+  if (known === undefined) out.push(0);
+  else out.push(0xc0 | (known >> 8), known & 0xff);
 }
 
 /** Lowers only ASCII letters, because DNS compares only these without case. */
