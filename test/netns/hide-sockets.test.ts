@@ -19,13 +19,24 @@ test('a trial sees the other entries of the folder, and does not replace the soc
   writeFileSync(join(folder, '-certs/root'), 'root\n');
   writeFileSync(join(folder, '.token'), 'token\n');
   symlinkSync('.token', join(folder, 'link'));
-  chmodSync(folder, 0o1777);
+  chmodSync(folder, 0o770);
   const { ino } = statSync(socket);
   const trial =
     'sh -ec "$1" "$0"; cd "$0"; cat ./-certs/root link; stat -c %a .; test ! -e egress.sock; touch egress.sock';
   const { status, stdout, stderr } = spawnSync('unshare', ['--mount', 'sh', '-ec', trial, folder, coverScript], {
     encoding: 'utf8',
   });
-  assert.deepEqual([status, stdout, stderr], [0, 'root\ntoken\n1777\n', '']);
+  assert.deepEqual([status, stdout, stderr], [0, 'root\ntoken\n770\n', '']);
   assert.equal(statSync(socket).ino, ino);
+});
+
+test('a temporary folder keeps only its folders, and one that disappears is not an error', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'hide-sockets-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const name of ['kept', 'gone']) mkdirSync(join(folder, name));
+  for (const name of ['kept/file', 'upload']) writeFileSync(join(folder, name), '');
+  chmodSync(folder, 0o1777);
+  const script = `mkdir() { command mkdir "$1"; [ "$name" != gone ] || rmdir gone; }${coverScript}; cd "$0"; find . -type f`;
+  const { status, stdout } = spawnSync('unshare', ['--mount', 'sh', '-ec', script, folder], { encoding: 'utf8' });
+  assert.deepEqual([status, stdout], [0, './kept/file\n']);
 });

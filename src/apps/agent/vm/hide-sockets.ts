@@ -3,17 +3,20 @@
 import type { Host } from '../../../ports/host.ts';
 import { mustRun } from './control-plane.ts';
 
-/** Covers the folder `$0` with one that has the same entries, except for sockets. The working folder is still the old one. */
+/**
+ * Covers the folder `$0` with one that has the same entries, except for sockets and the many files of a folder like /tmp.
+ * The working folder is still the old one. Entries can disappear meanwhile.
+ */
 export const coverScript = `
 cd -P "$0"
 mount -t tmpfs -o "$(stat -c mode=%a,uid=%u,gid=%g .)" tmpfs "$PWD"
 for name in * .[!.]*; do
-  if [ -L "$name" ]; then cp -P "./$name" "$PWD"; continue
+  if [ -L "$name" ]; then cp -P "./$name" "$PWD" || true; continue
   elif [ -d "$name" ]; then mkdir "$PWD/$name"
-  elif [ -f "$name" ]; then touch "$PWD/$name"
+  elif [ -f "$name" ] && [ ! -k . ]; then touch "$PWD/$name"
   else continue
   fi
-  mount --no-canonicalize --rbind "./$name" "$PWD/$name"
+  mount --no-canonicalize --rbind "./$name" "$PWD/$name" || [ ! -e "$name" ]
 done`;
 
 /**
