@@ -2,6 +2,7 @@
 // downloaded, it is replaced by an RBAC filter that allows or denies all requests. Source: Istio's pkg/wasm/convert.go.
 // Field numbers: envoy/config/core/v3/extension.proto, envoy/extensions/wasm/v3/wasm.proto.
 import { encode, type Message, readMessage, rewrite } from '../../formats/wire/index.ts';
+import { remoteInStruct, structWithLocalModule, typedStructType } from './typed-struct.ts';
 
 export type Extension =
   /** Not Wasm, or a local module: nothing to change. */
@@ -31,7 +32,7 @@ export interface RemoteExtension {
 
 const type = 'type.googleapis.com/';
 const extensionType = `${type}envoy.config.core.v3.TypedExtensionConfig`;
-const filters = {
+const filters: Readonly<Record<string, Filter>> = {
   [`${type}envoy.extensions.filters.http.wasm.v3.Wasm`]: {
     rbac: `${type}envoy.extensions.filters.http.rbac.v3.RBAC`,
     prefixField: 6,
@@ -40,7 +41,7 @@ const filters = {
     rbac: `${type}envoy.extensions.filters.network.rbac.v3.RBAC`,
     prefixField: 3,
   },
-} as const satisfies Readonly<Record<string, Filter>>;
+};
 
 interface Filter {
   /** The type of the filter that can replace the module. */
@@ -60,7 +61,8 @@ export function readExtension(resource: Uint8Array): Extension {
   const name = extension?.text(1) ?? '';
   if (extension?.bytes(2) === undefined || typed === undefined)
     return { kind: 'malformed', problem: `the extension ${name} has no valid configuration` };
-  const filter: Filter | undefined = (filters as Readonly<Record<string, Filter>>)[typed.text(1)];
+  if (typed.text(1) === typedStructType) return remoteOfStruct(resource, name, typed.message(2));
+  const filter = filters[typed.text(1)];
   if (filter === undefined) return { kind: 'other' };
   return remoteOf(resource, { name, filter, config: typed.message(2)?.message(1) });
 }
@@ -86,7 +88,21 @@ function remoteOf(resource: Uint8Array, { name, filter, config }: Wasm): Extensi
   return {
     kind: 'remote',
     module: moduleOf(name, vmConfig, remote),
-    withLocalModule: (path) => changeVmConfig(resource, (bytes) => useLocalModule(bytes, path)),
+    withLocalModule: (path) => changeAt(resource, pathToVmConfig, (bytes) => useLocalModule(bytes, path)),
+    fallback: { passes, resource: defaultFilter(name, filter, passes) },
+  };
+}
+
+function remoteOfStruct(resource: Uint8Array, name: string, typedStruct: Message | undefined): Extension {
+  const filter = filters[typedStruct?.text(1) ?? ''];
+  const remote = filter && remoteInStruct(typedStruct?.message(2));
+  if (filter === undefined || remote === undefined) return { kind: 'other' };
+  const { url, sha256, timeoutMs = defaultTimeoutMs, passes } = remote;
+  const pull = { pullSecret: undefined, pullPolicy: 'unspecified', resourceName: name, resourceVersion: '' } as const;
+  return {
+    kind: 'remote',
+    module: { url, sha256, timeoutMs, ...pull },
+    withLocalModule: (path) => changeAt(resource, pathToStruct, (bytes) => structWithLocalModule(bytes, path)),
     fallback: { passes, resource: defaultFilter(name, filter, passes) },
   };
 }
@@ -122,11 +138,13 @@ function variablesOf(vmConfig: Message): ReadonlyMap<string, string> {
 
 /** Any → TypedExtensionConfig → Any → Wasm → PluginConfig → VmConfig. */
 const pathToVmConfig = [2, 2, 2, 1, 3] as const;
+/** Any → TypedExtensionConfig → Any → TypedStruct → Struct. */
+const pathToStruct = [2, 2, 2, 2] as const;
 
-function changeVmConfig(resource: Uint8Array, change: (vmConfig: Uint8Array) => Uint8Array): Uint8Array {
-  const within = (bytes: Uint8Array, [number, ...rest]: readonly number[]): Uint8Array =>
-    number === undefined ? change(bytes) : (rewrite(bytes, number, (inner) => within(inner, rest)) ?? bytes);
-  return within(resource, pathToVmConfig);
+function changeAt(bytes: Uint8Array, path: readonly number[], change: (message: Uint8Array) => Uint8Array): Uint8Array {
+  const [number, ...rest] = path;
+  if (number === undefined) return change(bytes);
+  return rewrite(bytes, number, (inner) => changeAt(inner, rest, change)) ?? bytes;
 }
 
 function useLocalModule(vmConfig: Uint8Array, path: string): Uint8Array {
