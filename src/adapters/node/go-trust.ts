@@ -21,5 +21,9 @@ export function goTrust(name: string): ConnectionOptions {
 
 function isNamed(certificate: X509Certificate, name: string): boolean {
   if (isIP(name) !== 0) return certificate.checkIP(name) !== undefined;
-  return certificate.checkHost(name.replace(/\.$/, ''), { subject: 'never', partialWildcards: false }) !== undefined;
+  // OpenSSL's wildcard does not match `_`, so the name with `*` is compared as a text.
+  const whole = name.replace(/\.$/, '');
+  return [whole, whole.replace(/^[^.]+/, '*')].some(
+    (each) => certificate.checkHost(each, { subject: 'never', wildcards: false }) !== undefined,
+  );
 }
