@@ -31,6 +31,7 @@ export interface SecretSources {
 }
 
 export function secretsFrom(sources: SecretSources): Secrets {
+  const versionOf = versions();
   return {
     get: (name) => {
       const secret = withKeyProvider(sources, secretOf(sources, parseSecretName(name)));
@@ -98,8 +99,17 @@ function systemRoots(sources: SecretSources): Secret | undefined {
   return path === undefined ? undefined : withCrl(sources, sources.files.roots(path));
 }
 
-/** A hash without the key, so that it reveals nothing about it. A key never changes without its certificate. */
-function versionOf(secret: Secret): string {
-  const text = secret.kind === 'pair' ? secret.chain : `${secret.crlFile ?? ''}\n${secret.pem}`;
-  return sha256Hex(encodeUtf8(text)).slice(0, 16);
+/**
+ * A version is a hash without the key, so that it reveals nothing about it. A key never changes without its certificate.
+ * The longest text is remembered, because the roots of a machine take a tenth of a second to hash.
+ */
+function versions(): (secret: Secret) => string {
+  let longest = { text: '', version: '' };
+  return (secret) => {
+    const text = secret.kind === 'pair' ? secret.chain : `${secret.crlFile ?? ''}\n${secret.pem}`;
+    if (text === longest.text) return longest.version;
+    const version = sha256Hex(encodeUtf8(text)).slice(0, 16);
+    if (text.length >= longest.text.length) longest = { text, version };
+    return version;
+  };
 }
