@@ -16,7 +16,7 @@ import {
 import type { GrpcAnswer, GrpcTarget } from '../../../ports/grpc.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { PrivateKey } from '../../../ports/keys.ts';
-import { tlsFrom } from '../grpc-tls.ts';
+import { connectTimeoutMs, tlsFrom } from '../grpc-tls.ts';
 
 /** Contents of each certificate request. */
 export interface CertificateRequests {
@@ -36,9 +36,8 @@ export type RequestCertificate = (key: 'new' | 'same') => Promise<CertificateRes
 
 export type CertificateResponse = Extract<IdentityInput, { kind: 'issued' | 'failed' }>;
 
-/** An overloaded CA answers late. An unreachable one is detected by the shorter limit for connections. */
-const callTimeoutMs = 20_000;
-const connectTimeoutMs = 5000;
+/** An overloaded CA answers late. The time includes that for the connection. */
+const callTimeoutMs = connectTimeoutMs + 10_000;
 const maxResponseBytes = 2 ** 20;
 
 export function certificateRequester(host: Host, ca: CaTarget, requests: CertificateRequests): RequestCertificate {

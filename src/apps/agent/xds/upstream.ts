@@ -4,7 +4,7 @@ import { tokenFile } from '../../../core/sidecar/identity/index.ts';
 import { findUpstream, streamMetadata, type UpstreamSettings } from '../../../core/sidecar/xds/index.ts';
 import type { GrpcChannel, GrpcClientCall } from '../../../ports/grpc.ts';
 import type { Host } from '../../../ports/host.ts';
-import { tlsFrom } from '../grpc-tls.ts';
+import { connectTimeoutMs, tlsFrom } from '../grpc-tls.ts';
 
 export interface UpstreamOptions {
   readonly host: Pick<Host, 'files' | 'grpc' | 'keys' | 'clock'>;
@@ -17,7 +17,6 @@ export type StreamResult =
   | { readonly kind: 'open'; readonly call: GrpcClientCall; readonly channel: GrpcChannel }
   | { readonly kind: 'problem'; readonly problem: string };
 
-const connectTimeoutMs = 5000;
 /** The values of Istio's agent. They detect within 40 s that a control plane disappeared without closing the connection. */
 const keepalive = { everyMs: 30_000, timeoutMs: 10_000 };
 
