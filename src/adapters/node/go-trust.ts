@@ -21,7 +21,7 @@ export function goTrust(name: string): ConnectionOptions {
 
 function isNamed(certificate: X509Certificate, name: string): boolean {
   if (isIP(name) !== 0) return certificate.checkIP(name) !== undefined;
-  // OpenSSL's wildcard does not match `_`, so the name with `*` is compared as a text.
+  // OpenSSL's wildcard does not match `_`, so this looks for two literal names: `a.b.c` and `*.b.c`.
   const whole = name.replace(/\.$/, '');
   return [whole, whole.replace(/^[^.]+/, '*')].some(
     (each) => certificate.checkHost(each, { subject: 'never', wildcards: false }) !== undefined,

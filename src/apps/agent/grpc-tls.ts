@@ -5,7 +5,7 @@ import { pemCertificates, pemFile } from '../../core/sidecar/identity/index.ts';
 import type { GrpcTls, TlsLimits } from '../../ports/grpc.ts';
 import type { Host } from '../../ports/host.ts';
 
-/** For the name's lookup and the handshake, as in gRPC for Go. A name server that is down alone takes 5 s. */
+/** Includes the DNS lookup and the handshake, as in Go's gRPC. If the first name server is down, the lookup takes 5 s. */
 export const connectTimeoutMs = 20_000;
 
 export interface TlsFiles {

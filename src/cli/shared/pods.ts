@@ -34,7 +34,7 @@ export interface PodOptions {
   readonly replicaSets: readonly Named[];
   /** Further kinds that Krispr watches. */
   readonly kinds: readonly { readonly kind: string }[];
-  /** Operators may own them. */
+  /** Needed to find the workloads that an operator owns. */
   readonly workloads?: readonly Workload[];
 }
 
@@ -74,7 +74,10 @@ function keyOf({ metadata, owner }: OwnedPod): string {
   return `${metadata.namespace}/${owner.kind}/${owner.name}`;
 }
 
-/** The pods in the mesh whose workload has an owner itself, with that owner. istiod, not Krispr, moves its Gateways. */
+/**
+ * The pods in the mesh whose workload belongs to another object, such as a Prometheus. That object is their `owner`.
+ * istiod's Gateways are left out, because Krispr does not move them.
+ */
 function ofOperators(owned: readonly OwnedPod[], workloads: readonly Workload[]): readonly OwnedPod[] {
   const others = workloads.filter(({ metadata }) => !(managedGatewayKey in (metadata.labels ?? {})));
   const owners = new Map(

@@ -35,7 +35,7 @@ export function envoyArguments(
 
 type EnvoySources = Pick<Sources, 'settings' | 'proxyConfig' | 'addresses' | 'bootstrapOverride' | 'env'>;
 
-/** Envoy has the flag since 1.33, which belongs to Istio 1.25. An unknown flag ends it. */
+/** The flag came with Envoy 1.33 (Istio 1.25). An older Envoy exits if it gets it. An unknown version counts as new. */
 function canSkipDeprecatedLogs(env: Sources['env']): boolean {
   return !(minorOf(env['ISTIO_META_ISTIO_VERSION'] ?? '') < 25);
 }

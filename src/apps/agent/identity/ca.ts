@@ -36,7 +36,7 @@ export type RequestCertificate = (key: 'new' | 'same') => Promise<CertificateRes
 
 export type CertificateResponse = Extract<IdentityInput, { kind: 'issued' | 'failed' }>;
 
-/** An overloaded CA answers late. The time includes that for the connection. */
+/** An overloaded CA answers late. This limit includes the time to connect. */
 const callTimeoutMs = connectTimeoutMs + 10_000;
 const maxResponseBytes = 2 ** 20;
 

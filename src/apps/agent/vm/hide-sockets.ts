@@ -4,8 +4,8 @@ import type { Host } from '../../../ports/host.ts';
 import { mustRun } from './control-plane.ts';
 
 /**
- * Covers the folder `$0` with one that has the same entries, except for sockets and the many files of a folder like /tmp.
- * The working folder is still the old one. Entries can disappear meanwhile.
+ * Mounts an empty folder over `$0`, and mounts the old entries into it. Sockets are left out. In a sticky folder such as
+ * /tmp, files are left out too, because there can be thousands. `.` is still the old folder, whose entries can disappear at any time.
  */
 export const coverScript = `
 cd -P "$0"

@@ -124,7 +124,7 @@ function isKeptYoung(workload: WorkloadFacts, { rules, nowMs }: AgingFacts): boo
   return limitMs > 0 && nowMs - restartedMs <= limitMs && createdMs !== undefined && nowMs - createdMs > limitMs;
 }
 
-/** A Rollout with `workloadRef` uses that of a Deployment. */
+/** A Rollout with `workloadRef` has no pod template. It uses the template of a Deployment. */
 function hasTemplate({ isIndirect, podLabels = {} }: WorkloadFacts): boolean {
   return isIndirect !== true || Object.keys(podLabels).length > 0;
 }

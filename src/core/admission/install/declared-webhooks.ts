@@ -26,7 +26,7 @@ export function missingWebhooks(configuration: unknown, caBundle: string): reado
 /**
  * Whether the configuration must keep a webhook until another one has it. This happens when the default revision changes.
  * Without that webhook, pods would start without a sidecar.
- * @param all the server's configurations; undefined for one that cannot be read, and so may be the successor
+ * @param all the server's configurations; an unreadable one is undefined, and counts as a possible successor
  * @throws YamlError
  */
 export function awaitsSuccessor(configuration: unknown, all: readonly unknown[]): boolean {

@@ -17,7 +17,7 @@ export interface AnswerContext {
   readonly prng: Prng;
 }
 
-/** An IPv4 address with a compressed name. */
+/** The size of the smallest record: an IPv4 address with a compressed name. */
 const leastRecordBytes = 16;
 
 /** `maxBytes` is the longest reply that the client accepts. */

@@ -59,7 +59,7 @@ export function podDomains(namespace: string, proxyDomain: string, search: reado
   return { namespace, serviceDomain: first === namespace ? rest.join('.') : proxyDomain, searchDomain: search[0] };
 }
 
-/** The part of the table's construction that depends on one host only. */
+/** Parses a host's addresses and lists its names. A later table can reuse the result. */
 export function prepareHost(host: string, entry: HostEntry, place: PodDomains): PreparedHost {
   const addresses = split(entry.addresses);
   const names = addresses.v4.length + addresses.v6.length === 0 ? [] : namesOf(host, entry, place).map(lowerName);
