@@ -1,13 +1,10 @@
 // The step of a namespace depends on what the API server answers to a dry-run pod.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import type { RequestListener } from 'node:http';
 import { type TestContext, test } from 'node:test';
 import { capture } from '../testing/capture.ts';
 import { deployment, injectorOf, injectors, listText, namespace } from '../testing/mesh-objects.ts';
+import { serveCluster } from '../testing/serve-cluster.ts';
 
 const labels = { 'istio.io/rev': '1-25-2' };
 const krispr = { ...injectors[0], metadata: { name: 'fairway-1-krispr' }, webhooks: [{ name: 'krispr.fairway.dev' }] };
@@ -18,29 +15,15 @@ const lists: Readonly<Record<string, readonly object[]>> = {
 };
 
 /** Starts an API server with this answer to dry runs, and returns the options of `capture` for it. */
-async function serve(t: TestContext, status: number, answer: object, objects = lists) {
-  const cwd = mkdtempSync(join(tmpdir(), 'fairway-adopt-'));
-  const server = createServer(({ url = '' }, response) => {
+function serve(t: TestContext, status: number, answer: object, objects = lists) {
+  const respond: RequestListener = ({ url = '' }, response) => {
     const items =
       objects[url.includes('app%3Distiod') ? 'istiods' : (url.split('?')[0]?.split('/').at(-1) ?? '')] ?? [];
     if (url.endsWith('/shop/pods?dryRun=All')) response.writeHead(status).end(JSON.stringify(answer));
     else response.end(JSON.stringify({ items, metadata: {} }));
-  });
-  t.after(() => {
-    server.close();
-    rmSync(cwd, { recursive: true });
-  });
-  await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
-  const { port } = server.address() as AddressInfo;
-  const kubeconfig = {
-    clusters: [{ name: 'a', cluster: { server: `http://127.0.0.1:${port}`, 'insecure-skip-tls-verify': true } }],
-    users: [{ name: 'u', user: {} }],
-    contexts: [{ name: 'a', context: { cluster: 'a', user: 'u' } }],
   };
-  writeFileSync(join(cwd, 'kubeconfig'), JSON.stringify(kubeconfig));
-  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-25-2: 100}\n');
-  writeFileSync(join(cwd, 'fairway.yml'), 'admission: {unlabelled: label}\n');
-  return { cwd, env: { KUBECONFIG: join(cwd, 'kubeconfig') } };
+  const files = { 'rollouts.yml': 'production: {1-25-2: 100}\n', 'fairway.yml': 'admission: {unlabelled: label}\n' };
+  return serveCluster(t, respond, files);
 }
 
 for (const [what, status, answer, next] of [

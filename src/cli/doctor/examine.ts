@@ -5,9 +5,12 @@ import {
   injectedByFairway,
   injectorsOf,
   lifecycleFindings,
+  revisionBehind,
   type Snapshot,
 } from '../../core/admission/injectors/index.ts';
 import { injectConfigurationName } from '../../core/admission/install/index.ts';
+import type { ReadRules } from '../../core/admission/review/index.ts';
+import { hiddenDefault } from '../../core/rollout/plan/index.ts';
 import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -36,7 +39,12 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const snapshot = await readSnapshot(options);
     const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
-    const found = [...diagnosed, ...(await readTemplateProblems(cluster, snapshot)), ...unused];
+    const found = [
+      diagnosed,
+      await readTemplateProblems(cluster, snapshot),
+      unused,
+      hiddenRevision(snapshot, read),
+    ].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
@@ -51,6 +59,12 @@ async function readNextSteps(cluster: ApiServer, snapshot: Snapshot) {
   const facts = adoptionFacts({ ...snapshot, namespaces }, snapshot.policy?.isBound === true);
   const adoptions = await readAdoptions(cluster, { ...facts, ...(await readLabelUsers(cluster, namespaces)) });
   return new Map(adoptions.map((each) => [each.namespace, `next safe step: ${nextCommand(each)}`]));
+}
+
+function hiddenRevision({ namespaces, configurations }: Snapshot, read: ReadRules | undefined): readonly Problem[] {
+  if (read === undefined) return [];
+  const assignments = namespaces.map(({ name }) => read.rules.assignmentOf(name));
+  return hiddenDefault(assignments, revisionBehind(injectorsOf(configurations), 'default'), read.fleet);
 }
 
 function injectedByIstiod({ configurations }: Snapshot): readonly string[] {

@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { recordKey } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { capture } from '../testing/capture.ts';
+import { serveCluster } from '../testing/serve-cluster.ts';
 
 const { metadata, ...rest } = injectedPod('old');
 const record = { revision: 'new', image: 'proxyv2:new', from: { revision: 'old', image: 'proxyv2:old' } };
@@ -20,26 +15,12 @@ async function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly st
     ...rest,
     metadata: { ...metadata, namespace, annotations },
   }));
-  const server = createServer(({ url = '', method }, response) => {
+  const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {
     const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
     const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);
     response.statusCode = forbidden.test(url) ? 403 : method === 'POST' ? 404 : 200;
     response.end(JSON.stringify({ items: items ?? [], message: 'denied' }));
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const cwd = mkdtempSync(join(tmpdir(), 'fairway-move-'));
-  t.after(() => {
-    server.close();
-    rmSync(cwd, { recursive: true });
   });
-  const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
-  const kubeconfig = {
-    clusters: [{ name: 'c', cluster: { ...cluster, 'insecure-skip-tls-verify': true } }],
-    users: [{ name: 'u', user: {} }],
-    contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
-    'current-context': 'c',
-  };
-  writeFileSync(join(cwd, 'kubeconfig'), JSON.stringify(kubeconfig));
   return await capture(['move', '--back', '--kubeconfig', 'kubeconfig', ...flags], { cwd });
 }
 
@@ -60,6 +41,6 @@ test('failed pods do not stop the way back of other namespaces', async (t) => {
 });
 
 test('the hint of an error names the cluster of the call', async (t) => {
-  const { stderr } = await moveBack(t, /^$/, '-n', 'a', 'pod/none', '--context', 'c');
-  assert.match(stderr, /hint: kubectl --kubeconfig kubeconfig --context c -n a get pods$/m);
+  const { stderr } = await moveBack(t, /^$/, '-n', 'a', 'pod/none', '--context', 'a');
+  assert.match(stderr, /hint: kubectl --kubeconfig kubeconfig --context a -n a get pods$/m);
 });

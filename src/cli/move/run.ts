@@ -4,14 +4,16 @@ import type { Connection } from '../../adapters/kube/connect.ts';
 import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
 import type { MoveContext } from '../../apps/mover/move-context.ts';
 import { movePods, type PodResult } from '../../apps/mover/move-pods.ts';
+import { readTaggedRevision } from '../../apps/mover/new-pod.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import { type Prepared, preparePod } from '../../apps/mover/prepare.ts';
 import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
-import type { Rules } from '../../core/admission/review/index.ts';
+import type { ReadRules } from '../../core/admission/review/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { activeHolds, describeHold, wantedRevision } from '../../core/rollout/hold/index.ts';
+import { hiddenDefault } from '../../core/rollout/plan/index.ts';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
@@ -35,12 +37,12 @@ interface Candidate {
 export async function run(workloads: readonly string[], flags: MoveFlags, io: Io): Promise<void> {
   if (flags.allNamespaces === true && workloads.length > 0)
     throw new UsageError('--all-namespaces moves all workloads', { hint: 'leave it out, or choose pods with -l' });
-  const rules = await readRules(flags, io);
+  const read = await readRules(flags, io);
   const connection = await connectCluster(flags, io);
   const { signal, onInterrupt, done } = interruptions();
   try {
     const shared = { proven: new ProvenProxies(), readSelectors: revisionSelectors(connection, io.nowMs) };
-    await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, rules, ...shared }, io);
+    await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);
   } finally {
     done();
     connection.close();
@@ -48,11 +50,9 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
 }
 
 async function moveNamespaces(call: Omit<Call, 'namespace' | 'report'>, io: Io): Promise<void> {
-  const { connection, flags, signal, onInterrupt } = call;
+  const { flags, signal, onInterrupt } = call;
   const isAll = flags.allNamespaces === true;
-  const namespaces = isAll
-    ? await meshedNamespaces(connection, flags.selector)
-    : [flags.namespace ?? connection.namespace];
+  const namespaces = await chooseNamespaces(call, io);
   let atMost = flags.atMost ?? Number.POSITIVE_INFINITY;
   const reports: Report[] = [];
   // As for the mover, failures do not stop the way back.
@@ -70,6 +70,18 @@ async function moveNamespaces(call: Omit<Call, 'namespace' | 'report'>, io: Io):
   }
   leave(namespaces.slice(reports.length), io);
   if (isAll) finishAll(reports, io);
+}
+
+/** Also warns if the revision that rollouts.yml gives them is hidden by a tag. */
+async function chooseNamespaces({ connection, flags, read }: Omit<Call, 'namespace' | 'report'>, io: Io) {
+  const namespaces =
+    flags.allNamespaces === true
+      ? await meshedNamespaces(connection, flags.selector)
+      : [flags.namespace ?? connection.namespace];
+  if (read === undefined || flags.to !== undefined || flags.back === true) return namespaces;
+  const actual = (await readTaggedRevision(connection, 'default')) ?? 'default';
+  writeProblems(hiddenDefault(namespaces.map(read.rules.assignmentOf), actual, read.fleet), io);
+  return namespaces;
 }
 
 /** Returns the number of pods that had begun. */
@@ -90,7 +102,7 @@ interface Call extends Omit<Interruptions, 'done'> {
   readonly namespace: string;
   readonly workloads: readonly string[];
   readonly flags: MoveFlags;
-  readonly rules: Rules | undefined;
+  readonly read: ReadRules | undefined;
   readonly report: Report;
   /** One for all namespaces, so that only the first pod of the call waits for the proof. */
   readonly proven: ProvenProxies;
@@ -99,10 +111,10 @@ interface Call extends Omit<Interruptions, 'done'> {
 
 /** Returns the number of pods that have begun. */
 async function moveNamespace(call: Call, io: Io): Promise<number> {
-  const { connection, namespace, workloads, flags, signal, report, proven, rules } = call;
+  const { connection, namespace, workloads, flags, signal, report, proven, read } = call;
   const isBack = flags.back === true;
   const holds = activeHolds(await holdConfigMapsOf(connection, namespace), io.nowMs());
-  const { revision: usual, hold } = wantedRevision(namespace, { rules, holds, served: undefined }) ?? {};
+  const { revision: usual, hold } = wantedRevision(namespace, { rules: read?.rules, holds, served: undefined }) ?? {};
   if (hold !== undefined) writeLine(io.stderr, `note: ${describeHold(hold)}`);
   const revision = flags.to ?? usual;
   const gate = new RestartGate(connection, namespace, io.nowMs);
@@ -110,7 +122,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const pods = await selectPods(connection, { ...flags, namespace, workloads, selector: flags.selector });
   const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(connection, namespace);
-  const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: rules?.isRetired };
+  const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, async (pod) => ({
     pod,
     prepared: await preparePod(connection, pod, { ...wanted, nowMs: io.nowMs() }),
@@ -167,11 +179,11 @@ async function moveOrShow(
 }
 
 /** Undefined without rollouts.yml. The way back also works if the files are invalid or cannot be reached. */
-async function readRules(flags: MoveFlags, io: Io): Promise<Rules | undefined> {
+async function readRules(flags: MoveFlags, io: Io): Promise<ReadRules | undefined> {
   try {
     const { read, missing, problems } = await readClusterRules(flags, io);
     writeProblems(problems, io);
-    if (missing === undefined || flags.config === '.') return read?.rules;
+    if (missing === undefined || flags.config === '.') return read;
     throw new UsageError(`there is no ${missing}`, { hint: 'name the folder of rollouts.yml with --config' });
   } catch (error) {
     if (flags.back !== true) throw error;

@@ -16,6 +16,7 @@ import {
   revisionName,
   topControllers,
 } from '../../core/workload/index.ts';
+import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Workload } from './lean-workload.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
@@ -71,7 +72,7 @@ interface OwnedPod {
 }
 
 function keyOf({ metadata, owner }: OwnedPod): string {
-  return `${metadata.namespace}/${owner.kind}/${owner.name}`;
+  return workloadKey({ namespace: metadata.namespace, kind: owner.kind, name: owner.name ?? '' });
 }
 
 /**

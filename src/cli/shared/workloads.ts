@@ -21,6 +21,7 @@ import {
   usualTemplate,
   validRevisionName,
 } from '../../core/workload/index.ts';
+import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { inBatches } from './in-batches.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
@@ -149,7 +150,7 @@ function subjectOf({ kind, spec: { updateStrategy, paused } = {} }: Workload) {
 }
 
 function keyOf({ kind, metadata }: Workload): string {
-  return `${metadata.namespace ?? ''}/${kind}/${metadata.name}`;
+  return workloadKey({ namespace: metadata.namespace, kind, name: metadata.name });
 }
 
 /** StatefulSets whose update will not finish without help. */

@@ -1,7 +1,7 @@
 // What is known of one cluster, and whether its mover works.
 import type { Fleet } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
-import { type ClusterInventory, labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
+import { type ClusterInventory, labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { hiddenDefault, lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
 import { type Assignment, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
@@ -88,7 +88,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
   const problems = [
     ...lostPodWarnings(workloads, resolve),
     ...unservedWarnings({ following, revisions }),
-    ...hiddenDefault(assignments, revisions, cluster.fleet),
+    ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
   ];
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }

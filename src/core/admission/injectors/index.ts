@@ -15,6 +15,7 @@ export {
   matching,
   namedRevisions,
   ownDefaultRevision,
+  revisionBehind,
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings } from './findings.ts';

@@ -171,6 +171,6 @@ export function labelledRevision({ labels }: Namespace, revisions: ClusterInvent
 }
 
 /** A tag wins over a revision of the same name, because `istioctl tag set default` switches off the injector of the revision `default`. */
-export function resolveTag(requested: string, revisions: ClusterInventory['revisions']): string {
-  return [...revisions].find(([, { tags = [] }]) => tags.includes(requested))?.[0] ?? requested;
+export function resolveTag(requested: string, revisions: Inventory['revisions']): string {
+  return [...(revisions ?? [])].find(([, { tags = [] }]) => tags.includes(requested))?.[0] ?? requested;
 }

@@ -1,16 +1,13 @@
 // The name `default` can be a revision and a revision tag. The tag wins, so a rollback to that revision moves nothing.
 import type { Problem } from '../../std/errors.ts';
 import type { Fleet } from '../fleet/index.ts';
-import { type Inventory, resolveTag } from '../inventory/index.ts';
 import type { Assignment } from '../spec/index.ts';
 
-/** A warning if namespaces get `default`, fairway.yml gives it a control plane of its own, and the tag stands for another one. */
-export function hiddenDefault(
-  assignments: readonly Assignment[],
-  revisions: Inventory['revisions'],
-  fleet: Fleet,
-): readonly Problem[] {
-  const actual = resolveTag('default', revisions ?? new Map());
+/**
+ * A warning if namespaces get `default`, fairway.yml gives it a control plane of its own, and the tag stands for another one.
+ * @param actual the revision for which the tag stands; `default` without a tag
+ */
+export function hiddenDefault(assignments: readonly Assignment[], actual: string, fleet: Fleet): readonly Problem[] {
   const [own, other] = ['default', actual].map((name) => fleet.revisions?.get(name)?.discoveryAddress);
   const isUsed = assignments.some((each) => each.kind === 'assigned' && each.revision === 'default');
   if (!isUsed || own === undefined || own === other) return [];

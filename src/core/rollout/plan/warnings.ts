@@ -51,7 +51,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...(findings.lost ?? []),
     ...newlyExcluded(findings.moves),
     ...unservedWarnings(findings),
-    ...hiddenDefault([...findings.resolved.values()], findings.revisions, findings.to.fleet),
+    ...hiddenDefault([...findings.resolved.values()], resolveTag('default', findings.revisions), findings.to.fleet),
     ...retiredInUse(findings),
     // The label of a namespace decides about the proxy, but pods still get another label.
     ...lostPodWarnings(findings.workloads, (namespace) => findings.resolved.get(namespace)),
