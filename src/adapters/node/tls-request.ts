@@ -8,12 +8,14 @@ import {
   type IncomingHttpHeaders,
   type IncomingHttpStatusHeader,
 } from 'node:http2';
-import type { Socket, TcpNetConnectOpts } from 'node:net';
+import { connect as connectTcp, type Socket, type TcpNetConnectOpts } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
 import { goTrust } from './go-trust.ts';
 import { machineRoots } from './machine-roots.ts';
 import { sourceOptions } from './source-options.ts';
+import { uncheckedTls } from './unchecked-tls/connect.ts';
 
 interface Pending {
   readonly resolve: (opened: StreamResult) => void;
@@ -22,11 +24,47 @@ interface Pending {
   readonly over: () => void;
 }
 
+/** Servers whose certificate Bun has rejected. They would log a failed handshake for each probe. */
+const rejected = new Set<string>();
+const mostRejected = 100;
+
 /** Resolves with status, headers and a stream of the body. `tunnel` is an open connection to the server. */
-export function openTls(request: HttpRequest, tunnel?: Socket): Promise<StreamResult> {
-  const { timeoutMs } = request;
-  const { promise, resolve } = Promise.withResolvers<StreamResult>();
+export async function openTls(request: HttpRequest, tunnel?: Socket): Promise<StreamResult> {
+  if (request.verify === true || tunnel !== undefined) return await openUsual(request, tunnel);
+  const [server, startedMs] = [`${request.host} ${request.port}`, performance.now()];
+  if (!rejected.has(server)) {
+    const result = await openUsual(request);
+    if (result.kind === 'answer' || !result.problem.includes('KEY_USAGE_BIT_INCORRECT')) return result;
+  }
+  const timeoutMs = request.timeoutMs && Math.round(request.timeoutMs - (performance.now() - startedMs));
+  const result = await openUnchecked({ ...request, timeoutMs });
+  if (result.kind === 'failed') rejected.delete(server);
+  else if (rejected.size < mostRejected) rejected.add(server);
+  return result;
+}
+
+function openUsual(request: HttpRequest, tunnel?: Socket): Promise<StreamResult> {
   const socket = connect({ ...optionsOf(request), ...(tunnel && { socket: tunnel }) });
+  const { promise, pending } = pendingOn(socket, request);
+  socket.once('close', () => pending.failed(new Error('the server closed the connection')));
+  socket.once('secureConnect', () => (socket.alpnProtocol === 'h2' ? sendHttp2 : sendHttp1)(request, socket, pending));
+  return promise;
+}
+
+/** HTTP/1.1 with a server whose certificate is not read at all. */
+export function openUnchecked(request: HttpRequest): Promise<StreamResult> {
+  const { host, port, localAddress } = request;
+  const socket = connectTcp({ host, port, noDelay: true, ...sourceOptions(localAddress) });
+  const { promise, pending } = pendingOn(socket, request);
+  uncheckedTls(socket)
+    .then((stream) => sendHttp1(request, stream.on('error', pending.failed), pending))
+    .catch(pending.failed);
+  return promise;
+}
+
+/** Fails after an error of the socket, or after the request's time-out. */
+function pendingOn(socket: Socket, { timeoutMs }: HttpRequest) {
+  const { promise, resolve } = Promise.withResolvers<StreamResult>();
   const onTimeout = (): void => void socket.destroy(new Error(`no response within ${timeoutMs} ms`));
   const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timeoutMs);
   const over = (): void => {
@@ -38,12 +76,7 @@ export function openTls(request: HttpRequest, tunnel?: Socket): Promise<StreamRe
     over();
   };
   socket.on('error', failed);
-  socket.once('close', () => failed(new Error('the server closed the connection')));
-  socket.once('secureConnect', () => {
-    const send = socket.alpnProtocol === 'h2' ? sendHttp2 : sendHttp1;
-    send(request, socket, { resolve, failed, over });
-  });
-  return promise;
+  return { promise, pending: { resolve, failed, over } satisfies Pending };
 }
 
 function optionsOf({
@@ -61,7 +94,7 @@ function optionsOf({
 
 function sendHttp1(
   { method, path, headers = {}, host, port, body }: HttpRequest,
-  socket: TLSSocket,
+  socket: Duplex,
   pending: Pending,
 ): void {
   const options = { method, path, host, port, headers: headers as OutgoingHttpHeaders, setHost: !('host' in headers) };
