@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -108,6 +109,43 @@ test('the built agent needs at most 150 ms of CPU time to start, and 64 MB of me
   );
   assert.ok(found.pssFurtherMb <= 12, `each further agent uses ${found.pssFurtherMb} MB`);
 });
+
+for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const)
+  test(`an HTTPS probe with ${maxVersion} accepts a certificate that may not sign`, timeLimit, async (t) => {
+    const [path, file] = ['/app-health/app/livez', join(folder, 'app.pem')];
+    const args = `req -x509 -newkey rsa:2048 -nodes -subj /CN=app -keyout ${file} -addext keyUsage=keyEncipherment`;
+    const cert = execFileSync('openssl', args.split(' '), { stdio: 'pipe' });
+    const statuses = [200, 200, 503, 200];
+    const answers = statuses.values();
+    const options = { cert, key: readFileSync(file), maxVersion };
+    const app = createTlsServer(options, (_, response) => response.writeHead(answers.next().value ?? 0).end('text'));
+    let rejections = 0;
+    app.on('tlsClientError', () => rejections++);
+    t.after(() => app.close());
+    await once(app.listen(0, '127.0.0.1'), 'listening');
+    const httpGet = { path: '/', port: (app.address() as AddressInfo).port, scheme: 'HTTPS' };
+    const probers = JSON.stringify({ [path]: { httpGet, timeoutSeconds: 20 } });
+    const scene = await startScene(t, {
+      agent: built,
+      env: { ISTIO_KUBE_APP_PROBERS: probers, INSTANCE_IP: '127.0.0.1' },
+    });
+    await waitUntilReady(scene);
+    for (const status of statuses)
+      assert.equal((await fetch(`http://127.0.0.1:${scene.ports.status}${path}`)).status, status);
+    assert.equal(rejections, 1, 'the agent remembers that Bun has rejected the certificate');
+  });
+
+for (const unit of ['mxagent', 'fairway-agent'])
+  test(`with the environment of ${unit}.service, the agent reserves less than 400 MB`, timeLimit, async (t) => {
+    const lines = readFileSync(`deploy/vm/${unit}.service`, 'utf8').matchAll(/\b((?:BUN|MIMALLOC)_\w+)=(\S+)/g);
+    const scene = await startScene(t, {
+      agent: built,
+      env: Object.fromEntries([...lines].map((each) => each.slice(1))),
+    });
+    await waitUntilReady(scene);
+    const [, kb] = /^VmData:\s*(\d+)/m.exec(readFileSync(`/proc/${scene.agent.process.pid}/status`, 'utf8')) ?? [];
+    assert.ok(Number(kb) < 400_000, `${kb} kB`);
+  });
 
 test('`fairway agent` exits while it forwards a hook that does not end', timeLimit, async (t) => {
   const [port = 0] = await freePorts(1);
