@@ -34,7 +34,7 @@ export interface GrpcTarget {
    * Sends pings, also without calls. If a response is missing, the connection is closed and its calls end with
    * UNAVAILABLE.
    */
-  readonly keepalive?: { readonly everyMs: number; readonly timeoutMs: number };
+  readonly keepalive?: { readonly everyMs: number; readonly timeoutMs: number } | undefined;
 }
 
 export interface GrpcTls {

@@ -30,7 +30,7 @@ export function tlsFrom(
   const tls = { roots: roots === undefined ? undefined : pemFile(trusted), serverName };
   // Without a valid client certificate the server can still authenticate the agent by its token.
   if (clientFiles === undefined || chain === undefined || key === undefined) return tls;
-  if ((keys.certificate(chain)?.expiresMs ?? Infinity) <= clock.wallMs()) return tls;
+  if ((keys.certificate(chain)?.expiresMs ?? 0) <= clock.wallMs()) return tls;
   const problem = keys.pairProblem(chain, key);
   return problem === undefined
     ? { ...tls, client: { chain, key } }

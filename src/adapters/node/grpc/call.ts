@@ -78,8 +78,9 @@ function endOf(
   stream.on('end', () => stream.end());
   stream.on('close', () => {
     const lost = session.destroyed ? ({ code: 'UNAVAILABLE', message: closeReason() } as const) : undefined;
-    const server = received ?? (http === 200 ? undefined : statusOfHttp(http));
-    resolve(finalStatus(clientStatus(), server) ?? lost ?? statusOfReset(stream.rstCode));
+    // The error page of a load balancer is not a message, so the client's error about it would mislead.
+    const page = received === undefined && http !== 200 ? statusOfHttp(http) : undefined;
+    resolve(page ?? finalStatus(clientStatus(), received) ?? lost ?? statusOfReset(stream.rstCode));
   });
   return promise;
 }

@@ -210,7 +210,7 @@ test('connecting and pings time out if the server accepts the connection but nev
 });
 
 test('an HTTP/2 server without gRPC', timeLimit, async (t) => {
-  const server = createServer((_request, response) => response.writeHead(503).end('busy'));
+  const server = createServer((_request, response) => response.writeHead(503).end('<html>The server is busy.</html>'));
   const port = await new Promise<number>((resolve) => {
     server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port));
   });

@@ -257,6 +257,22 @@ test('with FILE_MOUNTED_CERTS no certificate is requested', async () => {
   assert.deepEqual(ca.orders, []);
 });
 
+for (const [what, env] of [
+  ['all certificates', { FILE_MOUNTED_CERTS: 'true' }],
+  ['only the root', {}],
+] as const)
+  test(`with ${what} in files, Envoy also gets the trust anchors of the control plane`, async () => {
+    const { host, start } = scene({ env, files: { './etc/certs/root-cert.pem': fakeCertificate('r', 1e13) } });
+    const { identity } = await start();
+    const envoy = open(host, ownSocket);
+    void envoy.call.send(ask('ROOTCA'));
+    for (const anchors of ['', fakeCertificate('anchor', 2e12), fakeCertificate('anchor', 2e12), '']) {
+      identity.setAnchors(anchors);
+      await host.advance(0);
+    }
+    assert.deepEqual(envoy.sent, ['ROOTCA: r', 'ROOTCA: anchor r', 'ROOTCA: r']);
+  });
+
 test('if another program serves the workload certificate, the agent serves only files, on a separate socket', async () => {
   const files = { '/r.pem': fakeCertificate('r', 1e13), [ownSocket]: '' };
   const { host, ca, start } = scene({ files });

@@ -29,7 +29,7 @@ export function createIdentity(options: IdentityOptions, context: Context): Iden
   const facts = { exists: host.files.exists, socketIsServed: options.isServedByOther };
   const { source, problems } = chooseIdentitySource(options.source, facts);
   const agentSource = source?.kind === 'agent' ? source : undefined;
-  const { workload, output, files, sds } = createCertificates(options, context, agentSource);
+  const { workload, output, files, sds, setAnchors } = createCertificates(options, context, agentSource);
   const socket = listenWithRetries(agentSource === undefined ? filesSocket : agentSocket, sds.answer, context);
   return {
     start: async () => {
@@ -41,12 +41,12 @@ export function createIdentity(options: IdentityOptions, context: Context): Iden
       return undefined;
     },
     stop: () => [workload, files, output, socket].forEach((part) => part?.stop()),
-    setAnchors: (pem) => workload?.setAnchors(pem),
+    setAnchors,
     counts: () => workload?.counts(),
   };
 }
 
-interface Certificates {
+interface Certificates extends Pick<Identity, 'setAnchors'> {
   readonly files: FileSecrets;
   /** Undefined: the certificate does not come from a CA. */
   readonly workload: WorkloadCertificate | undefined;
@@ -66,15 +66,19 @@ function createCertificates(
     sds.changed();
     output?.write();
   };
-  const request =
-    agentSource?.ca === undefined ? undefined : certificateRequester(host, agentSource.ca, options.requests);
-  const workload = request === undefined ? undefined : workloadCertificate({ host, log, policy, request, changed });
+  const request = agentSource?.ca && certificateRequester(host, agentSource.ca, options.requests);
+  const workload = request && workloadCertificate({ host, log, policy, request, changed });
   const files = watchFiles({ host, log, debounceMs: options.fileDebounceMs, changed });
-  const secrets = secretsFrom({ host, files, agentSource, workload, keyProvider });
-  const folder = agentSource === undefined ? undefined : options.output;
-  const output = folder === undefined ? undefined : outputCertificates(folder, secrets, context);
+  let anchors = '';
+  const secrets = secretsFrom({ host, files, agentSource, workload, keyProvider, anchors: () => anchors });
+  const output = agentSource && options.output && outputCertificates(options.output, secrets, context);
   const sds = sdsServer({ log, secrets, nonce: host.nonce });
-  return { files, workload, output, sds };
+  const setAnchors = (pem: string): void => {
+    anchors = pem;
+    workload?.setAnchors(pem);
+    changed();
+  };
+  return { files, workload, output, sds, setAnchors };
 }
 
 function sourceFields(source: IdentitySource): Readonly<Record<string, string>> {

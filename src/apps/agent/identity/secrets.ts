@@ -3,6 +3,7 @@ import {
   type AgentSource,
   crlFile,
   type KeyProvider,
+  mergeRoots,
   type NamedSecret,
   parseSecretName,
   type RequestedSecret,
@@ -28,6 +29,8 @@ export interface SecretSources {
   readonly keyProvider: KeyProvider | undefined;
   /** Undefined: nothing comes from a CA. */
   readonly workload: WorkloadCertificate | undefined;
+  /** The trust anchors of the control plane, in PEM. They are added to a root from a file. */
+  readonly anchors: () => string;
 }
 
 export function secretsFrom(sources: SecretSources): Secrets {
@@ -71,9 +74,15 @@ function workloadPair({ agentSource, files, workload }: SecretSources): Secret |
 function trustedRoots(sources: SecretSources): Secret | undefined {
   const { agentSource, files, workload } = sources;
   if (agentSource === undefined) return undefined;
-  if (agentSource.roots !== undefined) return withCrl(sources, files.roots(agentSource.roots));
+  if (agentSource.roots !== undefined) return withCrl(sources, withAnchors(sources, files.roots(agentSource.roots)));
   const pem = workload?.roots();
   return pem === undefined ? undefined : withCrl(sources, { kind: 'roots', pem, crlFile: undefined });
+}
+
+function withAnchors({ anchors }: SecretSources, secret: Secret | undefined): Secret | undefined {
+  return secret?.kind === 'roots' && anchors() !== ''
+    ? { ...secret, pem: mergeRoots([secret.pem, anchors()]) }
+    : secret;
 }
 
 /** A CA that revokes certificates writes its list to this file, and Envoy reads it. */

@@ -24,7 +24,16 @@ async function stream(): Promise<{ readonly envoy: GrpcClientCall; readonly plan
   const called = Promise.withResolvers<GrpcServerCall>();
   const host = fakeHost({ grpc: () => (call) => (called.resolve(call), new Promise(() => undefined)) });
   const log = (): void => undefined;
-  await serveXdsProxy({ host, log, socketPath: 'XDS', upstream, env: {}, ownTypes: {}, convert: undefined });
+  await serveXdsProxy({
+    host,
+    log,
+    socketPath: 'XDS',
+    upstream,
+    keepalive: undefined,
+    env: {},
+    ownTypes: {},
+    convert: undefined,
+  });
   const channel = host.grpc.connect({ at: { kind: 'unix', path: 'XDS' }, tls: undefined, connectTimeoutMs: 1 });
   return { envoy: channel.open(method), plane: await called.promise };
 }

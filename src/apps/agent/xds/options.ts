@@ -2,6 +2,7 @@
 import type { ProxyConfig } from '../../../core/sidecar/proxy/index.ts';
 import { type HealthPolicy, healthPolicyOf, type UpstreamSettings } from '../../../core/sidecar/xds/index.ts';
 import { textAt } from '../../../core/std/json.ts';
+import type { GrpcTarget } from '../../../ports/grpc.ts';
 import { loopbackOf } from '../addresses.ts';
 import type { Admin } from '../envoy/admin.ts';
 import { adminOf } from '../envoy/options.ts';
@@ -12,6 +13,7 @@ export interface XdsOptions {
   /** Where Envoy and proxyless gRPC connect. */
   readonly socketPath: string;
   readonly upstream: UpstreamSettings;
+  readonly keepalive: GrpcTarget['keepalive'];
   /** The environment. Its XDS_HEADER_* variables become metadata. */
   readonly env: Env;
   /** Undefined: the agent does not download Wasm modules. */
@@ -40,9 +42,20 @@ export function xdsOptions(sources: Sources): XdsOptions {
       controlPlaneAuthPolicy: textAt(proxyConfig.raw, 'controlPlaneAuthPolicy'),
       proxyMetadata: proxyConfig.proxyMetadata,
     },
+    keepalive: keepaliveOf(settings),
     env,
     wasm: wasmOptions(settings, env),
     health: healthOptions(sources),
+  };
+}
+
+const dayMs = 86_400_000;
+
+/** The lower limits are those of Go's gRPC. The upper one keeps timers from overflowing. */
+function keepaliveOf({ keepaliveEveryMs, keepaliveTimeoutMs }: Sources['settings']): GrpcTarget['keepalive'] {
+  return {
+    everyMs: Math.min(Math.max(keepaliveEveryMs, 10_000), dayMs),
+    timeoutMs: Math.min(keepaliveTimeoutMs || 20_000, dayMs),
   };
 }
 

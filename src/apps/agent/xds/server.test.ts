@@ -79,6 +79,7 @@ async function scene(
     log: (level, message, fields) => void log.push(`${level} ${message} ${JSON.stringify(fields)}`),
     socketPath: 'XDS',
     upstream: settings,
+    keepalive: { everyMs: 30_000, timeoutMs: 10_000 },
     env: { XDS_HEADER_A: 'b' },
     ownTypes: {},
     convert: undefined,

@@ -1,10 +1,18 @@
 // Settings of the xDS proxy, as rows of the table of `proxy`. Names and defaults are Istio's (pilot-agent/options).
-import { bool, text } from '../settings/values.ts';
+import { bool, duration, text } from '../settings/values.ts';
 
 export const xdsRows = {
   xdsRootCa: text('', {
     env: 'XDS_ROOT_CA',
     doc: "file with the root of the control plane's certificate; `SYSTEM`: the roots of the operating system. `XDS_HEADER_NAME=value` adds metadata to each stream",
+  }),
+  keepaliveEveryMs: duration('30s', {
+    env: 'GRPC_KEEPALIVE_INTERVAL',
+    doc: 'time between two pings to the control plane, at least 10 s',
+  }),
+  keepaliveTimeoutMs: duration('10s', {
+    env: 'GRPC_KEEPALIVE_TIMEOUT',
+    doc: 'the agent connects again if a ping has no answer within this time',
   }),
   healthAfterReady: bool('false', {
     env: 'FAIRWAY_HEALTH_AFTER_READY',

@@ -2,13 +2,15 @@
 // each stream.
 import { tokenFile } from '../../../core/sidecar/identity/index.ts';
 import { findUpstream, streamMetadata, type UpstreamSettings } from '../../../core/sidecar/xds/index.ts';
-import type { GrpcChannel, GrpcClientCall } from '../../../ports/grpc.ts';
+import type { GrpcChannel, GrpcClientCall, GrpcTarget } from '../../../ports/grpc.ts';
 import type { Host } from '../../../ports/host.ts';
 import { connectTimeoutMs, tlsFrom } from '../grpc-tls.ts';
 
 export interface UpstreamOptions {
   readonly host: Pick<Host, 'files' | 'grpc' | 'keys' | 'clock'>;
   readonly upstream: UpstreamSettings;
+  /** Pings detect that a control plane disappeared without closing the connection. */
+  readonly keepalive: GrpcTarget['keepalive'];
   /** The environment. Its XDS_HEADER_* variables become metadata. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
@@ -17,10 +19,10 @@ export type StreamResult =
   | { readonly kind: 'open'; readonly call: GrpcClientCall; readonly channel: GrpcChannel }
   | { readonly kind: 'problem'; readonly problem: string };
 
-/** The values of Istio's agent. They detect within 40 s that a control plane disappeared without closing the connection. */
-const keepalive = { everyMs: 30_000, timeoutMs: 10_000 };
-
-export function openUpstream({ host, upstream: settings, env }: UpstreamOptions, method: string): StreamResult {
+export function openUpstream(
+  { host, upstream: settings, keepalive, env }: UpstreamOptions,
+  method: string,
+): StreamResult {
   const { files, grpc } = host;
   const upstream = findUpstream(settings, files.exists);
   if (upstream.kind === 'problem') return upstream;

@@ -15,19 +15,18 @@ export interface XdsProxy extends Part {
 
 /** `ownTypes`: resources that the agent itself subscribes to. */
 export function createXdsProxy(options: XdsOptions, context: Context, ownTypes: OwnTypes): XdsProxy {
-  const { socketPath, upstream, env } = options;
   const wasm = options.wasm === undefined ? undefined : createWasmConverter(options.wasm, context);
   const stops: (() => void)[] = [];
   let reconnect = (): void => undefined;
   return {
     start: async () => {
       try {
-        const server = await serveXdsProxy({ ...context, socketPath, upstream, env, ownTypes, convert: wasm?.convert });
+        const server = await serveXdsProxy({ ...context, ...options, ownTypes, convert: wasm?.convert });
         stops.push(server.stop);
         reconnect = server.reconnect;
         if (options.health !== undefined) stops.push(reportHealth(options.health, context, server));
       } catch (error) {
-        return `the socket ${socketPath}: ${String(error)}`;
+        return `the socket ${options.socketPath}: ${String(error)}`;
       }
       wasm?.start();
       return undefined;

@@ -38,7 +38,7 @@ export {
   type Secret,
   secretService,
 } from './messages.ts';
-export { pemCertificates, pemFile } from './pem.ts';
+export { mergeRoots, pemCertificates, pemFile } from './pem.ts';
 export type { Failure } from './renewal.ts';
 export { parseSecretName, type RequestedSecret, rootsName, workloadName } from './secret-name.ts';
 export { dueNames, newStream, onRequest, onSent, type SecretStream } from './secret-stream.ts';
