@@ -461,6 +461,18 @@ test('--krm: the functionConfig may contain fairway.yml and rollouts.lock, which
   rmSync(cwd, { recursive: true });
 });
 
+test('--krm: warnings also go to stderr, because kustomize discards the results', async () => {
+  const metadata = { name: 'a', namespace: 'web', labels: { 'istio.io/rev': 'a-1' } };
+  const items = [
+    { apiVersion: 'v1', kind: 'Pod', metadata },
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: metadata.labels } },
+  ];
+  const stdin = JSON.stringify({ apiVersion: 'config.kubernetes.io/v1', kind: 'ResourceList', items });
+  const { code, stderr } = await capture(['mutate', '--krm', '--revision', 'b-2', '--strict'], { stdin });
+  assert.equal(code, 1);
+  assert.match(stderr, /warning: .*Service/);
+});
+
 test('a folder without manifests is an error that names the endings of files', async () => {
   const empty = mkdtempSync(join(tmpdir(), 'fairway-empty-'));
   writeFileSync(join(empty, 'notes.txt'), 'none');

@@ -3,6 +3,7 @@
 import {
   type FunctionConfig,
   type FunctionResult,
+  findingOf,
   type MutateResult,
   mutatedText,
   resourceListConfig,
@@ -27,6 +28,9 @@ export async function runFunction(flags: MutateFlags, io: Io): Promise<void> {
     const revisions = await loadRevisions({ ...flags, ...flagsOf(config) }, io, config.files);
     const [mutated] = await mutateAll([source], { revisions, flags, io });
     const results = mutated === undefined ? [] : resultsOf(mutated.result);
+    // kustomize discards the results, but shows stderr.
+    for (const remark of mutated?.result.remarks ?? [])
+      if (remark.severity === 'warning') io.stderr.write(`${formatProblem(findingOf(remark, source))}\n`);
     const failed =
       flags.strict === true && (revisions.hasWarnings || results.some(({ severity }) => severity === 'warning'));
     const list = failed || mutated === undefined ? source.text : mutatedText(source, mutated.result);
