@@ -140,3 +140,9 @@ function nameOf({ metadata }: KubeObject): string {
 function labelsOf({ metadata }: KubeObject): Readonly<Record<string, string>> {
   return (metadata as { labels: Record<string, string> }).labels;
 }
+
+test('the default revision gets its webhooks first, so that no pod lacks an injector while the default changes', () => {
+  const changed = inject.map((each) => ({ ...each, isDefault: !each.isDefault }));
+  const last = installManifests({ ...defaults, inject: changed }).at(-1);
+  assert.ok(JSON.stringify(last?.['metadata']).includes(injectConfigurationName('1-25-2')));
+});

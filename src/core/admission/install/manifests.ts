@@ -25,7 +25,9 @@ const admissionKinds: ReadonlySet<unknown> = new Set([
 ]);
 
 function webhookConfigurations(options: InstallOptions): readonly KubeObject[] {
-  return [krisprConfiguration(options), ...options.inject.map((revision) => injectConfiguration(options, revision))];
+  // kubectl applies them in this order. A new default revision must get its webhooks before the old one loses them.
+  const revisions = options.inject.toSorted((a, b) => Number(b.isDefault) - Number(a.isDefault));
+  return [krisprConfiguration(options), ...revisions.map((revision) => injectConfiguration(options, revision))];
 }
 
 function namespace({ namespace: name }: InstallOptions): KubeObject {
