@@ -170,7 +170,14 @@ for (const [way, from, to] of [
     assert.ok(pod);
     const selecting = await revisionSelectors(cluster, Date.now)(namespace);
     const metrics = await readMetrics(cluster, namespace);
-    const wanted = { namespace, revision: to, isBack: way === 'back', selecting, metrics };
+    const wanted = {
+      namespace,
+      revision: to,
+      isBack: way === 'back',
+      selecting,
+      metrics,
+      podHttp: () => assert.fail('the pod has no memory limit'),
+    };
     const prepared = await preparePod(cluster, pod, wanted);
     assert.equal(prepared.kind, 'moves', JSON.stringify(prepared));
     const gate = new RestartGate(cluster, namespace, node.nowMs);

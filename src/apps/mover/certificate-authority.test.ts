@@ -36,7 +36,14 @@ for (const [what, address, service, expected] of [
   ['is outside the cluster', 'istiod.istio-system.example.com:15012', down, 'moves'],
 ] as const)
   test(`a pod whose CA ${what}: ${expected}`, async () => {
-    const wanted = { namespace: 'shop', revision: 'new', isBack: false, selecting: [], metrics: new Map() };
+    const wanted = {
+      namespace: 'shop',
+      revision: 'new',
+      isBack: false,
+      selecting: [],
+      metrics: new Map(),
+      podHttp: () => assert.fail(),
+    };
     assert.equal((await preparePod(clusterWith(service), podWith(address), wanted)).kind, expected);
   });
 

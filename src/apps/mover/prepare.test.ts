@@ -6,6 +6,7 @@ import { movedMetadata, type Pod, proxyOf } from '../../core/sidecar/handover/in
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Selecting } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
+import type { PodHttp } from '../../ports/pod-http.ts';
 import { preparePod } from './prepare.ts';
 
 const suffixesKey = 'sidecar.istio.io/statsInclusionSuffixes';
@@ -33,6 +34,7 @@ interface Wanted {
   readonly isUrgent?: boolean;
   readonly nowMs?: number;
   readonly selecting?: readonly Selecting[];
+  readonly podHttp?: PodHttp;
   readonly isRetired?: (revision: string) => boolean;
   /** The only label that an injector serves. Without it, the namespace has a label, so that all new pods get `revision`. */
   readonly tag?: string;
@@ -67,6 +69,7 @@ async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists
     revision: wanted.to,
     selecting: [],
     metrics: new Map(),
+    podHttp: () => Promise.resolve({ status: 503, body: '' }),
     ...wanted,
   });
 }
@@ -193,7 +196,14 @@ for (const [what, status, message, hint] of [
 ] as const)
   test(`${what} refuses the dry run, with a way out`, async () => {
     const cluster = { send: () => Promise.resolve({ status, body: { message } }), follow: () => assert.fail() };
-    const wanted = { namespace: 'shop', revision: 'b-2', isBack: false, selecting: [], metrics: new Map() };
+    const wanted = {
+      namespace: 'shop',
+      revision: 'b-2',
+      isBack: false,
+      selecting: [],
+      metrics: new Map(),
+      podHttp: () => Promise.resolve({ status: 503, body: '' }),
+    };
     const prepared = await preparePod(cluster, old, wanted);
     assert.ok(prepared.kind === 'refused');
     assert.equal(prepared.refusal.because, message);
@@ -337,3 +347,17 @@ test('it is known before the move that the kubelet would delay the restart of th
   assert.match(await warningsAt(60_000), /^bridge-stays: .*third restart.* in 9 minutes/);
   assert.equal(await warningsAt(600_000), '');
 });
+
+for (const [what, status, heapMib, expected] of [
+  ['a large proxy', 200, 250, /"refused".*limit of 512 MiB; with a second proxy it needs 620 MiB/],
+  ['a small proxy', 200, 100, /"moves"/],
+  ['a proxy that does not answer', 503, 250, /"moves"/],
+] as const)
+  test(`without the cluster's metrics, Envoy's memory decides: ${what}`, async () => {
+    const pod = { ...old, spec: { ...old.spec, resources: { limits: { memory: '512Mi' } } } };
+    const podHttp: PodHttp = ({ port, path }) => {
+      assert.equal(`${port}${path}`, '15000/memory');
+      return Promise.resolve({ status, body: JSON.stringify({ total_physical_bytes: `${heapMib * 2 ** 20}` }) });
+    };
+    assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, podHttp })), expected);
+  });

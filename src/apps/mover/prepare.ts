@@ -36,10 +36,12 @@ import {
   withoutForeign,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import type { PodHttp } from '../../ports/pod-http.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
+import { askProxySize } from './pod-metrics.ts';
 import { held, notServed, ofGateway, retired, withWayOut } from './refusals.ts';
 import { readEntryObstacle } from './service-entries.ts';
 import { tryPatches } from './try-patches.ts';
@@ -74,6 +76,8 @@ export interface Wanted {
   readonly selecting: readonly Selecting[];
   /** What pods use, by name; empty if the cluster does not measure it. */
   readonly metrics: ReadonlyMap<string, PodMetrics>;
+  /** To ask the proxies of other pods for their memory. */
+  readonly podHttp: PodHttp;
   /** For a warning of the kubelet's back-off. The mover needs none, because it continues such a move by itself. */
   readonly nowMs?: number;
 }
@@ -131,13 +135,14 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
 }
 
 async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Wanted): Promise<Prepared> {
-  const { revision, selecting } = wanted;
+  const { revision, selecting, podHttp } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
   const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
+  const use = wanted.metrics.get(name) ?? (await askProxySize({ cluster, podHttp }, namespace, pod));
   const refusal =
-    bridgeRefusal(pod, wanted.metrics.get(name), revision) ??
+    bridgeRefusal(pod, use, revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);

@@ -10,19 +10,37 @@ const record = { revision: 'new', image: 'proxyv2:new', from: { revision: 'old',
 const annotations = { ...metadata.annotations, [recordKey]: JSON.stringify(record) };
 
 /** Each of the namespaces a to d has a moved pod. Requests whose path matches `forbidden` fail. */
-async function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly string[]) {
+async function move(t: TestContext, forbidden: RegExp, flags: readonly string[], files = {}) {
   const pods = ['a', 'b', 'c', 'd'].map((namespace) => ({
     ...rest,
     metadata: { ...metadata, namespace, annotations },
   }));
-  const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {
-    const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
-    const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);
-    response.statusCode = forbidden.test(url) ? 403 : method === 'POST' ? 404 : 200;
-    response.end(JSON.stringify({ items: items ?? [], message: 'denied' }));
-  });
-  return await capture(['move', '--back', '--kubeconfig', 'kubeconfig', ...flags], { cwd });
+  const { cwd } = await serveCluster(
+    t,
+    ({ url = '', method }, response) => {
+      const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
+      const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);
+      response.statusCode = forbidden.test(url) ? 403 : method === 'POST' ? 404 : 200;
+      response.end(JSON.stringify({ items: items ?? [], message: 'denied' }));
+    },
+    files,
+  );
+  return await capture(['move', '--kubeconfig', 'kubeconfig', ...flags], { cwd });
 }
+
+function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly string[]) {
+  return move(t, forbidden, ['--back', ...flags]);
+}
+
+test('--all-namespaces leaves out excluded namespaces, except on the way back', async (t) => {
+  const files = { 'rollouts.yml': 'production: {next: 100}', 'fairway.yml': 'exclude: [b]' };
+  const run = (...flags: readonly string[]) => move(t, /^$/, ['--dry-run', ...flags], files);
+  const { stdout, stderr } = await run('-A');
+  assert.match(stderr, /^note: rollouts.yml does not apply to b, so these pods move only with -n$/m);
+  assert.deepEqual(stdout.match(/^\w(?=\/)/gm), ['a', 'c', 'd']);
+  assert.match((await run('-A', '--back')).stdout, /^total of 4 namespaces/m);
+  assert.match((await run('-n', 'b')).stderr, /does not apply to b, so its pods get the revision that new pods would/);
+});
 
 test('--all-namespaces reports the error of a namespace, and continues', async (t) => {
   const { code, stdout, stderr } = await moveBack(t, /namespaces\/b\//, '-A', '--dry-run');

@@ -4,7 +4,6 @@ import type { Connection } from '../../adapters/kube/connect.ts';
 import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
 import type { MoveContext } from '../../apps/mover/move-context.ts';
 import { movePods, type PodResult } from '../../apps/mover/move-pods.ts';
-import { readTaggedRevision } from '../../apps/mover/new-pod.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import { type Prepared, preparePod } from '../../apps/mover/prepare.ts';
 import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
@@ -13,7 +12,6 @@ import { StartLimit } from '../../apps/mover/start-limit.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { activeHolds, describeHold, wantedRevision } from '../../core/rollout/hold/index.ts';
-import { hiddenDefault } from '../../core/rollout/plan/index.ts';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
@@ -24,10 +22,11 @@ import { connectCluster } from '../shared/connect-cluster.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
+import { chooseNamespaces } from './choose-namespaces.ts';
 import type { MoveFlags } from './flags.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
 import { Report } from './report.ts';
-import { meshedNamespaces, type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
+import { type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
 
 interface Candidate {
   readonly pod: Pod;
@@ -72,18 +71,6 @@ async function moveNamespaces(call: Omit<Call, 'namespace' | 'report'>, io: Io):
   if (isAll) finishAll(reports, io);
 }
 
-/** Also warns if the revision that rollouts.yml gives them is hidden by a tag. */
-async function chooseNamespaces({ connection, flags, read }: Omit<Call, 'namespace' | 'report'>, io: Io) {
-  const namespaces =
-    flags.allNamespaces === true
-      ? await meshedNamespaces(connection, flags.selector)
-      : [flags.namespace ?? connection.namespace];
-  if (read === undefined || flags.to !== undefined || flags.back === true) return namespaces;
-  const actual = (await readTaggedRevision(connection, 'default')) ?? 'default';
-  writeProblems(hiddenDefault(namespaces.map(read.rules.assignmentOf), actual, read.fleet), io);
-  return namespaces;
-}
-
 /** Returns the number of pods that had begun. */
 function reportError(error: unknown, report: Report): number {
   report.fail(error);
@@ -125,7 +112,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, async (pod) => ({
     pod,
-    prepared: await preparePod(connection, pod, { ...wanted, nowMs: io.nowMs() }),
+    prepared: await preparePod(connection, pod, { ...wanted, podHttp: connection.podHttp, nowMs: io.nowMs() }),
   }));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);

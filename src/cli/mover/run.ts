@@ -83,7 +83,7 @@ async function dryRunOnce(mover: Mover, io: Io): Promise<void> {
 }
 
 async function printMoves(mover: Mover, io: Io): Promise<void> {
-  await printPods({ ...mover, ...podSources(mover) }, io);
+  await printPods({ ...mover, ...podSources(mover), podHttp: mover.cluster.podHttp }, io);
   if (mover.cloud === undefined) return;
   const sources = machineSources(mover, mover.cloud);
   const rules = await sources.readRules();

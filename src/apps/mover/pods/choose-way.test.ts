@@ -75,6 +75,7 @@ for (const [what, object, tag, expected, isUrgent = false] of rows)
     });
     const context = {
       cluster: { send, follow: () => assert.fail() },
+      podHttp: () => assert.fail(),
       isServed: () => true,
       readSelecting: async () => selectingOf(object),
       readMetrics: () => assert.fail('this way has no right to read metrics'),
@@ -92,6 +93,7 @@ for (const [what, request, expected] of [
     const pod = injectedPod('a', { spec: { containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] } });
     const context = {
       cluster: { send: async () => ({ status: 200, body: injectedPod('b') }), follow: () => assert.fail() },
+      podHttp: () => assert.fail(),
       isServed: () => true,
       readSelecting: async () => [],
       readMetrics: async () => new Map(),
@@ -120,6 +122,7 @@ for (const [what, request, isReady, expected] of [
     });
     const context = {
       cluster: { send: async () => ({ status: 200, body: first }), follow: () => assert.fail() },
+      podHttp: () => assert.fail(),
       isServed: () => true,
       readSelecting: async () => [],
       readMetrics: async () => new Map(),

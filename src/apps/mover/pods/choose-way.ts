@@ -4,15 +4,14 @@ import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { isPodReady, type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
-import type { Cluster } from '../../../ports/cluster.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
+import type { Access } from '../pod-client.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { readReplicaRefusal } from '../readiness.ts';
 import { replaceRefusal } from '../replace-pod.ts';
 
-export interface WayContext {
-  readonly cluster: Cluster;
+export interface WayContext extends Access {
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
   readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
@@ -45,12 +44,13 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 }
 
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
-  const { cluster, isServed, readMetrics } = context;
+  const { cluster, podHttp, isServed, readMetrics } = context;
   const { namespace, to, isUrgent = false, hasBegun = false } = request;
   const isBack = goesBack(pod, request) && isServed(to);
   const prepared = await preparePod(cluster, pod, {
     selecting: await selectingFor(context, request),
     metrics: await readMetrics(namespace),
+    podHttp,
     namespace,
     revision: to,
     isMover: true,

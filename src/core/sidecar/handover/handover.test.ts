@@ -6,7 +6,8 @@ import { bridgeFor, startKey, startVariable } from './bridge.ts';
 import { bridgePorts } from './bridge-ports.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
 import { controlPlaneOf, envoyQuery, readEnvoy, readTraffic, trackHandshakes } from './envoy-facts.ts';
-import { type Container, type Pod, proxyOf } from './pod.ts';
+import { readProxySize } from './memory.ts';
+import { type Container, endOfBridge, type Pod, proxyOf } from './pod.ts';
 import { type Destination, movedMetadata, presentMetadata, recordKey, recordOf } from './record.ts';
 import { bridgeRefusal, podRefusal } from './refusal.ts';
 import { publishedForKey, restartPermission, type Service } from './restart.ts';
@@ -337,6 +338,20 @@ test('an annotation cannot bring an image from another repository', () => {
 
 test('without an injector, a dry run returns the old proxy, which is not a destination', () => {
   assert.equal(destinationOf(asNewPod(old, '1-27-0') as Pod), undefined);
+});
+
+test("both proxies must fit into the proxy's limit, with the size that Envoy reports", () => {
+  const containers = [{ name: 'istio-proxy', resources: { limits: { memory: '512Mi' } } }];
+  const gateway = injectedPod('1-25-2', { spec: { ...old.spec, initContainers: [], containers } });
+  const refusal = (answer: string) => bridgeRefusal(gateway, readProxySize(answer))?.because;
+  assert.match(refusal('{"total_physical_bytes": "262144000"}') ?? '', /needs 620 MiB for both/);
+  for (const answer of ['{"total_physical_bytes": "104857600"}', '{}', 'text'])
+    assert.equal(refusal(answer), undefined);
+});
+
+test('a bridge that the kernel has killed is reported as a lack of memory', () => {
+  const ephemeralContainerStatuses = [{ name: 'b', state: { terminated: { exitCode: 0, reason: 'OOMKilled' } } }];
+  assert.match(endOfBridge({ ...old, status: { ephemeralContainerStatuses } }, 'b') ?? '', /ran out of memory/);
 });
 
 test('a memory limit of the whole pod needs room for two proxies and the application', () => {

@@ -34,7 +34,7 @@ export {
 } from './envoy-facts.ts';
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
 export { isProxyLeftOver } from './left-over.ts';
-export type { PodMetrics, Refusal } from './memory.ts';
+export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';
 export { nextStep } from './next-step.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
 export {

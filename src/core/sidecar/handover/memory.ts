@@ -1,4 +1,5 @@
 // Whether the memory limit of a pod has room for a second proxy.
+import { parseObject } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
 
@@ -20,12 +21,34 @@ export interface PodMetrics {
 const bridgeMib = 150;
 const nanoPerMib = 1_000_000_000n * 2n ** 20n;
 
-/** @param metrics undefined if the cluster does not measure pods; then the limits decide */
-export function memoryRefusal(pod: Pod, metrics: PodMetrics | undefined): Refusal | undefined {
+/** What a proxy uses beside Envoy's heap, in MiB: the agent, and Envoy's stacks and code. */
+const besideHeapMib = 60;
+
+/** The memory of a proxy in MiB, as Envoy reports it. Used if the cluster does not measure the pod. */
+interface ProxySize {
+  readonly proxyMib: number;
+}
+
+export type MemoryUse = PodMetrics | ProxySize;
+
+/** Reads the answer of Envoy's `/memory`. */
+export function readProxySize(text: string): ProxySize {
+  const heapMib = Math.ceil(Number(parseObject(text)?.['total_physical_bytes']) / 2 ** 20) || 0;
+  return { proxyMib: Math.max(bridgeMib, heapMib + besideHeapMib) };
+}
+
+export function hasMemoryLimit(pod: Pod): boolean {
+  return podLimitOf(pod) !== undefined;
+}
+
+/** Without the cluster's metrics, the limits decide. */
+export function memoryRefusal(pod: Pod, use: MemoryUse = { proxyMib: bridgeMib }): Refusal | undefined {
   const limit = podLimitOf(pod);
   if (limit === undefined) return undefined;
-  if (metrics !== undefined) return useRefusal(limit, metrics);
-  return pod.spec.resources?.limits?.['memory'] === undefined ? limitRefusal(pod) : podLimitRefusal(pod, limit);
+  if ('containers' in use) return useRefusal(limit, use);
+  return pod.spec.resources?.limits?.['memory'] === undefined
+    ? limitRefusal(pod, use)
+    : podLimitRefusal(pod, limit, use);
 }
 
 /** The bridge uses about as much as the pod's own proxy, because both have the same configuration. */
@@ -41,20 +64,20 @@ function useRefusal(limit: number, { containers }: PodMetrics): Refusal | undefi
 }
 
 /** The application may use all of its own limits, so both proxies have to fit into that of the pod's own proxy. */
-function limitRefusal(pod: Pod): Refusal | undefined {
+function limitRefusal(pod: Pod, { proxyMib }: ProxySize): Refusal | undefined {
   const limit = memoryLimitOf(proxyOf(pod));
-  if (limit === undefined || limit >= 2 * bridgeMib) return undefined;
+  if (limit === undefined || limit >= 2 * proxyMib) return undefined;
   return {
-    because: `its proxy has a memory limit of ${limit} MiB; a second proxy needs ${2 * bridgeMib} MiB for both`,
+    because: `its proxy has a memory limit of ${limit} MiB; a second proxy needs ${2 * proxyMib} MiB for both`,
     hint,
   };
 }
 
 /** A limit of the whole pod. The application needs at least what it requests. */
-function podLimitRefusal({ spec }: Pod, limit: number): Refusal | undefined {
+function podLimitRefusal({ spec }: Pod, limit: number, { proxyMib }: ProxySize): Refusal | undefined {
   const applications = spec.containers.filter(({ name }) => name !== proxyName);
   const requested = applications.map(({ resources }) => mibOf(resources?.requests?.['memory']) ?? 0);
-  const needed = requested.reduce((sum, each) => sum + each, 2 * bridgeMib);
+  const needed = requested.reduce((sum, each) => sum + each, 2 * proxyMib);
   if (limit >= needed) return undefined;
   return {
     because: `the pod has a memory limit of ${limit} MiB; with a second proxy it needs ${needed} MiB`,

@@ -103,7 +103,7 @@ export interface ContainerStatus {
   readonly state?: {
     readonly waiting?: { readonly reason?: string; readonly message?: string };
     readonly running?: { readonly startedAt?: string };
-    readonly terminated?: { readonly exitCode?: number; readonly message?: string };
+    readonly terminated?: { readonly exitCode?: number; readonly reason?: string; readonly message?: string };
   };
 }
 
@@ -133,6 +133,8 @@ export function bridgeStatusOf({ status }: Pod, name: string): ContainerStatus |
 /** How a bridge has ended; undefined if it has not. */
 export function endOfBridge(pod: Pod, name: string): string | undefined {
   const end = bridgeStatusOf(pod, name)?.state?.terminated;
+  if (end?.reason === 'OOMKilled')
+    return 'the pod ran out of memory with two proxies, and may have lost requests. Raise its memory limit before you try again';
   return end && `the new proxy ended with exit code ${end.exitCode}${end.message ? `: ${end.message}` : ''}`;
 }
 

@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
 import { writtenPaths } from './bridge.ts';
-import { memoryRefusal, type PodMetrics, type Refusal } from './memory.ts';
+import { type MemoryUse, memoryRefusal, type Refusal } from './memory.ts';
 import {
   bridgeStatusOf,
   bridgesOf,
@@ -39,11 +39,11 @@ export function podRefusal(pod: Pod, isRescue = false): Refusal | undefined {
 
 /**
  * Undefined if the pod can run a bridge and restart its proxy. This matters only for a pod that has to move.
- * @param metrics what it uses, if the cluster measures it
+ * @param use its memory, if that is known
  * @param revision where it moves; undefined: where it has begun to move, if it has
  */
-export function bridgeRefusal(pod: Pod, metrics?: PodMetrics, revision?: string): Refusal | undefined {
-  const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, metrics);
+export function bridgeRefusal(pod: Pod, use?: MemoryUse, revision?: string): Refusal | undefined {
+  const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, use);
   return jobRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
 }
 
