@@ -1,9 +1,19 @@
 // The agent as a single file: it works like the sources, starts fast, and needs little memory. Prints the measured
 // values.
 import assert from 'node:assert/strict';
-import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -134,6 +144,24 @@ for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const)
       assert.equal((await fetch(`http://127.0.0.1:${scene.ports.status}${path}`)).status, status);
     assert.equal(rejections, 1, 'the agent remembers that Bun has rejected the certificate');
   });
+
+test('the agent answers while its log is not read, and writes the lines later', timeLimit, async (t) => {
+  const [pipe, agent] = [join(folder, 'log'), join(folder, 'logging-agent')];
+  execFileSync('mkfifo', [pipe]);
+  const log = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
+  t.after(() => closeSync(log));
+  const capacity = writeSync(log, Buffer.alloc(2 ** 21));
+  writeFileSync(agent, `#!/bin/sh\nexec ${built} "$@" > ${pipe}\n`, { mode: 0o755 });
+  const { ports } = await startScene(t, { agent });
+  const url = `http://127.0.0.1:${ports.status}/healthz/ready`;
+  await until(
+    'the answer',
+    async () => (await fetch(url, { signal: AbortSignal.timeout(5000) }).catch(() => undefined))?.ok === true,
+  );
+  assert.equal(readSync(log, Buffer.alloc(capacity)), capacity);
+  const reader = spawn('grep', ['-q', 'source of the workload certificate', pipe], { timeout: 30_000 });
+  assert.deepEqual(await once(reader, 'exit'), [0, null]);
+});
 
 for (const unit of ['mxagent', 'fairway-agent'])
   test(`with the environment of ${unit}.service, the agent reserves less than 400 MB`, timeLimit, async (t) => {

@@ -7,6 +7,7 @@ import { nodeGrpc } from './grpc/index.ts';
 import { nodeKeys } from './keys.ts';
 import { nodeMessages } from './messages.ts';
 import { nodeNet } from './net.ts';
+import { printer } from './printer.ts';
 import { nodeProcesses } from './processes.ts';
 
 /** Node runs longer timers at once. Callers check the clock when a timer fires, and set it again if it is too early. */
@@ -39,16 +40,4 @@ export function nodeHost(): Host {
 
 function printAll(text: string): Promise<void> {
   return new Promise<void>((resolve) => void process.stdout.write(`${text}\n`, () => resolve())).catch(() => undefined);
-}
-
-/** Ignores errors, so that a closed log does not end the proxy. Node reports them as events, Bun as exceptions. */
-function printer(stream: NodeJS.WriteStream): (line: string) => void {
-  if (stream.listenerCount('error') === 0) stream.on('error', () => undefined);
-  return (line) => {
-    try {
-      stream.write(`${line}\n`);
-    } catch {
-      // The reader of the log is gone.
-    }
-  };
 }
