@@ -349,7 +349,7 @@ test('it is known before the move that the kubelet would delay the restart of th
 });
 
 for (const [what, status, heapMib, expected] of [
-  ['a large proxy', 200, 250, /"refused".*limit of 512 MiB; with a second proxy it needs 620 MiB/],
+  ['a large proxy', 200, 250, /"refused".*limit of 512 MiB; with a second proxy it needs 776 MiB/],
   ['a small proxy', 200, 100, /"moves"/],
   ['a proxy that does not answer', 503, 250, /"moves"/],
 ] as const)

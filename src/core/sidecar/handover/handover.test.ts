@@ -233,7 +233,8 @@ test('measured memory decides about the room for a second proxy, if the cluster 
     return bridgeRefusal(pod, metrics)?.because;
   };
   assert.equal(refusal('50Mi', '60Mi', '200Mi'), undefined);
-  assert.match(refusal('390Mi', '300Mi') ?? '', /uses 690 of 800 MiB, .* needs 300 MiB/);
+  assert.match(refusal('390Mi', '300Mi') ?? '', /uses 690 of 800 MiB, .* needs 375 MiB/);
+  assert.match(refusal('10Mi', '380Mi') ?? '', /needs 475 MiB/);
   assert.match(refusal('600000Ki', '100Mi') ?? '', /uses 685 of 800 MiB, .* needs 150 MiB/);
 });
 
@@ -344,7 +345,7 @@ test("both proxies must fit into the proxy's limit, with the size that Envoy rep
   const containers = [{ name: 'istio-proxy', resources: { limits: { memory: '512Mi' } } }];
   const gateway = injectedPod('1-25-2', { spec: { ...old.spec, initContainers: [], containers } });
   const refusal = (answer: string) => bridgeRefusal(gateway, readProxySize(answer))?.because;
-  assert.match(refusal('{"total_physical_bytes": "262144000"}') ?? '', /needs 620 MiB for both/);
+  assert.match(refusal('{"total_physical_bytes": "262144000"}') ?? '', /needs 776 MiB for both/);
   for (const answer of ['{"total_physical_bytes": "104857600"}', '{}', 'text'])
     assert.equal(refusal(answer), undefined);
 });

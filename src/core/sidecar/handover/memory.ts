@@ -34,7 +34,7 @@ export type MemoryUse = PodMetrics | ProxySize;
 /** Reads the answer of Envoy's `/memory`. */
 export function readProxySize(text: string): ProxySize {
   const heapMib = Math.ceil(Number(parseObject(text)?.['total_physical_bytes']) / 2 ** 20) || 0;
-  return { proxyMib: Math.max(bridgeMib, heapMib + besideHeapMib) };
+  return { proxyMib: bridgeSize(heapMib + besideHeapMib) };
 }
 
 export function hasMemoryLimit(pod: Pod): boolean {
@@ -51,11 +51,15 @@ export function memoryRefusal(pod: Pod, use: MemoryUse = { proxyMib: bridgeMib }
     : podLimitRefusal(pod, limit, use);
 }
 
-/** The bridge uses about as much as the pod's own proxy, because both have the same configuration. */
+/** Both proxies have the same configuration, but the bridge loads all of it at once. That needed 15 % more in a test. */
+function bridgeSize(ownMib: number): number {
+  return Math.max(bridgeMib, Math.ceil(1.25 * ownMib));
+}
+
 function useRefusal(limit: number, { containers }: PodMetrics): Refusal | undefined {
   const sizes = containers.map(({ name, usage }) => ({ name, used: mibOf(usage['memory']) ?? 0 }));
   const used = sizes.reduce((sum, each) => sum + each.used, 0);
-  const needed = Math.max(bridgeMib, ...sizes.flatMap(({ name, used: own }) => (name === proxyName ? own : [])));
+  const needed = bridgeSize(sizes.find(({ name }) => name === proxyName)?.used ?? 0);
   if (limit - used >= needed) return undefined;
   return {
     because: `it uses ${used} of ${limit} MiB, its memory limit, and a second proxy needs ${needed} MiB`,
