@@ -26,8 +26,6 @@ export interface GrpcTarget {
     | { readonly kind: 'tcp'; readonly host: string; readonly port: number };
   /** Undefined: no TLS. */
   readonly tls: GrpcTls | undefined;
-  /** The header `:authority`; default: the target's address. */
-  readonly authority?: string;
   /** Includes the TLS handshake. */
   readonly connectTimeoutMs: number;
   /**

@@ -27,7 +27,7 @@ for (const [name, runtime] of [
 test("the tests of the host's gRPC pass on Bun", () => {
   const { status, stderr } = spawnSync(bunBinary(), ['test', './src/adapters/node/grpc/'], { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
-  assert.match(stderr, /\b1[3-9] pass/);
+  assert.match(stderr, /\b2\d pass/);
 });
 
 test("the tests of the host's DNS sockets pass on Bun", () => {

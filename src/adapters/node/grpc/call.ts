@@ -9,6 +9,8 @@ export interface Connection {
   readonly session: ClientHttp2Session;
   readonly authority: string;
   readonly scheme: string;
+  /** Grows whenever data arrive. */
+  readonly received: { count: number };
   /** Closes the connection. Its calls end with UNAVAILABLE and this reason. */
   readonly close: (reason: string) => void;
   readonly closeReason: () => string;
@@ -17,6 +19,7 @@ export interface Connection {
 export function openCall(connection: Connection, method: string, options: GrpcOptions): GrpcClientCall {
   const { timeoutMs } = options;
   const stream = requestOf(connection, method, options);
+  stream.on('readable', () => connection.received.count++);
   let clientStatus: GrpcStatus | undefined;
   const end = (status: GrpcStatus): void => {
     clientStatus ??= status;

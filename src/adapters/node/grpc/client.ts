@@ -1,6 +1,6 @@
 // A gRPC client over TCP (with or without TLS) or a unix socket. A channel has one connection, which the first call opens.
 import { connect as connectHttp2 } from 'node:http2';
-import { connect as connectTcp, type Socket } from 'node:net';
+import { connect as connectTcp, isIPv6, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { GrpcAnswer, GrpcChannel, GrpcClientCall, GrpcTarget, GrpcUnaryOptions } from '../../../ports/grpc.ts';
 import { goTrust } from '../go-trust.ts';
@@ -39,9 +39,10 @@ const settings = { enablePush: false, initialWindowSize: windowBytes };
 
 function openConnection(target: GrpcTarget): Connection {
   const socket = socketTo(target);
-  const authority = target.authority ?? (target.at.kind === 'unix' ? 'localhost' : hostAndPort(target.at));
+  const authority = authorityOf(target);
   const scheme = target.tls === undefined ? 'http' : 'https';
-  const session = connectHttp2(`${scheme}://${authority}`, { createConnection: () => socket, settings });
+  const session = connectHttp2(`${scheme}://localhost`, { createConnection: () => socket, settings });
+  const received = { count: 0 };
   let cause: string | undefined;
   const close = (reason: string): void => {
     cause ??= reason;
@@ -57,9 +58,9 @@ function openConnection(target: GrpcTarget): Connection {
     clearTimeout(timer);
     if (session.destroyed) return;
     session.setLocalWindowSize(windowBytes);
-    keepAlive(session, target.keepalive, close);
+    keepAlive(session, target.keepalive, close, received);
   });
-  return { session, authority, scheme, close, closeReason: () => cause ?? 'the connection was closed' };
+  return { session, authority, scheme, received, close, closeReason: () => cause ?? 'the connection was closed' };
 }
 
 function socketTo({ at, tls }: GrpcTarget): Socket | TLSSocket {
@@ -76,6 +77,9 @@ function socketTo({ at, tls }: GrpcTarget): Socket | TLSSocket {
   });
 }
 
-function hostAndPort({ host, port }: { readonly host: string; readonly port: number }): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+/** As in Go's gRPC, the server name of TLS takes precedence. A proxy before the server may route by it. */
+function authorityOf({ at, tls }: GrpcTarget): string {
+  if (at.kind === 'unix') return 'localhost';
+  const bracketed = (host: string): string => (isIPv6(host) ? `[${host}]` : host);
+  return tls?.serverName === undefined ? `${bracketed(at.host)}:${at.port}` : bracketed(tls.serverName);
 }

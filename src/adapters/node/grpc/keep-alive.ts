@@ -8,17 +8,24 @@ export interface PingSession extends Pick<ClientHttp2Session, 'destroyed'> {
   readonly on: (event: 'close', listener: () => void) => unknown;
 }
 
-/** Sends pings until the session closes. Calls `onLost` if a ping is not answered in time. */
+/**
+ * Sends pings until the session closes. Calls `onLost` if a ping is not answered in time, and no data have arrived meanwhile.
+ * On a slow link the answer waits behind them.
+ */
 export function keepAlive(
   session: PingSession,
   keepalive: GrpcTarget['keepalive'],
   onLost: (reason: string) => void,
+  received: { readonly count: number },
 ): void {
   if (keepalive === undefined) return;
   const { everyMs, timeoutMs } = keepalive;
   const timer = setInterval(() => {
     if (session.destroyed) return; // a ping would throw; the `close` event follows later
-    const timeout = setTimeout(() => onLost(`no answer to a ping within ${timeoutMs} ms`), timeoutMs);
+    const before = received.count;
+    const timeout = setTimeout(() => {
+      if (received.count === before) onLost(`no answer to a ping within ${timeoutMs} ms`);
+    }, timeoutMs);
     if (!session.ping(() => clearTimeout(timeout))) clearTimeout(timeout);
   }, everyMs);
   timer.unref();

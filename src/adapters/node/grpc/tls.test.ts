@@ -47,21 +47,20 @@ before(async () => {
 });
 after(() => end());
 
-async function ask(tls: GrpcTls, name?: string): Promise<string> {
+async function ask(tls: GrpcTls): Promise<string> {
   const channel = nodeGrpc.connect({
     at: { kind: 'tcp', host: '127.0.0.1', port },
     tls,
     connectTimeoutMs: 10_000,
-    ...(name === undefined ? {} : { authority: name }),
   });
   const answer = await channel.unary('/a.B/C', new Uint8Array(1), { timeoutMs: 30_000, maxBytes: 9 });
   channel.close();
   return answer.kind === 'answer' ? 'OK' : `${answer.status.code} ${answer.status.message}`;
 }
 
-test('uses the configured root, server name and authority', { timeout: 60_000 }, async () => {
-  assert.equal(await ask({ roots: authority.root, serverName: 'istiod.test' }, 'istiod.mesh:15012'), 'OK');
-  assert.partialDeepStrictEqual(seen, { servername: 'istiod.test', client: undefined, authority: 'istiod.mesh:15012' });
+test('uses the configured root, and the server name also as the authority', { timeout: 60_000 }, async () => {
+  assert.equal(await ask({ roots: authority.root, serverName: 'istiod.test' }), 'OK');
+  assert.partialDeepStrictEqual(seen, { servername: 'istiod.test', client: undefined, authority: 'istiod.test' });
   assert.equal(await ask({ roots: authority.root }), 'OK', 'an address in the certificate');
 });
 

@@ -36,8 +36,9 @@ export type RequestCertificate = (key: 'new' | 'same') => Promise<CertificateRes
 
 export type CertificateResponse = Extract<IdentityInput, { kind: 'issued' | 'failed' }>;
 
-/** An overloaded CA answers late. This limit includes the time to connect. */
-const callTimeoutMs = connectTimeoutMs + 10_000;
+/** A new request would join the end of the queue of a slow CA, so the limit is long. Pings detect a CA that is gone. */
+const callTimeoutMs = 5 * 60_000;
+const keepalive = { everyMs: 30_000, timeoutMs: 10_000 };
 const maxResponseBytes = 2 ** 20;
 
 export function certificateRequester(host: Host, ca: CaTarget, requests: CertificateRequests): RequestCertificate {
@@ -71,7 +72,7 @@ async function call(host: Host, target: GrpcTarget, requests: CertificateRequest
 /** Returns a message if a file for the connection is missing or cannot be used. */
 function connectionTo({ host: name, port, tls: files }: CaTarget, host: Host): GrpcTarget | string {
   const tls = files === undefined ? undefined : tlsFrom(files, host);
-  return typeof tls === 'string' ? tls : { at: { kind: 'tcp', host: name, port }, tls, connectTimeoutMs };
+  return typeof tls === 'string' ? tls : { at: { kind: 'tcp', host: name, port }, tls, connectTimeoutMs, keepalive };
 }
 
 function callFailed({ status }: Extract<GrpcAnswer, { kind: 'failed' }>): CertificateResponse {

@@ -108,7 +108,6 @@ test('messages are forwarded unchanged, and the control plane gets cluster, head
     {
       at: { kind: 'tcp', host: 'istiod.istio-system.svc', port: 15_012 },
       tls: { roots, serverName: 'istiod.istio-system.svc' },
-      authority: settings.discoveryAddress,
       connectTimeoutMs: 20_000,
       keepalive: { everyMs: 30_000, timeoutMs: 10_000 },
     },

@@ -29,7 +29,7 @@ export function openUpstream(
   const tls = upstream.tls === undefined ? undefined : tlsFrom(upstream.tls, host);
   if (typeof tls === 'string') return { kind: 'problem', problem: tls };
   const at = { kind: 'tcp', host: upstream.host, port: upstream.port } as const;
-  const channel = grpc.connect({ at, tls, authority: settings.discoveryAddress, connectTimeoutMs, keepalive });
+  const channel = grpc.connect({ at, tls, connectTimeoutMs, keepalive });
   const metadata = streamMetadata({ clusterId: settings.clusterId, token: files.read(tokenFile), env });
   try {
     return { kind: 'open', channel, call: channel.open(method, { metadata }) };
