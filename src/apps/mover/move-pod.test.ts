@@ -352,6 +352,7 @@ const closedProxies: readonly (readonly [string, Closed, number])[] = [
     },
     70,
   ],
+  ['buffers an upload', { kilobytes: (seconds) => 7000 - download(seconds) }, 65],
   ['ends a long request', { kilobytes: () => 0, active: (seconds) => (seconds < 32 ? 1 : 0) }, 50],
   ['gets new configuration all the time', { kilobytes: (seconds) => (seconds % 2) * 900 }, 25],
   ['counts a request to a changed cluster', { kilobytes: () => 0, lines: clientRequests('inbound_0.0.0.0_80;') }, 120],

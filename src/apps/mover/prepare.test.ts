@@ -361,3 +361,14 @@ for (const [what, status, heapMib, expected] of [
     };
     assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, podHttp })), expected);
   });
+
+for (const [listener, isUrgent, expected] of [
+  ['udp_0.0.0.0_443', false, /"refused".*serves HTTP\/3/],
+  ['udp_0.0.0.0_443', true, /"moves"/],
+  ['0.0.0.0_443', false, /"moves"/],
+] as const)
+  test(`a gateway with the listener ${listener}${isUrgent ? ' in a rollback' : ''}`, async () => {
+    const pod = JSON.parse(JSON.stringify(old).replace('"sidecar"', '"router"')) as Pod;
+    const podHttp = () => Promise.resolve({ status: 200, body: `a::0.0.0.0:15090\n${listener}::0.0.0.0:443\n` });
+    assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent, podHttp })), expected);
+  });

@@ -37,11 +37,12 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
+import { askProxySize, askQuicObstacle } from './ask-proxy.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
-import { askProxySize } from './pod-metrics.ts';
+import { PodClient } from './pod-client.ts';
 import { held, notServed, ofGateway, retired, withWayOut } from './refusals.ts';
 import { readEntryObstacle } from './service-entries.ts';
 import { tryPatches } from './try-patches.ts';
@@ -76,7 +77,7 @@ export interface Wanted {
   readonly selecting: readonly Selecting[];
   /** What pods use, by name; empty if the cluster does not measure it. */
   readonly metrics: ReadonlyMap<string, PodMetrics>;
-  /** To ask the proxies of other pods for their memory. */
+  /** To ask a proxy for its memory and its listeners. */
   readonly podHttp: PodHttp;
   /** For a warning of the kubelet's back-off. The mover needs none, because it continues such a move by itself. */
   readonly nowMs?: number;
@@ -140,23 +141,30 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
   const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
-  const use = wanted.metrics.get(name) ?? (await askProxySize({ cluster, podHttp }, namespace, pod));
+  const client = new PodClient({ cluster, podHttp }, move);
+  const use = wanted.metrics.get(name) ?? (await askProxySize(client, pod));
   const refusal =
     bridgeRefusal(pod, use, revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
-  const because = incompatibility(pod, injected) ?? caObstacle;
+  const quicObstacle = move.isRescue === true ? undefined : await askQuicObstacle(client, pod);
+  const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   const rewritten = await tryPatches(cluster, pod, move);
   if (rewritten !== undefined) return refused(rewritten);
+  const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
+  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
+}
+
+async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, { revision, nowMs }: Wanted) {
+  const { namespace, name, destination, injected } = move;
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
   const obstacle = await readEntryObstacle(cluster, namespace, pod);
-  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs: wanted.nowMs }, obstacle);
+  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
-  const warnings = [...lost, ...undone, ...pinned, ...staying, ...settings];
-  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
+  return [...undone, ...pinned, ...staying, ...settings];
 }
 
 function pinnedWarnings(pod: Pod, { image, revision }: PodMove['destination']): readonly Problem[] {

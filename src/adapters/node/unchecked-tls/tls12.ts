@@ -12,13 +12,13 @@ export async function finishTls12(records: Records, client: ClientHello, server:
   if (messages.has(messageType.certificateRequest)) records.writeMessage(messageType.certificate, vector(3));
   records.writeMessage(messageType.clientKeyExchange, vector(1, key.getPublicKey()));
   const master = server.hasExtendedMasterSecret
-    ? prf(suite, shared, 'extended master secret', [records.transcript(suite)], 48)
-    : prf(suite, shared, 'master secret', [client.random, server.random], 48);
-  const block = prf(suite, master, 'key expansion', [server.random, client.random], 2 * suite.keyBytes + 8);
+    ? prf(suite, shared, ['extended master secret', records.transcript(suite)], 48)
+    : prf(suite, shared, ['master secret', client.random, server.random], 48);
+  const block = prf(suite, master, ['key expansion', server.random, client.random], 2 * suite.keyBytes + 8);
   records.write(recordType.changeCipherSpec, Buffer.of(1));
   records.writeKey = keyIn(suite, block, 0);
   records.nextReadKey = keyIn(suite, block, 1);
-  records.writeMessage(messageType.finished, prf(suite, master, 'client finished', [records.transcript(suite)], 12));
+  records.writeMessage(messageType.finished, prf(suite, master, ['client finished', records.transcript(suite)], 12));
   await records.readMessages(messageType.finished);
 }
 
@@ -28,7 +28,7 @@ function keyIn({ cipher, keyBytes }: Suite, block: Buffer, side: 0 | 1): Key {
   return { cipher, key, iv: block.subarray(2 * keyBytes + 4 * side).subarray(0, 4), records: 0n };
 }
 
-function prf(suite: Suite, secret: Buffer, label: string, seeds: readonly Buffer[], length: number): Buffer {
+function prf(suite: Suite, secret: Buffer, [label, ...seeds]: readonly [string, ...Buffer[]], length: number): Buffer {
   const seed = Buffer.concat([Buffer.from(label), ...seeds]);
   let output: Buffer = Buffer.of();
   for (let link = hmac(suite, secret, seed); output.length < length; link = hmac(suite, secret, link))

@@ -11,8 +11,10 @@ export async function finishTls13(
 ): Promise<void> {
   const empty = createHash(suite.hash).digest();
   const zeros = Buffer.alloc(empty.length);
-  const next = (secret: Buffer, input: Buffer): Buffer => hmac(suite, expand(suite, secret, 'derived', empty), input);
-  const traffic = (secret: Buffer, label: string): Buffer => expand(suite, secret, label, records.transcript(suite));
+  const next = (secret: Buffer, input: Buffer): Buffer =>
+    hmac(suite, expand(suite, secret, 'derived', { context: empty }), input);
+  const traffic = (secret: Buffer, label: string): Buffer =>
+    expand(suite, secret, label, { context: records.transcript(suite) });
   const shared = keyFor(client, keyShare.readUInt16BE(0)).computeSecret(keyShare.subarray(4));
   const handshake = next(hmac(suite, zeros, zeros), shared);
   const own = traffic(handshake, 'c hs traffic');
@@ -28,8 +30,8 @@ export async function finishTls13(
 }
 
 function keyOf(suite: Suite, secret: Buffer): Key {
-  const key = expand(suite, secret, 'key', Buffer.of(), suite.keyBytes);
-  return { cipher: suite.cipher, key, iv: expand(suite, secret, 'iv', Buffer.of(), 12), records: 0n };
+  const key = expand(suite, secret, 'key', { length: suite.keyBytes });
+  return { cipher: suite.cipher, key, iv: expand(suite, secret, 'iv', { length: 12 }), records: 0n };
 }
 
 /** HKDF-Expand-Label, for at most the length of one hash. */
@@ -37,8 +39,7 @@ function expand(
   suite: Suite,
   secret: Buffer,
   label: string,
-  context: Buffer = Buffer.of(),
-  length = secret.length,
+  { context = new Uint8Array() as Uint8Array, length = secret.length } = {},
 ): Buffer {
   const info = [words(length), vector(1, Buffer.from(`tls13 ${label}`)), vector(1, context), Buffer.of(1)];
   return hmac(suite, secret, Buffer.concat(info)).subarray(0, length);

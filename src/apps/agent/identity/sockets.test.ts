@@ -16,3 +16,9 @@ for (const [code, isServed] of [
     const host = { ...fakeHost({ files: { [path]: '' } }), grpc: { connect: () => channel } } as unknown as Host;
     assert.deepEqual([(await findSockets('socket', host)).workload, host.files.exists(path)], [isServed, isServed]);
   });
+
+test("another server's socket in a read-only mount counts while that server is down", async () => {
+  const fake = fakeHost({ files: { [`${socketFolder}/socket`]: '' } });
+  const host = { ...fake, files: { ...fake.files, remove: () => undefined } };
+  assert.equal((await findSockets('socket', host)).workload, true);
+});

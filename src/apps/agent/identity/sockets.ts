@@ -20,7 +20,10 @@ export async function findSockets(workloadSocketFile: string, host: Host): Promi
   };
 }
 
-/** A socket file that no program listens on was left by an agent that was killed. It is removed. */
+/**
+ * A socket file that no program listens on was left by an agent that was killed. It is removed.
+ * One that cannot be removed is in the read-only mount of another server, which will come back.
+ */
 async function isServed(host: Host, path: string): Promise<boolean> {
   if (!host.files.exists(path)) return false;
   const target = { at: { kind: 'unix', path }, tls: undefined, connectTimeoutMs: 2 * probeTimeoutMs } as const;
@@ -31,5 +34,5 @@ async function isServed(host: Host, path: string): Promise<boolean> {
   // Without a server, the connection fails at once. Any other result, also a time-out, means that a server listens.
   if (answer.kind === 'answer' || answer.status.code !== 'UNAVAILABLE') return true;
   host.files.remove(path);
-  return false;
+  return host.files.exists(path);
 }

@@ -1,7 +1,7 @@
 // Whether a closed proxy still sends responses from its buffers, which can hold many megabytes for a slow client.
 //
 // Istio's default statistics do not count such responses. Envoy's number of connections includes idle ones, which a drain does not close.
-// But Envoy's memory shrinks while it sends, and stays the same while its connections are idle.
+// But Envoy's memory shrinks while it sends, grows while a filter collects an upload, and stays the same while its connections are idle.
 import type { Problem } from '../../std/errors.ts';
 import { countsClientRequests } from '../bootstrap/index.ts';
 import { countActive, parseStats } from '../proxy/index.ts';
@@ -20,6 +20,8 @@ export interface Buffers {
   readonly requests: number;
   /** The memory that later updates are compared with. */
   readonly bytes?: number;
+  /** The most memory of an update so far. */
+  readonly peakBytes?: number;
   /** How many more updates must show no change. */
   readonly updatesLeft: number;
 }
@@ -46,17 +48,19 @@ export function readBuffers(text: string, requests: number, before = buffersDuri
   // The first values can be older than the last request.
   if (before.uptime === undefined) return { ...before, isSending: uptime !== undefined, uptime, requests };
   if (uptime === before.uptime) return before;
-  const memory = compareMemory(before, values.get('server.memory_allocated') ?? 0, requests);
+  const bytes = values.get('server.memory_allocated') ?? 0;
+  const memory = compareMemory(before, bytes, requests);
   const isSending = memory.updatesLeft > 0 && values.get('server.total_connections') !== 0;
-  return { ...memory, isSending, uptime, requests };
+  return { ...memory, peakBytes: Math.max(bytes, before.peakBytes ?? 0), isSending, uptime, requests };
 }
 
-/** Only a new request can raise the level. Otherwise the memory for configuration, which rises and falls, could prolong the wait without end. */
+/** Only a new request or a new peak can raise the level. Otherwise the memory for configuration, which rises and falls, could prolong the wait without end. */
 function compareMemory(before: Buffers, bytes: number, requests: number): { bytes: number; updatesLeft: number } {
   if (before.bytes === undefined) return { bytes, updatesLeft: before.updatesLeft };
   const hasShrunk = bytes < before.bytes - noiseBytes;
   const hasBuffered = bytes > before.bytes + noiseBytes && requests !== before.requests;
-  if (hasShrunk || hasBuffered) return { bytes, updatesLeft: updatesAfterChange };
+  const isReceiving = bytes > (before.peakBytes ?? bytes) + noiseBytes;
+  if (hasShrunk || hasBuffered || isReceiving) return { bytes, updatesLeft: updatesAfterChange };
   return { bytes: before.bytes, updatesLeft: before.updatesLeft - 1 };
 }
 
@@ -77,7 +81,8 @@ export function uncountedRequests(pod: Pod, namespace: string): readonly Problem
       code: 'requests-uncounted',
       severity: 'warning',
       path: namespace,
-      message: "proxies do not count their clients' requests, so a move can cut a very slow or paused download",
+      message:
+        "proxies do not count their clients' requests, so a move can cut a very slow or paused download or upload",
       hint: 'add downstream_rq_active to meshConfig.defaultConfig.proxyStatsMatcher.inclusionSuffixes; it applies to new pods',
     },
   ];
