@@ -99,18 +99,19 @@ describe('the pace of a move', { concurrency: true }, () => {
   });
 
   const connections = [
-    ['long', 'keeps the old proxy until it ends', 60_000, '10m', 0],
-    ['endless', 'is cut after --wait-for-connections', 600_000, '15s', 1],
+    ['long', newer, 'keeps the old proxy until it ends', 60_000, '10m', 0],
+    ['endless', newer, 'is cut after --wait-for-connections', 600_000, '15s', 1],
+    ['long', older, "also outlasts the newer Envoy's drain of 45 s", 70_000, '10m', 0],
   ] as const;
-  for (const [name, what, talkMs, limit, cut] of connections)
+  for (const [name, to, what, talkMs, limit, cut] of connections)
     test(`a long connection ${what}`, async () => {
       const url = encodeURIComponent(`ws://${name}/?talkMs=${talkMs}`);
-      await client(`/load?name=${name}-socket&kind=websocket&url=${url}&perSecond=100&most=1`, namespace);
-      const running = move(name, '--to', newer, '--wait-for-connections', limit);
+      await client(`/load?name=${name}-${to}&kind=websocket&url=${url}&perSecond=100&most=1`, namespace);
+      const running = move(name, '--to', to, '--wait-for-connections', limit);
       await running.reaches('the last connections have ended (1)');
       const { status, text } = await running.result();
       assert.equal(status, 0, text);
-      const { sent, lost } = await endOfLoad(`${name}-socket`, namespace);
+      const { sent, lost } = await endOfLoad(`${name}-${to}`, namespace);
       assert.deepEqual([sent, lost.length], [1, cut], lost.join());
     });
 });

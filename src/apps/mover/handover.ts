@@ -29,7 +29,7 @@ import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './mo
 import { adminPortOf } from './observe.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
-import { endProxy, quit, restartProxy } from './proxy-requests.ts';
+import { endProxy, quit, restartProxy, retire } from './proxy-requests.ts';
 
 const pollMs = 500;
 
@@ -148,11 +148,9 @@ export class Handover {
       case 'recover':
         return await this.#recover(pod);
       case 'drain':
-      case 'close': {
+      case 'close':
         if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
-        const query = step.kind === 'drain' ? '?graceful&skip_exit' : '';
-        return void (await this.#pod.request('POST', adminPortOf(step.proxy), `/drain_listeners${query}`));
-      }
+        return await retire(this.#pod, step.kind, adminPortOf(step.proxy));
       case 'end':
         return await endProxy(this.#pod, pod, step.proxy);
       default:

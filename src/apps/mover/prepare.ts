@@ -1,7 +1,7 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
 
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { pinnedProblems, unpinHint, unreachedHint } from '../../core/rollout/reach/index.ts';
+import { unpinHint, unreachedHint } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
   bridgeRefusal,
@@ -19,9 +19,6 @@ import {
   type Refusal,
   recordOf,
   selectorRefusal,
-  stayingBridge,
-  stayingSettings,
-  uncountedRequests,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
@@ -29,7 +26,6 @@ import {
   breaksAgent,
   injectedRevision,
   managedGatewayKey,
-  pinnedImageOf,
   proxyRevision,
   type Selecting,
   versionOfRevision,
@@ -41,10 +37,10 @@ import { askProxySize, askQuicObstacle } from './ask-proxy.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
-import { isTag, newPod, overridden, readTaggedRevision, undoneByRestart } from './new-pod.ts';
+import { readWarnings } from './move-warnings.ts';
+import { isTag, newPod, overridden, readTaggedRevision } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
 import { held, notServed, ofGateway, retired, withWayOut } from './refusals.ts';
-import { readEntryObstacle } from './service-entries.ts';
 import { tryPatches } from './try-patches.ts';
 
 export type Prepared =
@@ -155,20 +151,6 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   if (rewritten !== undefined) return refused(rewritten);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
   return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
-}
-
-async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, { revision, nowMs }: Wanted) {
-  const { namespace, name, destination, injected } = move;
-  const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
-  const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
-  const obstacle = await readEntryObstacle(cluster, namespace, pod);
-  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
-  const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
-  return [...undone, ...pinned, ...staying, ...settings];
-}
-
-function pinnedWarnings(pod: Pod, { image, revision }: PodMove['destination']): readonly Problem[] {
-  return pinnedImageOf(pod) === image ? pinnedProblems(image, revision) : [];
 }
 
 function refused(refusal: Refusal): Prepared {

@@ -4,7 +4,7 @@ import { proxyOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { PodClient } from './pod-client.ts';
-import { endProxy, restartProxy } from './proxy-requests.ts';
+import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
 for (const [stopped, sent] of [
   [0, ['GET 15000']],
@@ -44,3 +44,19 @@ test('a restart with the same image counts although the agent ends before it ans
   await restartProxy({ request, patch: () => Promise.resolve() }, pod, { image: proxyOf(pod)?.image, metadata: {} });
   assert.equal(paths.at(-1), '/quitquitquit');
 });
+
+for (const [version, expected] of [
+  ['1.39.3', ['/drain_listeners', '/drain_listeners?graceful&skip_exit']],
+  ['1.40.0-dev', ['/runtime_modify', '/drain_listeners', '/healthcheck/fail']],
+] as const)
+  test(`Envoy ${version} is closed and drained without an end of its WebSockets`, async () => {
+    const paths: string[] = [];
+    const request = (method: string, _port: number, path: string): Promise<string> => {
+      if (method === 'GET') return Promise.resolve(JSON.stringify({ version: `9e55/${version}/Clean/RELEASE` }));
+      paths.push(path.replace(/\?envoy.*/, ''));
+      const refused = new TransientError('no admin layer', { httpStatus: 503 });
+      return path.startsWith('/runtime_modify') ? Promise.reject(refused) : Promise.resolve('');
+    };
+    for (const step of ['close', 'drain'] as const) await retire({ request }, step, 15_000);
+    assert.deepEqual(paths, expected);
+  });

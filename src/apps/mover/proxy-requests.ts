@@ -8,11 +8,23 @@ import {
   proxyOf,
   proxyStatusOf,
   readEnvoy,
+  retireRequests,
 } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import type { PodClient } from './pod-client.ts';
 
 const adminPort = 15000;
 const statusPort = 15020;
+
+/** Closes or drains the Envoy with this admin port. */
+export async function retire(client: Pick<PodClient, 'request'>, step: 'close' | 'drain', port: number): Promise<void> {
+  for (const path of retireRequests(step, await client.request('GET', port, '/server_info')))
+    await client.request('POST', port, path).catch((error: unknown) => {
+      // A custom bootstrap may not allow changes of flags.
+      const isRefused = error instanceof TransientError && error.httpStatus !== undefined;
+      if (!isRefused || !path.startsWith('/runtime_modify')) throw error;
+    });
+}
 
 /** Restarts the pod's own proxy with an image, and changes the pod's metadata together with it. */
 export async function restartProxy(

@@ -39,7 +39,7 @@ function expand(
   suite: Suite,
   secret: Buffer,
   label: string,
-  { context = new Uint8Array() as Uint8Array, length = secret.length } = {},
+  { context = Buffer.of(), length = secret.length }: { readonly context?: Buffer; readonly length?: number } = {},
 ): Buffer {
   const info = [words(length), vector(1, Buffer.from(`tls13 ${label}`)), vector(1, context), Buffer.of(1)];
   return hmac(suite, secret, Buffer.concat(info)).subarray(0, length);

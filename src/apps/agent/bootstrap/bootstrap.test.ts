@@ -109,3 +109,11 @@ test('an agent without Envoy exits with 69 if the status port is taken', async (
   const host = fakeHost({ portTaken: true });
   assert.equal(await runProxy(['sidecar'], { ...env, DISABLE_ENVOY: 'true' }, host), 69);
 });
+
+for (const value of ['true', 'false'])
+  test(`with FAIRWAY_DRAIN_OUTBOUND=${value}, a drain ${value === 'true' ? 'keeps' : 'may end'} WebSockets`, async () => {
+    const host = fakeHost();
+    void runProxy(['sidecar'], { ...env, FAIRWAY_DRAIN_OUTBOUND: value }, host);
+    await host.advance(10);
+    assert.equal(/use_connection_event_drain": ?false/.test([...host.written.values()].join()), value === 'true');
+  });

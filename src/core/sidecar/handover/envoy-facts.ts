@@ -24,7 +24,8 @@ export const envoyQuery = `/stats?usedonly&filter=${encodeURIComponent(`^(${name
 
 /** Reads the answer to `envoyQuery`. */
 export function readEnvoy(text: string): EnvoyFacts {
-  const stats = { kind: 'body', text } as const;
+  // The step `drain` can change the state to draining. Such an Envoy still serves its connections.
+  const stats = { kind: 'body', text: text.replace(/^server\.state: 1$/m, 'server.state: 0') } as const;
   const facts = {
     terminating: false,
     config: stats,

@@ -350,6 +350,15 @@ test("both proxies must fit into the proxy's limit, with the size that Envoy rep
     assert.equal(refusal(answer), undefined);
 });
 
+test('an Envoy whose health check was failed still counts as ready', () => {
+  const counters = [
+    'cluster_manager.cds.update_success',
+    'listener_manager.lds.update_success',
+    'listener_manager.workers_started',
+  ];
+  assert.equal(readEnvoy([...counters, 'server.state'].map((name) => `${name}: 1\n`).join('')).isReady, true);
+});
+
 test('a bridge that the kernel has killed is reported as a lack of memory', () => {
   const ephemeralContainerStatuses = [{ name: 'b', state: { terminated: { exitCode: 0, reason: 'OOMKilled' } } }];
   assert.match(endOfBridge({ ...old, status: { ephemeralContainerStatuses } }, 'b') ?? '', /ran out of memory/);

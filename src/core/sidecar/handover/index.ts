@@ -99,6 +99,7 @@ export {
   servicesOf,
 } from './restart.ts';
 export { caServiceOf, restartObstacle } from './restart-obstacle.ts';
+export { retireRequests } from './retire-requests.ts';
 export { stayingSettings } from './settings.ts';
 export { type Began, type Step, stepKey } from './step.ts';
 export { trialMarks } from './trial.ts';
