@@ -257,6 +257,17 @@ test('plan: the finishing date includes the longest grace period of the manifest
   assert.match(stdout, /1970-02-14T01:00:00Z at the latest, 44 days/);
 });
 
+test('plan: a wait for a window is rounded to minutes, and clusters without an inventory have no count', async () => {
+  const cwd = repository();
+  const mover = 'mover: {pace: now, windows: [{days: [Tue], from: "09:00", to: "16:00"}]}\n';
+  const line = 'plan --now 2026-11-30T08:00:01.421Z'.split(' ');
+  writeFileSync(join(cwd, 'rollouts.yml'), three);
+  writeFileSync(join(cwd, 'fairway.yml'), mover);
+  assert.match((await capture([...line, '--namespaces', 'names'], { cwd })).stdout, /: 25h until the mover has moved/);
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {}, us: {}}');
+  assert.match((await capture([...line, '-o', 'markdown'], { cwd })).stdout, /^\| eu \| \\?- \|/m);
+});
+
 test('plan: --now with a day that does not exist is a usage error', async () => {
   const { code, stderr } = await capture(['plan', '--now', '2026-02-30'], { cwd: repository() });
   assert.equal(code, 2);

@@ -65,7 +65,7 @@ function row([name, plan]: readonly [string, Plan]): string[] {
   if (plan.movingSettings !== undefined) pairs.push(`pods, by ${plan.movingSettings.join(' and ')}`);
   return [
     name,
-    `${moves.length} of ${totals.namespaces}`,
+    totals.namespaces === 0 ? '-' : `${moves.length} of ${totals.namespaces}`,
     scaleCell(plan, totals.moving.workloads),
     scaleCell(plan, totals.moving.pods, totals.moving.machines),
     hasDate(plan) ? new Date(doneByMs).toISOString().slice(0, 'YYYY-MM-DD'.length) : '-',

@@ -102,7 +102,7 @@ function ratio(part: number, whole: number): string {
 /** The latest date at which all pods and VMs have moved, and how it is calculated. */
 export function boundSentences({ bound, doneByMs, totals }: Plan): string[] {
   const { totalMs, machinesMs } = bound;
-  const span = totalMs < dayMs ? formatDuration(totalMs) : pluralize(Math.round((totalMs / dayMs) * 10) / 10, 'day');
+  const span = totalMs < dayMs ? daysText(totalMs) : pluralize(Math.round((totalMs / dayMs) * 10) / 10, 'day');
   const [ofPods, ...notes] = bound.drainMs > 0 ? podSentences(bound, totals) : [];
   const ofMachines = machinesMs === undefined ? undefined : `${daysText(machinesMs)} until all VMs are updated`;
   const times = [ofPods, ofMachines].filter((each) => each !== undefined);
@@ -154,5 +154,6 @@ const toClassic = [
 
 /** In whole days, as fairway.yml accepts them, or else in hours and minutes. */
 function daysText(ms: number): string {
-  return ms > 0 && ms % dayMs === 0 ? `${ms / dayMs}d` : formatDuration(ms);
+  const unitMs = ms > 3_600_000 ? 60_000 : 1000;
+  return ms > 0 && ms % dayMs === 0 ? `${ms / dayMs}d` : formatDuration(Math.ceil(ms / unitMs) * unitMs);
 }
