@@ -20,14 +20,16 @@ const workloads: readonly Workload[] = [
   { ...usual, name: 'long' },
   { ...usual, name: 'endless' },
 ];
+const returning: Workload = { ...usual, name: 'returning' };
 let connection: Connection;
 
 before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
   await startWorkloads({ namespace, revision: older }, workloads);
+  await startWorkloads({ namespace, revision: newer }, [returning]);
   routeToSubsets();
-  await startLoads(namespace, workloads, { pace: 0.5 });
+  await startLoads(namespace, [...workloads, returning], { pace: 0.5 });
 });
 after(() => {
   kubectl(['delete', 'namespace', namespace, 'move-other', '--wait=false']);
@@ -101,23 +103,23 @@ describe('the pace of a move', { concurrency: true }, () => {
   const connections = [
     ['long', newer, 'keeps the old proxy until it ends', 60_000, '10m', 0],
     ['endless', newer, 'is cut after --wait-for-connections', 600_000, '15s', 1],
-    ['long', older, "also outlasts the newer Envoy's drain of 45 s", 70_000, '10m', 0],
+    ['returning', older, "also outlasts the newer Envoy's drain of 45 s", 70_000, '10m', 0],
   ] as const;
   for (const [name, to, what, talkMs, limit, cut] of connections)
     test(`a long connection ${what}`, async () => {
       const url = encodeURIComponent(`ws://${name}/?talkMs=${talkMs}`);
-      await client(`/load?name=${name}-${to}&kind=websocket&url=${url}&perSecond=100&most=1`, namespace);
+      await client(`/load?name=${name}-socket&kind=websocket&url=${url}&perSecond=100&most=1`, namespace);
       const running = move(name, '--to', to, '--wait-for-connections', limit);
       await running.reaches('the last connections have ended (1)');
       const { status, text } = await running.result();
       assert.equal(status, 0, text);
-      const { sent, lost } = await endOfLoad(`${name}-${to}`, namespace);
+      const { sent, lost } = await endOfLoad(`${name}-socket`, namespace);
       assert.deepEqual([sent, lost.length], [1, cut], lost.join());
     });
 });
 
 test('none of these moves has lost a request', async () => {
-  const results = await stopLoads(namespace, workloads);
+  const results = await stopLoads(namespace, [...workloads, returning]);
   assert.deepEqual(
     [...results].flatMap(([name, { lost }]) => lost.map((why) => `${name}: ${why}`)),
     [],

@@ -264,7 +264,8 @@ test('plan: a wait for a window is rounded to minutes, and clusters without an i
   writeFileSync(join(cwd, 'rollouts.yml'), three);
   writeFileSync(join(cwd, 'fairway.yml'), mover);
   assert.match((await capture([...line, '--namespaces', 'names'], { cwd })).stdout, /: 25h until the mover has moved/);
-  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {}, us: {}}');
+  writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {}, us: {rollouts: us.yml}}');
+  writeFileSync(join(cwd, 'us.yml'), before);
   assert.match((await capture([...line, '-o', 'markdown'], { cwd })).stdout, /^\| eu \| \\?- \|/m);
 });
 

@@ -111,9 +111,9 @@ test('an agent without Envoy exits with 69 if the status port is taken', async (
 });
 
 for (const value of ['true', 'false'])
-  test(`with FAIRWAY_DRAIN_OUTBOUND=${value}, a drain ${value === 'true' ? 'keeps' : 'may end'} WebSockets`, async () => {
+  test(`with FAIRWAY_KEEP_WEBSOCKETS=${value}, a drain ${value === 'true' ? 'keeps' : 'may end'} WebSockets`, async () => {
     const host = fakeHost();
-    void runProxy(['sidecar'], { ...env, FAIRWAY_DRAIN_OUTBOUND: value }, host);
+    void runProxy(['sidecar'], { ...env, FAIRWAY_KEEP_WEBSOCKETS: value }, host);
     await host.advance(10);
     assert.equal(/use_connection_event_drain": ?false/.test([...host.written.values()].join()), value === 'true');
   });

@@ -136,6 +136,10 @@ export const proxyTable = {
     env: 'FAIRWAY_DRAIN_OUTBOUND',
     doc: 'the drain of a sidecar includes its outbound listeners, because another proxy on the same ports serves the application. All listeners close after the minimum drain. `mxagent` needs it',
   }),
+  keepWebSockets: bool('false', {
+    env: 'FAIRWAY_KEEP_WEBSOCKETS',
+    doc: 'Envoy 1.40 does not cut WebSockets during a drain. Older versions never do, and log an error about the unknown flag',
+  }),
   privateStatusPort: port('0', {
     env: 'FAIRWAY_PRIVATE_STATUS_PORT',
     doc: 'a second status port, of this agent alone. If it is not 0, the agent shares the status port and the DNS port with other agents, from the first successful readiness check on this port until SIGTERM. `mxagent` needs it',

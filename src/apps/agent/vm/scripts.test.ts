@@ -47,6 +47,18 @@ for (const [script, given, output] of rows)
     assert.match(`${stderr}${stdout}`, output);
   });
 
+test('start.sh keeps WebSockets only with an Envoy that knows the flag for it', () => {
+  const env = { PATH: `${folder}:${process.env['PATH']}`, ENVOY_USER: 'root', ...ports };
+  const isSet = (envoy: string): boolean => {
+    writeFileSync(join(folder, 'envoy'), envoy);
+    const cwd = mkdtempSync(join(folder, 'slot-'));
+    return spawnSync('/bin/sh', [join(folder, 'start.sh')], { cwd, env }).stdout.includes(
+      'FAIRWAY_KEEP_WEBSOCKETS=true',
+    );
+  };
+  assert.deepEqual([isSet('\0use_connection_event_drain\0'), isSet('\0')], [true, false]);
+});
+
 test("mxagent's unit reads Istio's settings as a shell does", () => {
   const unit = readFileSync('deploy/vm/mxagent.service', 'utf8').replaceAll('\\\n', ' ');
   const [, command = ''] = /^ExecStart=(.*)$/m.exec(unit) ?? [];

@@ -21,7 +21,7 @@ export interface BootstrapSources {
   readonly deltaXds: boolean;
   readonly compliancePolicy: string;
   readonly stripFragment: boolean;
-  readonly drainOutbound?: boolean;
+  readonly keepWebSockets?: boolean;
   readonly hostIp: string;
   readonly exitOnZero: 'off' | 'connections' | 'requests';
   readonly statusProxyProtocol: boolean;

@@ -6,12 +6,11 @@ export interface RuntimeSources {
   readonly config: JsonObject;
   readonly compliancePolicy: string;
   readonly stripFragment: boolean;
-  /** Another proxy takes over the ports during the drain. */
-  readonly drainOutbound?: boolean;
+  readonly keepWebSockets?: boolean;
 }
 
 /** ProxyConfig has only texts, but Envoy needs booleans. An empty text removes a flag. */
-export function runtimeFlags({ config, compliancePolicy, stripFragment, drainOutbound }: RuntimeSources): JsonObject {
+export function runtimeFlags({ config, compliancePolicy, stripFragment, keepWebSockets }: RuntimeSources): JsonObject {
   const flags: JsonObject = {
     're2.max_program_size.error_level': '32768',
     'envoy.deprecated_features:envoy.config.listener.v3.Listener.hidden_envoy_deprecated_use_original_dst': true,
@@ -23,8 +22,8 @@ export function runtimeFlags({ config, compliancePolicy, stripFragment, drainOut
   if (compliancePolicy === 'fips-140-2') flags['envoy.reloadable_features.google_grpc_disable_tls_13'] = true;
   // The flag has the opposite effect of its name, as in Istio.
   if (!stripFragment) flags['envoy.reloadable_features.http_strip_fragment_from_path_unsafe_if_disabled'] = 'false';
-  // Otherwise Envoy 1.40 cuts WebSockets within `drainDuration`, long before the deadline.
-  if (drainOutbound === true) flags['envoy.reloadable_features.use_connection_event_drain'] = false;
+  // Otherwise Envoy 1.40 cuts WebSockets within `drainDuration`.
+  if (keepWebSockets === true) flags['envoy.reloadable_features.use_connection_event_drain'] = false;
   for (const [name, value] of Object.entries(textsAt(config, 'runtimeValues'))) {
     if (value === '') delete flags[name];
     else put(flags, name, value === 'true' ? true : value === 'false' ? false : value);
