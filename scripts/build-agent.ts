@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, statSync } from 'node:fs';
 import { type BunPlatform, bunBinary } from '../test/envoy/parts.ts';
 
-const platforms: readonly BunPlatform[] = ['linux-x64', 'linux-x64-baseline', 'linux-aarch64'];
+const platforms: readonly BunPlatform[] = ['linux-x64', 'linux-aarch64'];
 
 /**
  * Turns off just-in-time compilation: the agent is idle most of the time, and compiled code would take more memory than

@@ -21,7 +21,7 @@ import { buildAgent } from './build-agent.ts';
  * instructions.
  */
 export const platforms = {
-  amd64: { agent: 'linux-x64-baseline', wheel: 'manylinux2014_x86_64' },
+  amd64: { agent: 'linux-x64', wheel: 'manylinux2014_x86_64' },
   arm64: { agent: 'linux-aarch64', wheel: 'manylinux2014_aarch64' },
 } as const;
 

@@ -49,8 +49,10 @@ export async function measureAgent(t: Pick<TestContext, 'after'>, options: Measu
   const pssMb = memory(pid, 'Pss');
   const further = [await startScene(t, options), await startScene(t, options), await startScene(t, options)];
   await Promise.all(further.map(answersReady));
-  const allMb = further.reduce((sum, { agent }) => sum + memory(agent.process.pid ?? 0, 'Pss'), memory(pid, 'Pss'));
-  const pssFurtherMb = (allMb - pssMb) / further.length;
+  // A further agent adds its private pages to the PSS of all. The sum itself also changes with the first agent's heap.
+  const pids = further.map(({ agent }) => agent.process.pid ?? 0);
+  const privateMb = pids.reduce((sum, each) => sum + memory(each, 'Private_Clean') + memory(each, 'Private_Dirty'), 0);
+  const pssFurtherMb = privateMb / further.length;
   return rounded({ startMs, startCpuMs, readyMs, rssReadyMb, rss5kMb, rss25kMb, pssMb, pssFurtherMb });
 }
 
@@ -127,7 +129,7 @@ async function settledRss(pid: number, expectedMb: number): Promise<number> {
   return memory(pid, 'Rss');
 }
 
-function memory(pid: number, kind: 'Rss' | 'Pss'): number {
+function memory(pid: number, kind: 'Rss' | 'Pss' | 'Private_Clean' | 'Private_Dirty'): number {
   const text = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8');
   return Number(new RegExp(`^${kind}: +(\\d+) kB`, 'm').exec(text)?.[1]) / 1024;
 }

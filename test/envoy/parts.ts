@@ -20,7 +20,7 @@ export type EnvoyVersion = keyof typeof envoyWheels;
 
 export const envoyVersions = Object.keys(envoyWheels) as readonly EnvoyVersion[];
 const newestEnvoy: EnvoyVersion = '1.40.0';
-const bunVersion = '1.4.5';
+const bunVersion = '1.5.0';
 
 /** Returns the path of Envoy's binary. */
 export function envoyBinary(version: EnvoyVersion = newestEnvoy): string {
@@ -39,7 +39,7 @@ export function envoyBinary(version: EnvoyVersion = newestEnvoy): string {
   return binary;
 }
 
-export type BunPlatform = 'linux-x64' | 'linux-x64-baseline' | 'linux-aarch64';
+export type BunPlatform = 'linux-x64' | 'linux-aarch64';
 
 /** Returns the path of Bun for a platform. Bun builds the agent as a single file, and is the runtime in that file. */
 export function bunBinary(platform: BunPlatform = 'linux-x64'): string {
