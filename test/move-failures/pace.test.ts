@@ -19,17 +19,16 @@ const workloads: readonly Workload[] = [
   { ...usual, name: 'attacked' },
   { ...usual, name: 'long' },
   { ...usual, name: 'endless' },
+  { ...usual, name: 'returning' },
 ];
-const returning: Workload = { ...usual, name: 'returning' };
 let connection: Connection;
 
 before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
   await startWorkloads({ namespace, revision: older }, workloads);
-  await startWorkloads({ namespace, revision: newer }, [returning]);
   routeToSubsets();
-  await startLoads(namespace, [...workloads, returning], { pace: 0.5 });
+  await startLoads(namespace, workloads, { pace: 0.5 });
 });
 after(() => {
   kubectl(['delete', 'namespace', namespace, 'move-other', '--wait=false']);
@@ -107,6 +106,7 @@ describe('the pace of a move', { concurrency: true }, () => {
   ] as const;
   for (const [name, to, what, talkMs, limit, cut] of connections)
     test(`a long connection ${what}`, async () => {
+      if (to === older) assert.equal((await move(name, '--to', newer).result()).status, 0);
       const url = encodeURIComponent(`ws://${name}/?talkMs=${talkMs}`);
       await client(`/load?name=${name}-socket&kind=websocket&url=${url}&perSecond=100&most=1`, namespace);
       const running = move(name, '--to', to, '--wait-for-connections', limit);
@@ -119,7 +119,7 @@ describe('the pace of a move', { concurrency: true }, () => {
 });
 
 test('none of these moves has lost a request', async () => {
-  const results = await stopLoads(namespace, [...workloads, returning]);
+  const results = await stopLoads(namespace, workloads);
   assert.deepEqual(
     [...results].flatMap(([name, { lost }]) => lost.map((why) => `${name}: ${why}`)),
     [],
