@@ -40,6 +40,7 @@ export FAIRWAY_HEALTH_AFTER_READY=true
 # When it gets SIGTERM, another proxy already serves the same ports. Connections may end by themselves until the deadline.
 export FAIRWAY_WAIT_FOR_APP=false FAIRWAY_DRAIN_OUTBOUND=true FAIRWAY_EXIT_ON_ZERO=connections
 export MINIMUM_DRAIN_DURATION="${PROXY_DRAIN:-10s}" FAIRWAY_DRAIN_DEADLINE="${PROXY_DRAIN_DEADLINE:-10m}" FAIRWAY_TERMINATION_LOG=
+# Envoy 1.40 cuts WebSockets during a drain, unless this flag is off. Versions without the flag would log an error about it.
 ! grep -qsF use_connection_event_drain "$version/envoy" || export FAIRWAY_KEEP_WEBSOCKETS=true
 
 # No client reaches a trial, so the control plane must not register it, or use its health, as that of the machine.

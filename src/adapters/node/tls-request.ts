@@ -24,7 +24,7 @@ interface Pending {
   readonly over: () => void;
 }
 
-/** Servers whose certificate Bun has rejected. They would log a failed handshake for each probe. */
+/** Servers whose certificate Bun has rejected. Later probes skip Bun's handshake, because the application would log each failure. */
 const rejected = new Set<string>();
 const mostRejected = 100;
 

@@ -1,4 +1,4 @@
-// Asks the Envoy of a pod about obstacles to a move that the pod's spec does not show. One that cannot be reached shows none.
+// Asks the Envoy of a pod about obstacles to a move that the pod's spec does not show. If Envoy does not answer, the move goes on.
 import {
   hasMemoryLimit,
   hasRunningBridge,

@@ -1,4 +1,4 @@
-// Ends the proxies of a pod: its own one, which then starts again, and bridges.
+// Closes and ends the proxies of a pod: its own one, which then starts again, and bridges.
 import {
   bridgePorts,
   envoyQuery,

@@ -2,7 +2,7 @@
 import { parseObject, textAt } from '../../std/json.ts';
 
 /**
- * From Envoy 1.40 on, a drain cuts WebSockets within `drainDuration`. The flag against that applies only to later connections. So these
+ * From Envoy 1.40 on, a drain cuts WebSockets within `drainDuration`. The flag that prevents this has no effect on open connections. So these
  * versions close their ports without a drain, and a failed health check makes them end HTTP connections after the next response.
  * @param serverInfo the answer to `/server_info`
  */
