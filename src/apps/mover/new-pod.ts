@@ -9,10 +9,12 @@ import {
   revisionKey,
   revisionName,
   revisionTagKey,
+  switchesInjectionOff,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-context.ts';
 import { sendTo } from './pod-client.ts';
+import { injectionOff, notServed } from './refusals.ts';
 
 interface Wanted {
   readonly namespace: string;
@@ -66,6 +68,12 @@ export async function readTaggedRevision(cluster: Cluster, tag: string): Promise
   const { status, body } = await cluster.send({ method: 'GET', path });
   if (status !== 200) return undefined;
   return (body as { readonly items?: readonly Pick<Pod, 'metadata'>[] }).items?.[0]?.metadata.labels?.[revisionKey];
+}
+
+/** Why a new pod gets no proxy. */
+export async function uninjected(cluster: Cluster, { namespace, revision }: Wanted): Promise<Refusal> {
+  const labels = (await readNamespaceLabels(cluster, namespace)) ?? {};
+  return switchesInjectionOff(labels) ? injectionOff(namespace) : notServed(revision);
 }
 
 /** Why a new pod does not get the requested revision. Nothing shows here whether an injector serves that one. */

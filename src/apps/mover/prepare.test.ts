@@ -121,6 +121,16 @@ for (const [namespaceLabels, change] of [
     ]);
   });
 
+for (const [value, because] of [
+  ['disabled', 'the label istio-injection of namespace shop switches injection off'],
+  [undefined, 'no injector serves the revision b-2'],
+] as const)
+  test(`a new pod gets no proxy because ${because}`, async () => {
+    const namespaceLabels = { 'istio-injection': value };
+    const prepared = await prepare(old, 'a-1', { to: 'b-2', isBack: false, tag: 'other', namespaceLabels });
+    assert.equal(prepared.kind === 'refused' && prepared.refusal.because, because);
+  });
+
 test('another label for the namespace is not suggested while the pod would lose a policy', async () => {
   const metadata = { namespace: 'shop', name: 'deny', labels: { 'istio.io/rev': 'a-1' } };
   const selecting = selectingOf({ apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata });

@@ -32,6 +32,13 @@ export function retired(revision: string): Refusal {
   return { because: `fairway.yml marks the revision ${revision} as retired`, hint: 'choose another with --to' };
 }
 
+export function injectionOff(namespace: string): Refusal {
+  return {
+    because: `the label istio-injection of namespace ${namespace} switches injection off`,
+    hint: 'restart the pod, which removes its proxy, or change that label',
+  };
+}
+
 export function notServed(revision: string | undefined): Refusal {
   if (revision === undefined) return { because: 'a new pod would get no proxy', hint: 'name the revision with --to' };
   return { because: `no injector serves the revision ${revision}`, hint: '`fairway doctor` lists the injectors' };

@@ -64,18 +64,22 @@ test('a hold names the command for a Gateway, whose pods do not follow it', asyn
   assert.deepEqual(await hintsOf('b-2'), []);
 });
 
-test("a hold warns of an operator's pods, and its dry runs request a sidecar", async () => {
-  const ownerReferences = [{ kind: 'StrimziPodSet', name: 'kafka', controller: true }];
-  const { metadata, ...rest } = injectedPod('b-2');
-  const labelled = { ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } };
-  const items = [labelled, { ...rest, metadata: { ...metadata, labels: {} } }];
-  const requests: string[] = [];
-  const answer: Cluster['send'] = ({ method, path, body }) => {
-    if (method === 'POST') requests.push(JSON.stringify(body));
-    return Promise.resolve({ status: 200, body: { items: path.includes('/pods') ? items : [] } });
-  };
-  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
-  const [problem] = await readHoldProblems({ send: answer } as Cluster, held);
-  assert.match(problem?.message ?? '', /^new pods of StrimziPodSet\/kafka follow the hold only if/);
-  assert.match(requests.join(), /"annotations":\{"sidecar.istio.io\/inject":"true"/);
-});
+for (const [apiVersion, kind, shown] of [
+  ['core.strimzi.io/v1beta2', 'StrimziPodSet', 'StrimziPodSet'],
+  ['apps.kruise.io/v1beta1', 'StatefulSet', 'StatefulSet.apps.kruise.io'],
+] as const)
+  test(`a hold warns of the pods of a ${shown}, and its dry runs request a sidecar`, async () => {
+    const ownerReferences = [{ apiVersion, kind, name: 'kafka', controller: true }];
+    const { metadata, ...rest } = injectedPod('b-2');
+    const labelled = { ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } };
+    const items = [labelled, { ...rest, metadata: { ...metadata, labels: {} } }];
+    const requests: string[] = [];
+    const answer: Cluster['send'] = ({ method, path, body }) => {
+      if (method === 'POST') requests.push(JSON.stringify(body));
+      return Promise.resolve({ status: 200, body: { items: path.includes('/pods') ? items : [] } });
+    };
+    const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+    const [problem] = await readHoldProblems({ send: answer } as Cluster, held);
+    assert.match(problem?.message ?? '', new RegExp(`^new pods of ${shown}/kafka follow the hold only if`));
+    assert.match(requests.join(), /"annotations":\{"sidecar.istio.io\/inject":"true"/);
+  });

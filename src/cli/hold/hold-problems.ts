@@ -10,7 +10,9 @@ import {
   gatewayNameKey,
   labelGatewaysArguments,
   managedGatewayKey,
+  ownerOf,
   proxyRevision,
+  qualifiedKind,
   revisionKey,
   revisionName,
 } from '../../core/workload/index.ts';
@@ -50,8 +52,9 @@ function gatewayProblems(pods: readonly Pod[], { namespace, revision }: Hold): r
 /** Krispr does not know the selector of an unwatched kind, so it keeps the label. An owner cannot read which kinds fairway.yml adds. */
 function operatorProblems(pods: readonly Pod[], { namespace, revision }: Hold): readonly Problem[] {
   const owners = pods.flatMap(({ metadata }) => {
-    const owner = metadata.labels?.[revisionKey] === undefined ? undefined : controllerKey(metadata);
-    return owner === undefined || isWatchedKind(owner.split('/')[0] ?? '', []) ? [] : owner;
+    const owner = metadata.labels?.[revisionKey] === undefined ? undefined : ownerOf({ metadata });
+    const kind = owner && (qualifiedKind(owner) ?? owner.kind);
+    return kind === undefined || isWatchedKind(kind, []) ? [] : `${kind}/${owner?.name}`;
   });
   if (owners.length === 0) return [];
   const message = `new pods of ${listNames([...new Set(owners)])} follow the hold only if fairway.yml lists that kind in \`kinds\``;

@@ -566,3 +566,10 @@ test('a Namespace in the input keeps its labels from --namespaces', async () => 
   const { code, stdout } = await capture([...revision, '--namespaces', 'ns.yaml'], { cwd, stdin });
   assert.deepEqual([code, stdout], [0, stdin]);
 });
+
+test('--strict fails for a value of sidecar.istio.io/inject whose meaning changes with Istio 1.27', async () => {
+  const stdin = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {sidecar.istio.io/inject: disabled}}\n';
+  const { code, stderr } = await capture([...revision, '--strict'], { stdin });
+  assert.equal(code, 1);
+  assert.match(stderr, /is "disabled", which means "false" before Istio 1\.27/);
+});

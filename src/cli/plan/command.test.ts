@@ -129,6 +129,18 @@ test('plan: manifests are an inventory, with owners and the kinds of fairway.yml
   ]);
 });
 
+test('plan: the pods of a custom kind with the name of a built-in one do not move by themselves', async () => {
+  const cwd = repository();
+  const ownerReferences = [{ apiVersion: 'apps.kruise.io/v1beta1', kind: 'StatefulSet', name: 'db', controller: true }];
+  const metadata = { name: 'db-0', namespace: 'shop-1', ownerReferences };
+  writeFileSync(join(cwd, 'pod.json'), JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec: {} }));
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
+  const { stdout } = await capture(['plan', '--manifests', 'pod.json', '-o', 'json'], { cwd });
+  assert.deepEqual(JSON.parse(stdout).stuck, [
+    { workload: 'shop-1/StatefulSet/db', pods: 1, because: 'unwatched-owner' },
+  ]);
+});
+
 test('plan: Gateways of Istio are listed, because istiod moves them; without a new revision there is no date', async () => {
   const cwd = repository();
   const gateway = (name: string, gatewayClassName: string) =>

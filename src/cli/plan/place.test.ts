@@ -87,3 +87,16 @@ test('Git does not take a folder of a pull request for a repository', async (t) 
     assert.deepEqual([code, existsSync(join(cwd, 'ran'))], [0, false], stderr);
   }
 });
+
+test('the time of a signed commit is found with log.showSignature', async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'fairway-place-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const program = 'echo "\n[GNUPG:] SIG_CREATED " >&2; cat >/dev/null; echo "-----BEGIN PGP SIGNATURE-----"';
+  writeFileSync(join(cwd, 'sign'), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
+  writeFileSync(join(cwd, 'pod.yaml'), 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n');
+  const settings = [`gpg.program ${cwd}/sign`, 'log.showSignature true', 'user.name x', 'user.email x@example.com'];
+  for (const args of ['init -q', ...settings.map((each) => `config ${each}`), 'add .', 'commit -S -qm one'])
+    execFileSync('git', args.split(' '), { cwd });
+  const { code, stderr } = await capture(['mutate', '--revision', 'a', '--stamp', 'pod.yaml'], { cwd });
+  assert.equal(code, 0, stderr);
+});

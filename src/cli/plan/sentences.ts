@@ -149,7 +149,7 @@ const toNative = [
 
 const toClassic = [
   'Before Istio 1.27, the proxy is a classic sidecar: Jobs do not complete, init containers cannot use the mesh, and pods whose own istio-proxy is an init container are rejected',
-  '`fairway doctor --config` with this edit lists the workloads that must keep native sidecars',
+  '`fairway doctor --config` with this edit lists the workloads that may have to keep native sidecars',
 ];
 
 /** In whole days, as fairway.yml accepts them, or else in hours and minutes. */

@@ -3,8 +3,11 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** For folders that are in no working tree, such as those of an archive. Git before 2.38 ignores the setting. */
-export const safeFlags: readonly string[] = ['-c', 'safe.bareRepository=explicit'];
+/**
+ * The first setting is for folders that are in no working tree, such as those of an archive; Git before 2.38 ignores it.
+ * The second keeps the output of a signature check out of the formats that Fairway parses.
+ */
+export const safeFlags: readonly string[] = ['-c', 'safe.bareRepository=explicit', '-c', 'log.showSignature=false'];
 
 /** The top of the working tree that contains an existing folder, without links; the folder itself if there is none. */
 export function gitTop(folder: string): string {

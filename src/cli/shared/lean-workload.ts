@@ -9,6 +9,7 @@ import {
   injectKey,
   type KindDependence,
   limitName,
+  mayNeedNativeSidecar,
   pinnedImageOf,
   proxyRevision,
   sidecarKindDependence,
@@ -28,6 +29,7 @@ export interface Workload extends Named {
   /** An injector may keep that proxy. */
   readonly mayKeepProxy?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  readonly mayNeedNative?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
     /** Of a Rollout whose template is in another workload. */
@@ -71,6 +73,7 @@ export function leanWorkload(
     templateProxy: proxy && limitName(proxy),
     mayKeepProxy: ofJob !== undefined || kindDependence === 'injected' || undefined,
     kindDependence,
+    mayNeedNative: mayNeedNativeSidecar((at) => valueAt<JsonValue>(template, at)) || undefined,
     record: ownerRecord(type, object),
   };
 }

@@ -23,3 +23,14 @@ for (const [kind, labels, isReported] of owners)
     const { unwatched } = podFacts({ pods, replicaSets: [], kinds: [{ kind: 'Listed' }], workloads });
     assert.deepEqual(unwatched, isReported ? [{ kind, pods: 1 }] : []);
   });
+
+const kruise = { apiVersion: 'apps.kruise.io/v1beta1', kind: 'StatefulSet' };
+for (const [type, kinds, unwatched] of [
+  [kruise, [], [{ kind: 'StatefulSet.apps.kruise.io', pods: 1 }]],
+  [kruise, [{ ...kruise, apiVersion: 'apps.kruise.io' }], []],
+  [{ ...kruise, apiVersion: 'apps/v1' }, [], []],
+] as const)
+  test(`a StatefulSet of ${type.apiVersion}, with ${kinds.length} listed kinds, has ${unwatched.length} unwatched pods`, () => {
+    const metadata = { name: 'db-0', ownerReferences: [{ ...type, name: 'db', controller: true }] };
+    assert.deepEqual(podFacts({ pods: [{ metadata }], replicaSets: [], kinds }).unwatched, unwatched);
+  });

@@ -12,6 +12,7 @@ import {
   notEnded,
   ownerOf,
   proxyRevision,
+  qualifiedKind,
   revisionKey,
   revisionName,
   topControllers,
@@ -34,7 +35,7 @@ export interface PodOptions {
   readonly pods: readonly Named[];
   readonly replicaSets: readonly Named[];
   /** Further kinds that Krispr watches. */
-  readonly kinds: readonly { readonly kind: string }[];
+  readonly kinds: readonly { readonly kind: string; readonly apiVersion?: string }[];
   /** Needed to find the workloads that an operator owns. */
   readonly workloads?: readonly Workload[];
 }
@@ -49,9 +50,9 @@ export function podFacts({ pods, replicaSets, kinds, workloads = [] }: PodOption
   const controllerOf = topControllers(replicaSets);
   const owned = pods.map(({ metadata }) => ({ metadata, owner: controllerOf({ metadata }) }));
   // A node owns the mirror pods of its static pods.
-  const unwatched = owned.filter(({ owner: { kind } }) => kind !== 'Node' && !isWatchedKind(kind, kinds));
-  const indirect = ofOperators(owned, workloads).filter(({ owner }) => !isWatchedKind(owner.kind, kinds));
-  const counts = Map.groupBy([...unwatched, ...indirect], ({ owner }) => owner.kind);
+  const unwatched = owned.filter((pod) => pod.owner.kind !== 'Node' && !isWatchedKind(kindOf(pod), kinds));
+  const indirect = ofOperators(owned, workloads).filter((pod) => !isWatchedKind(kindOf(pod), kinds));
+  const counts = Map.groupBy([...unwatched, ...indirect], kindOf);
   return {
     operatorPods: labelledPods(unwatched),
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
@@ -70,6 +71,8 @@ interface OwnedPod {
   readonly metadata: Named['metadata'];
   readonly owner: Controller;
 }
+
+const kindOf = ({ owner }: OwnedPod): string => qualifiedKind(owner) ?? owner.kind;
 
 function keyOf({ metadata, owner }: OwnedPod): string {
   return workloadKey({ namespace: metadata.namespace, kind: owner.kind, name: owner.name ?? '' });

@@ -18,6 +18,7 @@ import {
   revisionKey,
   templatePath,
   unevictable,
+  unusualInjectValue,
   usualTemplate,
   validRevisionName,
 } from '../../core/workload/index.ts';
@@ -108,10 +109,10 @@ function leanBudget(budget: JsonObject): JsonObject {
 
 export function workloadFacts(object: Workload, isUnevictable = false): WorkloadFacts {
   const { namespace = '' } = object.metadata;
-  const { template } = object.spec ?? {};
-  const { labels = {}, annotations = {} } = template?.metadata ?? {};
+  const { template = {} } = object.spec ?? {};
+  const { labels = {}, annotations = {} } = template.metadata ?? {};
   const selectsRevision = object.record?.selectsRevision === true;
-  const pod = podFactsOf((template ?? {}) as JsonObject);
+  const pod = podFactsOf(template as JsonObject);
   const isOutside = membershipOf({ pod, namespace: { name: namespace } }).kind === 'out';
   const templateProxy = object.templateProxy === undefined ? undefined : validRevisionName(object.templateProxy);
   const hasOwnProxy = isOutside && templateProxy !== undefined;
@@ -125,15 +126,17 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     isIndirect: object.spec?.workloadRef !== undefined || ownerOf(object) !== undefined,
     templateProxy,
     podLabels: pod.labels,
+    injectValue: unusualInjectValue(pod),
     ...newPodsOf(object),
     unreached: unreachedBecause({ ...subjectOf(object), hasOwnProxy, selectsRevision, isUnevictable, annotations }),
   };
 }
 
 /** What can keep its new pods from starting. */
-function newPodsOf({ pinnedImage, hasOutdatedAgent, kindDependence, status: { conditions = [] } = {} }: Workload) {
+function newPodsOf(workload: Workload) {
+  const { pinnedImage, hasOutdatedAgent, kindDependence, mayNeedNative, status: { conditions = [] } = {} } = workload;
   const hasRejectedPods = conditions.some(({ type, status }) => type === 'ReplicaFailure' && status === 'True');
-  return { pinnedImage, hasOutdatedAgent, kindDependence, hasRejectedPods };
+  return { pinnedImage, hasOutdatedAgent, kindDependence, mayNeedNative, hasRejectedPods };
 }
 
 function timesOf({ metadata, record, spec }: Workload): Pick<WorkloadFacts, 'createdMs' | 'stampMs' | 'restartedMs'> {

@@ -20,6 +20,7 @@ import {
   overridingKeys,
   ownerOf,
   prunedWith,
+  qualifiedKind,
   selectableLabels,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -137,7 +138,7 @@ const countOf = (value: unknown): number => Math.min(Math.max(Math.trunc(Number(
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;
   const { metadata, spec, status } = workload;
-  const [identity, controllerKind] = [identityOf(workload), ownerOf(workload)?.kind || undefined];
+  const [identity, controllerKind] = [identityOf(workload), controllerKindOf(workload)];
   const grace = spec?.template?.spec?.terminationGracePeriodSeconds;
   return {
     namespace,
@@ -158,6 +159,11 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };
+}
+
+function controllerKindOf(workload: Workload): string | undefined {
+  const controller = ownerOf(workload);
+  return controller && (qualifiedKind(controller) ?? (controller.kind || undefined));
 }
 
 /** istiod creates the Deployment of a Gateway, and moves it with the Gateway's own label. The Gateways of other implementations have ordinary Deployments. */

@@ -12,6 +12,7 @@ import {
   type Labels,
   moverKey,
   proxyRevision,
+  qualifiedKind,
   revisionKey,
   validRevisionName,
 } from '../../core/workload/index.ts';
@@ -19,7 +20,8 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { runningPods } from '../shared/pods.ts';
 
-export interface Running extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision'> {
+export interface Running
+  extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision' | 'controllerKind'> {
   readonly counts: Map<string, number>;
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
@@ -106,7 +108,7 @@ export function countRunning(
   for (const pod of proxies) {
     if (pod === undefined) continue;
     const { namespace, controller, label: revision, labels } = pod;
-    const { kind, name = '' } = topOf(namespace, controller);
+    const { kind, name = '', apiVersion } = topOf(namespace, controller);
     const key = workloadKey({ namespace, kind, name });
     const workload = found.get(key) ?? {
       namespace,
@@ -114,7 +116,7 @@ export function countRunning(
       name,
       labelSets: [],
       counts: new Map(),
-      ...withoutUndefined({ revision }),
+      ...withoutUndefined({ revision, controllerKind: qualifiedKind({ apiVersion, kind }) }),
     };
     addProxy(workload, pod);
     intern(labels, workload.labelSets);
@@ -167,7 +169,8 @@ function countsOf(found: Running): Partial<InventoryWorkload> {
 }
 
 function hidden(found: Running): InventoryWorkload {
-  const { namespace, kind, name, revision, counts } = found;
+  const { namespace, kind, name, revision, controllerKind, counts } = found;
   const pods = [...counts.values()].reduce((sum, count) => sum + count, 0);
-  return { namespace, kind, name, ...withoutUndefined({ revision }), pods, outsideMesh: false, ...countsOf(found) };
+  const optional = withoutUndefined({ revision, controllerKind });
+  return { namespace, kind, name, ...optional, pods, outsideMesh: false, ...countsOf(found) };
 }

@@ -17,9 +17,18 @@ export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
+export { followsUnusualValues, injectValueProblem, meaningOf, unusualInjectValue } from './inject-value.ts';
 export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { isNetworkPolicy, istiodLimitText } from './istiod-limits.ts';
-export { type KindRule, type KindTable, kindTable, ruleFor, templatePath, usualTemplate } from './kinds.ts';
+export {
+  type KindRule,
+  type KindTable,
+  kindTable,
+  qualifiedKind,
+  ruleFor,
+  templatePath,
+  usualTemplate,
+} from './kinds.ts';
 export {
   controlPlaneNamespace,
   dataplaneModeKey,
@@ -62,6 +71,7 @@ export {
   requestedByNamespace,
   selectableLabels,
   setTagCommand,
+  switchesInjectionOff,
   withoutOverriding,
 } from './namespace-label.ts';
 export { losingNamespace, type NamespaceSelection, namespaceSelections, reselectHint } from './namespace-selectors.ts';
@@ -102,8 +112,10 @@ export {
   breaksPods,
   defaultKindChange,
   type InjectedKinds,
+  initContainerProblem,
   type KindDependence,
   kindAnnotationHint,
+  mayNeedNativeSidecar,
   needsKindAnnotation,
   needsNativeSidecar,
   sidecarKindDependence,

@@ -63,3 +63,11 @@ export function templatePath(
     typeof apiVersion === 'string' && typeof kind === 'string' ? ruleFor(table, { apiVersion, kind }) : undefined;
   return rule === undefined ? undefined : pointerSegments(rule.template);
 }
+
+const builtInTable = kindTable();
+
+/** `StatefulSet.apps.kruise.io`, as kubectl writes it, for a custom kind with the name of a built-in one. Otherwise undefined. */
+export function qualifiedKind({ apiVersion, kind = '' }: Partial<Type>): string | undefined {
+  if (!apiVersion || !builtInTable.has(kind) || ruleFor(builtInTable, { apiVersion, kind })) return undefined;
+  return `${kind}.${apiVersion.split('/')[0]}`;
+}

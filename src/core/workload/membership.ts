@@ -1,16 +1,16 @@
 // Whether a workload is in the mesh: whether its pods get a sidecar once they carry the label of a revision.
 // The checks and their order are those of Istio's injector (istio/istio pkg/kube/inject/inject.go, injectRequired) and of the selectors that
 // call it (chart istio-discovery, templates/mutatingwebhook.yaml).
+
 import {
   controlPlaneNamespace,
   dataplaneModeKey,
-  injectionKey,
   injectKey,
   type Labels,
   revisionKey,
   uninjectedNamespaces,
 } from './labels.ts';
-import { requestedByNamespace } from './namespace-label.ts';
+import { requestedByNamespace, switchesInjectionOff } from './namespace-label.ts';
 import type { PodFacts } from './pod-facts.ts';
 import { keysOf, type Selector, selects } from './selector.ts';
 
@@ -83,8 +83,7 @@ function unselectedBecause({ labels }: Partial<PodFacts>, namespace: NamespaceFa
   // Gateways of the control plane's namespace request a proxy by a label. No other pod there may get a revision label, because that would inject it.
   const isPlain = labels !== undefined && !requestsProxy(labels);
   if (namespace.name === controlPlaneNamespace && isPlain) return 'system-namespace';
-  const injection = namespace.labels?.[injectionKey];
-  if (injection !== undefined && injection !== 'enabled') return 'injection-off';
+  if (switchesInjectionOff(namespace.labels ?? {})) return 'injection-off';
   const isAmbient = [namespace.labels?.[dataplaneModeKey], labels?.[dataplaneModeKey]].includes('ambient');
   return isAmbient ? 'ambient' : undefined;
 }

@@ -23,6 +23,11 @@ export function requestedByNamespace(labels: Labels): string | undefined {
   return value === 'enabled' ? defaultRevision : undefined;
 }
 
+/** Injectors skip a namespace whose `istio-injection` has any other value than `enabled`. */
+export function switchesInjectionOff(labels: Labels): boolean {
+  return (labels[injectionKey] ?? 'enabled') !== 'enabled';
+}
+
 /** The labels that a namespaceSelector matches. The API server adds the name, which manifests may lack. */
 export function selectableLabels({ name, labels }: { readonly name: string; readonly labels: Labels }): Labels {
   return { ...labels, [namespaceNameKey]: name };

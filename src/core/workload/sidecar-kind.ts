@@ -127,3 +127,19 @@ export function sidecarKindProblems(
   const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
   return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
 }
+
+/** Whether the pod has an init container and does not name its kind of sidecar. Only its owner knows whether that container uses the mesh. */
+export function mayNeedNativeSidecar(at: Reader): boolean {
+  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return false;
+  return findContainerPath(at, (name) => !String(name).startsWith('istio-'), ['initContainers']) !== undefined;
+}
+
+/** The warning for such a pod, if it had a native sidecar and gets a classic one with `revision`. */
+export function initContainerProblem(revision: string): Problem {
+  return {
+    severity: 'warning',
+    code: 'sidecar-kind',
+    message: `its init containers run before a classic sidecar of ${revision}; if one of them calls the mesh, its pods may never start`,
+    hint: `annotate the template with ${nativeSidecarKey}: "true", or with "false" if none does`,
+  };
+}

@@ -1,6 +1,7 @@
 // The workload that a running pod belongs to.
 import { detachText } from '../std/detach.ts';
 import { parseObject, textAt } from '../std/json.ts';
+import { qualifiedKind } from './kinds.ts';
 import type { Labels } from './labels.ts';
 
 /** Annotation of a pod that the mover has taken out of its ReplicaSet. `core/progress/replace` defines the value. */
@@ -10,6 +11,8 @@ export interface Controller {
   readonly kind: string;
   readonly name?: string;
   readonly uid?: string | undefined;
+  /** `ownerOf` keeps it only if the kind has a `qualifiedKind`. */
+  readonly apiVersion?: string;
 }
 
 interface Owned {
@@ -49,7 +52,8 @@ export function ownerOf({ metadata }: Owned): Controller | undefined {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
   if (owner === undefined) return undefined;
   const { kind, name, uid } = owner;
-  return { kind: limitName(kind), name: limitName(name), uid: uid && limitName(uid) };
+  const controller = { kind: limitName(kind), name: limitName(name), uid: uid && limitName(uid) };
+  return qualifiedKind(owner) === undefined ? controller : { ...controller, apiVersion: limitName(owner.apiVersion) };
 }
 
 const maxNameLength = 253;

@@ -29,6 +29,7 @@ export interface CertificateRequests {
   readonly sendsToken: boolean;
   /** Metadata of each call, in lower case. */
   readonly headers: Readonly<Record<string, string>>;
+  readonly keepalive?: GrpcTarget['keepalive'];
 }
 
 /** Requests a certificate; with `same`, for the key of the previous request. */
@@ -38,7 +39,6 @@ export type CertificateResponse = Extract<IdentityInput, { kind: 'issued' | 'fai
 
 /** A new request would join the end of the queue of a slow CA, so the limit is long. Pings detect a CA that is gone. */
 const callTimeoutMs = 5 * 60_000;
-const keepalive = { everyMs: 30_000, timeoutMs: 10_000 };
 const maxResponseBytes = 2 ** 20;
 
 export function certificateRequester(host: Host, ca: CaTarget, requests: CertificateRequests): RequestCertificate {
@@ -53,11 +53,11 @@ export function certificateRequester(host: Host, ca: CaTarget, requests: Certifi
 }
 
 async function call(host: Host, target: GrpcTarget, requests: CertificateRequests, csr: string): Promise<GrpcAnswer> {
-  const { lifetimeMs, signer, headers, sendsToken } = requests;
+  const { lifetimeMs, signer, headers, sendsToken, keepalive } = requests;
   const token = sendsToken ? (host.files.read(tokenFile)?.trim() ?? '') : '';
   const message = encodeCertificateRequest({ csr, validitySeconds: lifetimeMs / 1000, signer });
   const metadata = token === '' ? headers : { ...headers, authorization: `Bearer ${token}` };
-  const channel = host.grpc.connect(target);
+  const channel = host.grpc.connect({ ...target, keepalive });
   try {
     return await channel.unary(`/${certificateService}/CreateCertificate`, message, {
       metadata,
@@ -72,7 +72,7 @@ async function call(host: Host, target: GrpcTarget, requests: CertificateRequest
 /** Returns a message if a file for the connection is missing or cannot be used. */
 function connectionTo({ host: name, port, tls: files }: CaTarget, host: Host): GrpcTarget | string {
   const tls = files === undefined ? undefined : tlsFrom(files, host);
-  return typeof tls === 'string' ? tls : { at: { kind: 'tcp', host: name, port }, tls, connectTimeoutMs, keepalive };
+  return typeof tls === 'string' ? tls : { at: { kind: 'tcp', host: name, port }, tls, connectTimeoutMs };
 }
 
 function callFailed({ status }: Extract<GrpcAnswer, { kind: 'failed' }>): CertificateResponse {

@@ -184,11 +184,11 @@ test('while the CA is unreachable the request is repeated with the same key and 
   assert.deepEqual(late.sent.slice(1), ['default: 2 ca-1']);
 });
 
-test('pings show whether a slow CA is still there', async () => {
-  const { host, ca, start } = scene();
+test('pings show whether a slow CA is still there, as often as the mesh allows', async () => {
+  const { host, ca, start } = scene({ env: { GRPC_KEEPALIVE_INTERVAL: '2m' } });
   await start();
   await host.advance(0);
-  assert.deepEqual(ca.orders[0]?.target.keepalive, { everyMs: 30_000, timeoutMs: 10_000 });
+  assert.deepEqual(ca.orders[0]?.target.keepalive, { everyMs: 120_000, timeoutMs: 10_000 });
 });
 
 test('with --compat istio the old certificate is not served while a new one is requested', async () => {

@@ -6,6 +6,7 @@ import {
   type KeyProvider,
   keyProviderOf,
 } from '../../../core/sidecar/identity/index.ts';
+import { keepaliveOf } from '../keepalive.ts';
 import type { Env, Sources } from '../sources.ts';
 import type { CertificateRequests } from './ca.ts';
 import type { OutputFolder } from './output.ts';
@@ -36,7 +37,7 @@ export function identityOptions(sources: Sources, isServedByOther: boolean): Ide
     keyProvider: keyProviderOf(proxyConfig.raw),
     fileDebounceMs,
     output: folder === '' ? undefined : { folder, mode },
-    requests: requestsOf(settings, env),
+    requests: { ...requestsOf(settings, env), keepalive: keepaliveOf(settings) },
     renewal: { graceRatio, graceJitter, keepUntilExpiry: policy.enabled['held-certificate'] },
   };
 }

@@ -6,6 +6,7 @@ import type { GrpcTarget } from '../../../ports/grpc.ts';
 import { loopbackOf } from '../addresses.ts';
 import type { Admin } from '../envoy/admin.ts';
 import { adminOf } from '../envoy/options.ts';
+import { keepaliveOf } from '../keepalive.ts';
 import type { Env, Sources } from '../sources.ts';
 import { type WasmOptions, wasmOptions } from '../wasm/options.ts';
 
@@ -46,16 +47,6 @@ export function xdsOptions(sources: Sources): XdsOptions {
     env,
     wasm: wasmOptions(settings, env),
     health: healthOptions(sources),
-  };
-}
-
-const dayMs = 86_400_000;
-
-/** The lower limits are those of Go's gRPC. The upper one keeps timers from overflowing. */
-function keepaliveOf({ keepaliveEveryMs, keepaliveTimeoutMs }: Sources['settings']): GrpcTarget['keepalive'] {
-  return {
-    everyMs: Math.min(Math.max(keepaliveEveryMs, 10_000), dayMs),
-    timeoutMs: Math.min(keepaliveTimeoutMs || 20_000, dayMs),
   };
 }
 

@@ -8,7 +8,7 @@ export const xdsRows = {
   }),
   keepaliveEveryMs: duration('30s', {
     env: 'GRPC_KEEPALIVE_INTERVAL',
-    doc: 'time between two pings to the control plane, at least 10 s',
+    doc: 'time between two pings to the control plane or the CA, at least 10 s',
   }),
   keepaliveTimeoutMs: duration('10s', {
     env: 'GRPC_KEEPALIVE_TIMEOUT',

@@ -39,10 +39,14 @@ export interface WorkloadFacts {
   readonly isIndirect?: boolean;
   /** The template's labels. */
   readonly podLabels?: Labels;
+  /** See `unusualInjectValue`. */
+  readonly injectValue?: string | undefined;
   readonly pinnedImage?: string | undefined;
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  /** See `mayNeedNativeSidecar`. */
+  readonly mayNeedNative?: true | undefined;
   /** Its controller cannot create pods. StatefulSets, DaemonSets and Jobs do not report this. */
   readonly hasRejectedPods?: boolean | undefined;
   /** The revision of a proxy that its template contains. */

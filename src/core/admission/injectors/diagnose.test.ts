@@ -127,6 +127,16 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
   ['a sleep hook after istiod has changed to native sidecars', withKinds('always', 'auto', 'hook'), ['sidecar-kind']],
   ['a sleep hook with classic sidecars', withKinds('never', 'never', 'hook'), []],
   ['a Job before classic sidecars', withKinds('auto', 'never', 'job'), ['sidecar-kind', 'native-sidecars']],
+  [
+    'an init container before classic sidecars',
+    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
+    ['sidecar-kind', 'native-sidecars'],
+  ],
+  [
+    'an init container before native sidecars',
+    { ...withKinds('never', 'auto', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
+    ['native-sidecars'],
+  ],
   ['a Job that has a classic sidecar', withKinds('never', 'never', 'job'), []],
   [
     'a sleep hook whose template has moved, but not its pods',
@@ -310,6 +320,11 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     'a selector with the label, errors first',
     { workloads: workload('old', true) },
     ['selector-has-revision', 'revision-in-use'],
+  ],
+  [
+    'a value that Istio 1.27 reads differently',
+    { workloads: workload('a-1').map((each) => ({ ...each, injectValue: 'disabled' })) },
+    ['injection-value'],
   ],
   ['the selector of istiod', { workloads: workload('a-1', true).map((each) => ({ ...each, isOutside: true })) }, []],
   [

@@ -1,6 +1,6 @@
 // Findings about workloads whose new pods are rejected, or stop working with the kind of sidecar that they get.
 import type { Problem } from '../../std/errors.ts';
-import { needsNativeSidecar, sidecarKindProblems } from '../../workload/index.ts';
+import { initContainerProblem, needsNativeSidecar, sidecarKindProblems } from '../../workload/index.ts';
 import type { WorkloadFacts } from './aging.ts';
 import { revisionBehind } from './configuration.ts';
 import type { SidecarKinds } from './native.ts';
@@ -12,11 +12,13 @@ interface Facts {
   readonly proxies: readonly RunningProxies[];
 }
 
+type Revisions = Readonly<Record<'before' | 'next', readonly string[]>>;
+
 export function newPodFindings({ workloads, proxies }: Facts, injection: Injection, kinds: SidecarKinds) {
   const byWorkload = Map.groupBy(proxies, ({ workload }) => workload);
   return workloads.flatMap((workload): readonly Problem[] => {
-    const { key, namespace, kindDependence, isOutside, hasRejectedPods = false } = workload;
-    if (isOutside === true || (kindDependence === undefined && !hasRejectedPods)) return [];
+    const { key, namespace, kindDependence, mayNeedNative, isOutside, hasRejectedPods = false } = workload;
+    if (isOutside === true || ((kindDependence ?? mayNeedNative) === undefined && !hasRejectedPods)) return [];
     const current = injectorsFor(workload, injection).map(({ revision }) => revision);
     if (current.length === 0 && !isLabelledByKrispr(workload, injection)) return [];
     const running = (byWorkload.get(key) ?? []).map(({ revision }) => revision);
@@ -27,7 +29,8 @@ export function newPodFindings({ workloads, proxies }: Facts, injection: Injecti
     };
     const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
     const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
-    return found.map((problem) => ({ ...problem, path: key }));
+    const possible = kindDependence === undefined && mayNeedNative ? ofInitContainers(revisions, kinds) : [];
+    return [...found, ...possible].map((problem) => ({ ...problem, path: key }));
   });
 }
 
@@ -37,7 +40,7 @@ export function newPodFindings({ workloads, proxies }: Facts, injection: Injecti
  */
 function ofKind(
   { kindDependence }: WorkloadFacts,
-  { before, next }: Readonly<Record<'before' | 'next', readonly string[]>>,
+  { before, next }: Revisions,
   kinds: SidecarKinds,
 ): readonly Problem[] {
   if (kindDependence === undefined) return [];
@@ -45,6 +48,12 @@ function ofKind(
   const revision = next.find((each) => kinds.get(each) === !needed);
   const wasNative = kindDependence === 'job' ? before.some((each) => kinds.get(each)) : needed;
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
+}
+
+function ofInitContainers({ before, next }: Revisions, kinds: SidecarKinds): readonly Problem[] {
+  const hasNative = before.length > 0 && before.every((each) => kinds.get(each) === true);
+  const revision = next.find((each) => kinds.get(each) === false);
+  return hasNative && revision !== undefined ? [initContainerProblem(revision)] : [];
 }
 
 /** Unless its present kind of sidecar is the cause, it is only a warning, because the cause may be one team's mistake. */

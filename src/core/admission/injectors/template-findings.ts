@@ -5,6 +5,7 @@ import type { Problem } from '../../std/errors.ts';
 import {
   forTemplate,
   injectKey,
+  injectValueProblem,
   type Labels,
   membershipOf,
   revisionKey,
@@ -27,7 +28,7 @@ export interface Injection {
 }
 
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
-  const { key: path, selectsRevision, revision, isOutside } = workload;
+  const { key: path, selectsRevision, revision, isOutside, injectValue } = workload;
   const contained = containedProxy(workload, injection);
   // The selector matters only in the mesh. That of istiod contains the revision, too.
   if (isOutside === true) return at(path, contained);
@@ -41,7 +42,7 @@ export function templateFindings(workload: WorkloadFacts, injection: Injection):
   }
   if (kind === 'out') return at(path, contained);
   const label = revision === undefined ? unselected(workload, injection) : unusable(revision, workload, injection);
-  return at(path, [...always, ...label]);
+  return at(path, [...always, ...label, ...(injectValue === undefined ? [] : [injectValueProblem(injectValue)])]);
 }
 
 function at(path: string, problems: readonly Problem[]): readonly Problem[] {

@@ -90,8 +90,7 @@ function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): 
     namespace,
     labels: pick(metadata.labels, [revisionKey, injectKey, gatewayNameKey, managedGatewayKey]),
     annotations,
-    ownerReferences:
-      owner === undefined ? [] : [{ kind: owner.kind, name: owner.name ?? '', uid: owner.uid, controller: true }],
+    ownerReferences: owner === undefined ? [] : [{ ...owner, name: owner.name ?? '', controller: true }],
     ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }),
   };
 }

@@ -113,7 +113,6 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
   // Manifests do not show whether an injector replaces the proxy of a workload in the mesh.
   const proxy = outsideMesh && pod !== undefined ? proxyRevision(pod) : undefined;
   const templateProxy = proxy === undefined ? undefined : validRevisionName(proxy);
-  const stuck = stuckBy(workload, proxy !== undefined);
   return {
     namespace,
     kind,
@@ -124,7 +123,8 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
       owner,
       revision,
       templateProxy,
-      stuck,
+      stuck: stuckBy(workload, proxy !== undefined),
+      controllerKind: workload.controller?.qualifiedKind,
       pinnedImage: pod?.pinnedImage,
       graceSeconds: pod?.graceSeconds,
     }),

@@ -1,4 +1,5 @@
 // The kinds of owners that Krispr watches. The admission server, its RBAC rules, `plan` and `doctor` use this table.
+import { qualifiedKind } from '../../workload/index.ts';
 
 export interface WatchedType {
   /** "" for the core group. */
@@ -34,7 +35,10 @@ function type(group: string, plural: string, kind: string, what: WatchedType['wh
 /** A pod without an owner is its own deploy, so its time is known. */
 const knownKinds: ReadonlySet<string> = new Set(['Pod', ...watchedTypes.map(({ kind }) => kind)]);
 
-/** Whether the time of the last deploy is known for objects of this kind. */
-export function isWatchedKind(kind: string, kinds: readonly { readonly kind: string }[]): boolean {
-  return knownKinds.has(kind) || kinds.some((each) => each.kind === kind);
+/** Whether the time of the last deploy is known for objects of this kind. @param kind its `qualifiedKind`, if it has one */
+export function isWatchedKind(
+  kind: string,
+  kinds: readonly { readonly kind: string; readonly apiVersion?: string }[],
+): boolean {
+  return knownKinds.has(kind) || kinds.some((each) => each.kind === kind || qualifiedKind(each) === kind);
 }

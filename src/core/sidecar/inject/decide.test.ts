@@ -53,9 +53,23 @@ for (const { rules, labels = {}, annotations = {}, spec = {}, namespace = 'team-
 test('a value that is neither true nor false gives a warning', () => {
   assert.match(
     decide(on, { metadata: { labels: { [key]: 'yes' } } }, 'a').warnings.join(),
-    /"yes"; only "true" and "false"/,
+    /"yes", which means "true" before Istio 1\.27/,
   );
 });
+
+for (const [rules, value, before] of [
+  [on, 'disabled', false],
+  [on, 'False', false],
+  [off, 'yes', true],
+  [off, 'True', true],
+] as const)
+  test(`the value "${value}" decides only before Istio 1.27`, () => {
+    for (const place of ['labels', 'annotations']) {
+      const pod = { metadata: { [place]: { [key]: value } } };
+      const injects = ['1-26-3', '1-27-0', 'stable'].map((revision) => decide(rules, pod, 'a', { revision }).inject);
+      assert.deepEqual(injects, [before, !before, !before]);
+    }
+  });
 
 const selectors: readonly (readonly [
   operator: string,
@@ -153,5 +167,5 @@ for (const spec of [{ os: { name: 'windows' } }, { nodeSelector: { 'kubernetes.i
   test(`a Windows pod with ${JSON.stringify(spec)} gets a proxy only where Istio's decision is asked for`, () => {
     const { inject, because, warnings } = decide(on, { spec }, 'a');
     assert.deepEqual([inject, because, warnings], [false, 'windows', ['a Windows pod gets no proxy']]);
-    assert.equal(decide(on, { spec }, 'a', 'istio').inject, true);
+    assert.equal(decide(on, { spec }, 'a', { compat: 'istio' }).inject, true);
   });

@@ -1,14 +1,21 @@
 // Decides whether the injector adds a proxy to a pod, and returns warnings for the pod's owner.
 import type { JsonObject } from '../../std/json.ts';
 import {
+  followsUnusualValues,
   type InjectionPolicy,
   injectKey,
+  injectValueProblem,
   type Membership,
+  meaningOf,
   membershipOf,
   type PodFacts,
   podFactsOf,
+  unusualInjectValue,
+  versionOfImage,
+  versionOfRevision,
 } from '../../workload/index.ts';
-import type { Compat } from './params.ts';
+import { proxyImage } from './image.ts';
+import type { InjectRequest } from './params.ts';
 
 export type Because = Exclude<Membership, { kind: 'unknown' }>['because'];
 
@@ -18,26 +25,38 @@ export interface Decision {
   readonly warnings: readonly string[];
 }
 
-/** Decides as Istio's handler does. Only `compat: istio` adds a proxy to a Windows pod; the API server rejects such a pod. */
+type Revision = Partial<Pick<InjectRequest, 'compat' | 'revision' | 'config'>>;
+
+/** Decides as Istio's handler of the revision's version does. Only `compat: istio` adds a proxy to a Windows pod; the API server rejects such a pod. */
 export function decide(
   injector: InjectionPolicy,
   pod: JsonObject,
   namespace: string,
-  compat: Compat = 'fairway',
+  { compat = 'fairway', revision = '', config }: Revision = {},
 ): Decision {
   const facts = podFactsOf(pod);
   const isWindows = facts.isWindows && compat !== 'istio';
-  const membership = membershipOf({ pod: { ...facts, isWindows }, namespace: { name: namespace }, injector });
+  const value = unusualInjectValue(facts);
+  const isFollowed = value !== undefined && followsUnusualValues(istioVersion(revision, config));
+  const own = isFollowed ? withValue(facts, meaningOf(value)) : facts;
+  const membership = membershipOf({ pod: { ...own, isWindows }, namespace: { name: namespace }, injector });
   const because = membership.because as Because;
-  return { inject: membership.kind === 'in', because, warnings: warningsOf(because, facts, injector) };
+  return { inject: membership.kind === 'in', because, warnings: warningsOf(because, value, injector) };
 }
 
-function warningsOf(because: Because, { labels, annotations }: PodFacts, { policy }: InjectionPolicy): string[] {
+function istioVersion(revision: string, config: Revision['config']): string | undefined {
+  return (config && versionOfImage(proxyImage(config.values, {}, {}))) ?? versionOfRevision(revision);
+}
+
+function withValue(facts: PodFacts, value: string): PodFacts {
+  const place = injectKey in facts.labels ? 'labels' : 'annotations';
+  return { ...facts, [place]: { ...facts[place], [injectKey]: value } };
+}
+
+function warningsOf(because: Because, value: string | undefined, { policy }: InjectionPolicy): string[] {
   if (because === 'host-network' || because === 'system-namespace') return [];
-  const value = labels[injectKey] ?? annotations[injectKey] ?? '';
-  const isIgnored = !['', 'true', 'false'].includes(value);
   return [
-    ...(isIgnored ? [`${injectKey} is ${JSON.stringify(value)}; only "true" and "false" count`] : []),
+    ...(value === undefined ? [] : [injectValueProblem(value).message]),
     ...(because === 'illegal-policy' ? [`illegal policy ${JSON.stringify(policy)}: nothing is injected`] : []),
     ...(because === 'windows' ? ['a Windows pod gets no proxy'] : []),
   ];

@@ -51,7 +51,7 @@ function injectPod(object: JsonObject, requested: string, context: ReviewContext
   // It is large, and templates do not need it.
   delete metadata['managedFields'];
   const pod = context.openshift === true ? clone(object) : object;
-  const decision = decide(context.config, pod, namespace, context.compat);
+  const decision = decide(context.config, pod, namespace, context);
   if (!decision.inject) return { kind: 'skipped', because: decision.because, warnings: decision.warnings };
   if (context.openshift === true) dropAssignedUser(pod);
   const layers = podLayers(context.proxyConfigs, pod, context);

@@ -67,7 +67,7 @@ export function injectWorkload(request: WorkloadRequest): WorkloadResult {
   // Istio reads the annotation before it decides whether to inject.
   if (compat === 'istio' && objectAt(pod, 'spec')['hostNetwork'] !== true) withOwnProxyConfig(request.config, pod);
   const where = compat === 'istio' ? (textAt(objectAt(pod, 'metadata'), 'namespace') ?? '') : namespace;
-  const decision = decide(filePolicy, pod, where, compat);
+  const decision = decide(filePolicy, pod, where, request);
   if (!decision.inject) return { kind: 'skipped', because: decision.because, warnings: decision.warnings };
   const config = compat === 'istio' ? withOwnProxyConfig(request.config, pod) : request.config;
   const target = { metadata: { ...objectAt(pod, 'metadata'), namespace } };

@@ -24,6 +24,7 @@ import {
   type PodFacts,
   pinnedImage,
   podFacts,
+  qualifiedKind,
   type Selector,
   workloadSelector,
 } from '../index.ts';
@@ -46,7 +47,7 @@ export interface Identity {
 export interface Workload extends Identity {
   readonly labels: Labels;
   /** The object that controls it, if a cluster created it for that. */
-  readonly controller: Pick<Identity, 'kind' | 'name'> | undefined;
+  readonly controller: (Pick<Identity, 'kind' | 'name'> & { readonly qualifiedKind?: string }) | undefined;
   /** The pod template, or the pod itself; undefined if there is no template. */
   readonly pod: PodTemplate | undefined;
   /** Undefined for a pod. */
@@ -119,7 +120,10 @@ function statusOf(tape: Tape, root: number): unknown {
 function readController(tape: Tape, ownerReferences: number): Workload['controller'] {
   if (ownerReferences === noNode) return undefined;
   const reference = controllerReference({ ownerReferences: readValue(tape, ownerReferences) } as JsonObject);
-  return reference && { kind: memberText(reference, 'kind') ?? '', name: nameOf(reference) };
+  if (reference === undefined) return undefined;
+  const kind = memberText(reference, 'kind') ?? '';
+  const qualified = qualifiedKind({ apiVersion: memberText(reference, 'apiVersion'), kind });
+  return { kind, name: nameOf(reference), ...(qualified && { qualifiedKind: qualified }) };
 }
 
 function readTemplate(tape: Tape, template: number): PodTemplate | undefined {

@@ -4,13 +4,16 @@ import {
   breaksAgent,
   brokenAgentText,
   controlPlaneNamespace,
+  decidingPodFacts,
   injectionKey,
   injectKey,
+  injectValueProblem,
   keysOf,
   overridingLabel,
   pinnedImage,
   revisionKey,
   type Selector,
+  unusualInjectValue,
   versionOfRevision,
   workloadSelector,
 } from '../../../workload/index.ts';
@@ -205,12 +208,18 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
   return [
     ...remarks,
     ...placeholder(subject, revision),
+    ...injectValueRemarks(subject),
     ...pinnedRemarks(subject, settings),
     ...sidecarKindRemarks(subject, settings),
     ...newJob(subject),
     ...joining(subject, settings),
     ...shadowed(subject, revision, labelsOf),
   ];
+}
+
+function injectValueRemarks(subject: Subject): readonly Remark[] {
+  const value = unusualInjectValue(decidingPodFacts((to) => subject.at('template', to)));
+  return value === undefined ? [] : [injectValueProblem(value)];
 }
 
 function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
