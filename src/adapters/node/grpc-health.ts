@@ -3,6 +3,7 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { DialResult, DialTarget } from '../../ports/host.ts';
+import { failure } from './failure.ts';
 import { sourceOptions } from './source-options.ts';
 
 type Health = DialResult | { readonly kind: 'not-serving' };
@@ -12,7 +13,7 @@ export function grpcHealth(target: DialTarget, service: string): Promise<Health>
   const { host, port, timeoutMs, localAddress } = target;
   const { promise, resolve } = Promise.withResolvers<Health>();
   const socket = connect({ host, port, ...sourceOptions(localAddress) });
-  const failed = (error: Error): void => resolve({ kind: 'failed', problem: error.message });
+  const failed = (error: Error): void => resolve(failure(error));
   const timer = timeoutMs === undefined ? undefined : setTimeout(() => failed(new Error('time-out')), timeoutMs);
   socket.on('error', (error: NodeJS.ErrnoException) =>
     error.code === 'ECONNREFUSED' ? resolve({ kind: 'refused' }) : failed(error),

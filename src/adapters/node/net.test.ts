@@ -15,3 +15,8 @@ test('a request fails if the server switches to another protocol', async (t) => 
   const result = await nodeNet.fetch({ method: 'GET', host: '127.0.0.1', port, path: '/', timeoutMs: undefined });
   assert.deepEqual(result, { kind: 'failed', problem: 'the server switched to another protocol' });
 });
+
+test('a failure at both addresses of localhost has a reason', async () => {
+  const result = await nodeNet.fetch({ method: 'GET', host: 'localhost', port: 1, path: '/', timeoutMs: 5000 });
+  assert.deepEqual(result, { kind: 'failed', problem: 'connect ECONNREFUSED 127.0.0.1:1' });
+});

@@ -17,6 +17,7 @@ import type {
   StreamResult,
 } from '../../ports/host.ts';
 import { addresses } from './addresses.ts';
+import { failure } from './failure.ts';
 import { forwardProxyOf, openTunnel, throughProxy } from './forward-proxy.ts';
 import { grpcHealth } from './grpc-health.ts';
 import { serve } from './serve.ts';
@@ -51,7 +52,7 @@ async function fetchBody(request: HttpRequest): Promise<FetchResult> {
       if (size > maxBytes) break;
     }
   } catch (error) {
-    return { kind: 'failed', problem: messageOf(error) };
+    return failure(error);
   }
   return { ...opened, body: Buffer.concat(chunks), cut: size > maxBytes };
 }
@@ -62,7 +63,7 @@ async function open(request: HttpRequest): Promise<StreamResult> {
     if (request.tls === true) return await openTls(request, proxy && (await openTunnel(request, proxy)));
     return await openPlain(proxy ? throughProxy(request, proxy) : request);
   } catch (error) {
-    return { kind: 'failed', problem: messageOf(error) };
+    return failure(error);
   }
 }
 
@@ -80,7 +81,7 @@ function openPlain(request: HttpRequest): Promise<StreamResult> {
       : setTimeout(() => outgoing.destroy(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
   outgoing.on('error', (error) => {
     clearTimeout(timer);
-    resolve({ kind: 'failed', problem: messageOf(error) });
+    resolve(failure(error));
   });
   outgoing.on('upgrade', (_response, socket) => {
     socket.destroy();
@@ -146,7 +147,7 @@ function send({ host, port, timeoutMs, localAddress }: DialTarget, text: string)
     text === '' ? resolve({ kind: 'open' }) : socket.end(text, () => resolve({ kind: 'open' })),
   );
   socket.on('error', (error: NodeJS.ErrnoException) =>
-    resolve(error.code === 'ECONNREFUSED' ? { kind: 'refused' } : { kind: 'failed', problem: messageOf(error) }),
+    resolve(error.code === 'ECONNREFUSED' ? { kind: 'refused' } : failure(error)),
   );
   return promise.finally(() => {
     clearTimeout(timer);
@@ -160,8 +161,4 @@ async function lookup(name: string): Promise<readonly string[]> {
   } catch {
     return [];
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

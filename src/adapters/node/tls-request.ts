@@ -12,6 +12,7 @@ import { connect as connectTcp, type Socket, type TcpNetConnectOpts } from 'node
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
+import { failure } from './failure.ts';
 import { goTrust } from './go-trust.ts';
 import { machineRoots } from './machine-roots.ts';
 import { sourceOptions } from './source-options.ts';
@@ -72,7 +73,7 @@ function pendingOn(socket: Socket, { timeoutMs }: HttpRequest) {
     socket.destroy();
   };
   const failed = (error: Error): void => {
-    resolve({ kind: 'failed', problem: error.message });
+    resolve(failure(error));
     over();
   };
   socket.on('error', failed);
