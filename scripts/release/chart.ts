@@ -43,6 +43,12 @@ const placeholders: readonly Placeholder[] = [
   { text: 'GROUP', value: 'splitList "/" .apiVersion | first', around: 'range (fromYaml $.Values.fairway).kinds' },
   { text: 'MOVER_RESOURCES', value: '$.Values.mover.resources' },
   { text: 'ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
+  // Older API servers ignore the policy for good once it has been removed (kubernetes/kubernetes#130887).
+  {
+    text: 'KEEP',
+    value: 'dict "helm.sh/resource-policy" "keep"',
+    around: 'if semverCompare "<1.34.0-0" $.Capabilities.KubeVersion.Version',
+  },
   { text: 'IMAGES/', value: 'include "fairway.proxyImages" $' },
   { text: 'MACHINES', value: '.', around: 'range $.Values.mover.machines' },
   ...['--dry-run', '--watch'].map((text) => ({ text, around: 'if $.Values.mover.dryRun' })),
@@ -168,8 +174,9 @@ function moverTemplate(): string {
 }
 
 function moverObjectTemplate(object: KubeObject): string {
-  const annotations = object['kind'] === 'ServiceAccount' ? { annotations: 'ANNOTATIONS' } : {};
-  const metadata = { ...(object['metadata'] as object), ...annotations };
+  const ofPolicy = nameOf(object).endsWith('-roll-outs') ? 'KEEP' : undefined;
+  const annotations = object['kind'] === 'ServiceAccount' ? 'ANNOTATIONS' : ofPolicy;
+  const metadata = { ...(object['metadata'] as object), ...(annotations && { annotations }) };
   return `---\n${templateOf(withPodValues({ ...object, metadata }, 'MOVER_RESOURCES'))}`;
 }
 

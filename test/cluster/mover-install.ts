@@ -11,6 +11,7 @@ import { apply, kubeconfigOf, kubectl, until } from './kube.ts';
 
 export function testMoverInstallation(): void {
   test('the chart has the same mover as fairway mover manifests', compareWithChart);
+  test('Helm keeps the policy for roll-outs on Kubernetes 1.33', keepPolicy);
   test('Helm installs a mover whose pods are allowed in a restricted namespace', installWithHelm);
   test('the Mesh keeps every field that the mover writes, and kubectl shows it', writeMesh);
   test('the mover reads no Secret, and changes no template', checkRights);
@@ -50,6 +51,20 @@ async function compareWithChart(): Promise<void> {
   assert.match(
     (await run(withHelm('Helm 4', template))).stderr,
     /list the images of your proxies in mover\.proxyImages/,
+  );
+}
+
+async function keepPolicy(): Promise<void> {
+  setFleet('mover: {pace: 7d}');
+  const flags =
+    "--kube-version 1.33.4-eks-1 --set-file fairway=fairway.yml --set 'mover.enabled=true,mover.proxyImages={a}'";
+  const { stdout } = await helm(`helm template ${release} ${flags}`);
+  const kept = Object.entries(objectsIn(stdout)).filter(([, object]) =>
+    JSON.stringify(object).includes('resource-policy":"keep'),
+  );
+  assert.deepEqual(
+    kept.map(([name]) => name),
+    ['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding'].map((kind) => `${kind} fairway-mover-roll-outs`),
   );
 }
 

@@ -49,7 +49,7 @@ const rows: Readonly<Record<string, Row>> = {
   },
   'label false': { pod: { labels: { [inject]: 'false' } }, expected: 'out' },
   'annotation false': { pod: { annotations: { [inject]: 'false' } }, expected: 'out' },
-  'a label that is neither true nor false': { pod: { labels: { [inject]: 'no' } }, expected: 'in' },
+  'a label that is neither true nor false': { pod: { labels: { [inject]: 'yes' } }, expected: 'in' },
   hostNetwork: { pod: { spec: { hostNetwork: true } }, expected: 'out' },
   'os windows': { pod: { spec: { os: { name: 'windows' } } }, expected: 'out' },
   'a node selector for Windows': {

@@ -1,5 +1,6 @@
 // An HTTP/1.1 client for one API server: single requests and streams of JSON lines. It reuses connections, adds current
 // credentials to each request and limits the size of responses. Every failed request is a TransientError.
+
 import {
   type IncomingMessage,
   type OutgoingHttpHeaders,
@@ -14,6 +15,8 @@ import { createGunzip } from 'node:zlib';
 import { TransientError } from '../../core/std/errors.ts';
 import { nestsBeyond } from '../../core/std/nesting.ts';
 import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
+import { failure } from '../node/failure.ts';
+import { slowLinks } from '../node/slow-links.ts';
 import { emptyManagedFields } from './empty-managed-fields.ts';
 import { hintFor } from './failure-hint.ts';
 import { readText } from './read-text.ts';
@@ -55,7 +58,7 @@ const keepAliveMs = 15_000;
 
 export function transport(server: Server): Transport {
   const plain = server.url.protocol === 'http:';
-  const agentOptions = { keepAlive: true, keepAliveMsecs: keepAliveMs };
+  const agentOptions = { ...slowLinks, keepAlive: true, keepAliveMsecs: keepAliveMs };
   const agent = plain ? new PlainAgent(agentOptions) : new Agent(agentOptions);
   let isOpen = true;
   const open: Open = (request, options, signal) => {
@@ -97,7 +100,7 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server): 
       ...(after === undefined ? {} : { retryAfterMs: after }),
     };
   } catch (cause) {
-    const reason = signal?.aborted === true ? `no answer within ${timeoutMs / 1000} s` : messageOf(cause).trim();
+    const reason = signal?.aborted === true ? `no answer within ${timeoutMs / 1000} s` : failure(cause).problem.trim();
     throw new TransientError(`${request.method} ${server.url.origin}${request.path}: ${reason}`, {
       cause,
       hint: hintFor(cause),
@@ -141,7 +144,7 @@ async function readStream(
     });
     end({ kind: 'closed' });
   } catch (cause) {
-    end({ kind: 'failed', message: messageOf(cause) });
+    end({ kind: 'failed', message: failure(cause).problem });
   }
 }
 
@@ -192,8 +195,4 @@ function parse(text: string, maxValues = Number.POSITIVE_INFINITY): unknown {
   } catch {
     return text;
   }
-}
-
-function messageOf(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause);
 }

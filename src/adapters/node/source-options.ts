@@ -1,6 +1,7 @@
 // The options of a connection from a given local address.
 import { lookup as lookupName } from 'node:dns';
 import type { LookupFunction } from 'node:net';
+import { slowLinks } from './slow-links.ts';
 
 const loopback = [
   { address: '127.0.0.1', family: 4 },
@@ -21,5 +22,6 @@ export function sourceOptions(localAddress: string | undefined): {
   family?: number;
   lookup: LookupFunction;
 } {
-  return localAddress === undefined ? { lookup } : { lookup, localAddress, family: localAddress.includes(':') ? 6 : 4 };
+  const usual = { lookup, ...slowLinks };
+  return localAddress === undefined ? usual : { ...usual, localAddress, family: localAddress.includes(':') ? 6 : 4 };
 }

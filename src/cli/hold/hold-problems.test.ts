@@ -83,3 +83,20 @@ for (const [apiVersion, kind, shown] of [
     assert.match(problem?.message ?? '', new RegExp(`^new pods of ${shown}/kafka follow the hold only if`));
     assert.match(requests.join(), /"annotations":\{"sidecar.istio.io\/inject":"true"/);
   });
+
+test('a hold warns of a workload whose own selector keeps its pods on their revision', async () => {
+  const labels = { 'istio.io/rev': 'b-2' };
+  const pod = injectedPod('b-2');
+  const set = { metadata: { name: 'db', namespace: 'shop' }, spec: { selector: { matchLabels: labels } } };
+  const lists = { 'shop/pods': [{ ...pod, metadata: { ...pod.metadata, labels } }], 'shop/statefulsets': [set] };
+  const answer: Cluster['send'] = ({ path }) => {
+    const [, items = []] = Object.entries(lists).find(([key]) => path.includes(key)) ?? [];
+    return Promise.resolve({ status: 200, body: { items } });
+  };
+  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+  const problems = await readHoldProblems({ send: answer } as Cluster, held);
+  assert.deepEqual(
+    problems.map(({ code, path }) => [code, path]),
+    [['selector-loses-pods', 'shop/StatefulSet/db']],
+  );
+});

@@ -100,20 +100,17 @@ function chainOf({ metadata }: Pod, owners: Owners): readonly string[] {
   return [`pod/${metadata.name}`, ...[first, second].filter((key) => key !== undefined)];
 }
 
-const controllers = [
-  ['v1', 'ReplicationController', 'replicationcontrollers'],
-  ['apps/v1', 'ReplicaSet', 'replicasets'],
-  ['apps/v1', 'StatefulSet', 'statefulsets'],
-  ['apps/v1', 'DaemonSet', 'daemonsets'],
-] as const;
-
 /** The lists of all namespaces are too long to read them for each pod. */
 const meshWideLifeMs = 10_000;
 
 export type ReadSelectors = (namespace: string) => Promise<readonly Selecting[]>;
 
 /** Returns a function that reads the selectors and configuration that may lose pods of a namespace when their revision changes. */
-export function revisionSelectors(cluster: Cluster, nowMs: () => number, read = readAll): ReadSelectors {
+export function revisionSelectors(
+  cluster: Cluster,
+  nowMs: () => number,
+  read: typeof readConfigurationFor = readSelectingFor,
+): ReadSelectors {
   let last: { readonly untilMs: number; readonly objects: ReturnType<typeof readMeshWide> } | undefined;
   const readShared = (): ReturnType<typeof readMeshWide> => {
     if (last === undefined || nowMs() >= last.untilMs)
@@ -125,6 +122,3 @@ export function revisionSelectors(cluster: Cluster, nowMs: () => number, read = 
   };
   return async (namespace) => await read(cluster, namespace, readShared);
 }
-
-const readAll: typeof readConfigurationFor = (cluster, namespace, readShared) =>
-  readSelectingFor(cluster, namespace, controllers, readShared);

@@ -117,6 +117,17 @@ test('--write changes the manifests of a folder, keeps modes and links, and skip
   assert.equal(readFileSync(join(cwd, 'k/notes.txt'), 'utf8'), deployment);
 });
 
+for (const [top, from, argument] of [
+  [{}, '.', 'deploy'],
+  [{ '.git/HEAD': '' }, 'deploy', '.'],
+] as const)
+  test(`.fairwayignore of a parent folder applies to ${argument}`, async () => {
+    const files = { 'deploy/a.yaml': deployment, 'deploy/sub/b.yaml': deployment, '.fairwayignore': 'deploy/sub/\n' };
+    const cwd = join(folderWith({ ...top, ...files }), from);
+    const { stdout } = await capture([...revision, '--check', argument], { cwd });
+    assert.equal(stdout, `${join(argument, 'a.yaml')}\n`);
+  });
+
 test('with one broken file nothing is written, and all problems are reported', async () => {
   const cwd = folderWith({ 'a.yaml': deployment, 'b.yaml': 'a: [\n', 'c.yaml': 'x: y\n---z: 1\n' });
   const { code, stdout, stderr } = await capture([...revision, '--write', '.'], { cwd });
@@ -573,3 +584,17 @@ test('--strict fails for a value of sidecar.istio.io/inject whose meaning change
   assert.equal(code, 1);
   assert.match(stderr, /is "disabled", which means "false" before Istio 1\.27/);
 });
+
+for (const [to, annotations, isReported] of [
+  ['1-31-0', 'prometheus.io/port: http-metrics', true],
+  ['1-31-0', 'prometheus.io/port: "15090"', true],
+  ['1-30-0', 'prometheus.io/port: http-metrics', false],
+  ['1-31-0', 'prometheus.io/port: "15020"', false],
+  ['1-31-0', 'prometheus.io/port: "9090"', false],
+  ['1-31-0', 'prometheus.io/port: http-metrics, prometheus.io/scrape: "false"', false],
+] as const)
+  test(`${to} ${isReported ? 'rejects' : 'accepts'} a pod with ${annotations}`, async () => {
+    const stdin = `apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {${annotations}}}\n`;
+    const { stderr } = await capture(['mutate', '--revision', to], { stdin });
+    assert.equal(stderr.includes('[metrics-port]'), isReported, stderr);
+  });

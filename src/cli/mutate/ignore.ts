@@ -1,7 +1,7 @@
 // .fairwayignore excludes files from folders, by the rules of .gitignore (the package `ignore`). It applies to its folder and all folders below, whose
 // own files take precedence.
-import { readFileSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 
 const fileName = '.fairwayignore';
@@ -12,6 +12,15 @@ export type Ignores = readonly { readonly folder: string; readonly rules: Ignore
 export function ignoresOf(folder: string, parentRules: Ignores = []): Ignores {
   const text = readIfExists(join(folder, fileName));
   return text === undefined ? parentRules : [...parentRules, { folder, rules: ignore().add(text) }];
+}
+
+/** The rules of a folder and its parents, up to the top of its Git repository. Outside of one, up to the current folder. */
+export function ignoresAt(folder: string, cwd: string): Ignores {
+  const parents = [folder];
+  for (let at = folder; dirname(at) !== at; at = dirname(at)) parents.push(dirname(at));
+  const top = parents.find((each) => existsSync(join(each, '.git'))) ?? resolve(cwd);
+  const inside = parents.slice(0, Math.max(parents.indexOf(top), 0) + 1);
+  return inside.reduceRight<Ignores>((rules, each) => ignoresOf(each, rules), []);
 }
 
 export function isIgnored(ignores: Ignores, path: string, isFolder: boolean): boolean {

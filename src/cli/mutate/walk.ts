@@ -2,13 +2,13 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { compareCodePoints } from '../../core/std/order.ts';
-import { type Ignores, ignoresOf, isIgnored } from './ignore.ts';
+import { type Ignores, ignoresAt, ignoresOf, isIgnored } from './ignore.ts';
 
 const manifestName = /\.(?:ya?ml|json)$/i;
 
 /** The files below a folder. Their names begin with the folder's name as given. */
 export function filesBelow(folder: string, cwd: string): readonly string[] {
-  return walk(folder, cwd, ignoresOf(resolve(cwd, folder)));
+  return walk(folder, cwd, ignoresAt(resolve(cwd, folder), cwd));
 }
 
 /** Links to folders are not followed, because they may form cycles or leave the folder. */

@@ -247,7 +247,7 @@ test('pod simulate -o timeline', async () => {
 test('pod simulate -o yaml --at', async () => {
   const { stdout } = await run('simulate', 'pod.yaml', '-o', 'yaml', '--at', '3s');
   assert.match(stdout, /^apiVersion: v1\nkind: Pod\n/);
-  assert.match(stdout, /creationTimestamp: 2026-01-01T00:00:00Z/);
+  assert.match(stdout, /creationTimestamp: "2026-01-01T00:00:00Z"/);
   assert.match(stdout, /phase: Running/);
   assert.match(stdout, /running:\n +startedAt: 2026-01-01T00:00:00Z/);
 });

@@ -1,7 +1,7 @@
 // Copies of metadata with a limited size. A tenant can put a megabyte into each object, and a list keeps thousands of copies.
 import { asList, asObject, type JsonObject, objectAt, textAt } from '../../core/std/json.ts';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
-import { controllerReference, type Labels, limitName, textMap } from '../../core/workload/index.ts';
+import { controllerReference, type Labels, limitName, qualifiedKind, textMap } from '../../core/workload/index.ts';
 import type { Named } from './list-objects.ts';
 
 /** About 70 usual labels. */
@@ -12,7 +12,8 @@ const fieldBytes = 512;
 /** @param annotationKeys the annotations that the caller reads */
 export function leanMetadata(metadata: JsonObject, annotationKeys: readonly string[] = []): Named['metadata'] {
   const owner = controllerReference(metadata);
-  const reference = owner && { kind: limitName(textAt(owner, 'kind')), name: limitName(textAt(owner, 'name')) };
+  const [apiVersion, kind, name] = ['apiVersion', 'kind', 'name'].map((key) => limitName(textAt(owner ?? {}, key)));
+  const reference = owner && { kind, name, ...(qualifiedKind({ apiVersion, kind }) && { apiVersion }) };
   return {
     ...smallFields(metadata, ['name', 'namespace', 'creationTimestamp', 'deletionTimestamp']),
     labels: leanLabels(metadata['labels']),

@@ -12,6 +12,7 @@ import {
   mayNeedNativeSidecar,
   pinnedImageOf,
   proxyRevision,
+  rejectedMetricsPort,
   sidecarKindDependence,
   textMap,
 } from '../../core/workload/index.ts';
@@ -29,6 +30,7 @@ export interface Workload extends Named {
   /** An injector may keep that proxy. */
   readonly mayKeepProxy?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  readonly rejectedMetricsPort?: string | undefined;
   readonly mayNeedNative?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
@@ -63,7 +65,7 @@ export function leanWorkload(
   // `istioctl kube-inject` annotates the Job of a CronJob instead of its pod. istiod then takes the proxy for the user's own.
   const ofJob = injectedRevision(metadataOf(objectAt(spec, 'jobTemplate')));
   const proxy = proxyRevision(metadataOf(template)) ?? ofJob;
-  const kindDependence = sidecarKindDependence((at) => valueAt<JsonValue>(template, at));
+  const risks = risksOf((at) => valueAt<JsonValue>(template, at));
   return {
     kind: type.kind,
     metadata: leanMetadata(objectAt(object, 'metadata'), templateCounters),
@@ -71,10 +73,19 @@ export function leanWorkload(
     status: leanStatus(status),
     ...pinnedOf(template),
     templateProxy: proxy && limitName(proxy),
-    mayKeepProxy: ofJob !== undefined || kindDependence === 'injected' || undefined,
-    kindDependence,
-    mayNeedNative: mayNeedNativeSidecar((at) => valueAt<JsonValue>(template, at)) || undefined,
+    mayKeepProxy: ofJob !== undefined || risks.kindDependence === 'injected' || undefined,
+    ...risks,
     record: ownerRecord(type, object),
+  };
+}
+
+/** What can keep its pods from starting with another revision. */
+function risksOf(at: (path: readonly string[]) => unknown) {
+  const port = rejectedMetricsPort(at);
+  return {
+    kindDependence: sidecarKindDependence(at),
+    mayNeedNative: mayNeedNativeSidecar(at) || undefined,
+    rejectedMetricsPort: port && detachText(port),
   };
 }
 

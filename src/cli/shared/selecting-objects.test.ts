@@ -10,8 +10,8 @@ const answering = (status: number): ApiServer => ({
 });
 
 test('the configuration of the whole mesh is skipped only if the account may not read it', async () => {
-  assert.deepEqual(await readSelectingFor(answering(403), 'shop', []), []);
-  await assert.rejects(readSelectingFor(answering(500), 'shop', []), /HTTP 500/);
+  assert.deepEqual(await readSelectingFor(answering(403), 'shop'), []);
+  await assert.rejects(readSelectingFor(answering(500), 'shop'), /HTTP 500/);
 });
 
 const labels = { 'istio.io/rev': 'a' };
@@ -54,7 +54,7 @@ for (const [plural, namespace, spec, count] of [
     const cluster = clusterWith(plural, namespace, spec);
     const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
     const versions = { versionOf: () => undefined, matches: () => false };
-    for (const objects of [await readSelectingFor(cluster, 'shop', []), await readSelecting(cluster)])
+    for (const objects of [await readSelectingFor(cluster, 'shop'), await readSelecting(cluster)])
       assert.equal(lostSelections(objects, pods, versions).length, count);
   });
 
@@ -73,9 +73,9 @@ const serving = (name: string) => ({ status: 200, body: { resources: [{ name }] 
 
 test('an account needs no right for a type that the cluster does not serve', async () => {
   for (const discovery of [{ status: 404, body: {} }, serving('wasmplugins')])
-    assert.equal((await readSelectingFor(forbidding(discovery), 'shop', [])).length, 1);
+    assert.equal((await readSelectingFor(forbidding(discovery), 'shop')).length, 1);
   for (const discovery of [{ status: 403, body: {} }, serving('trafficextensions')])
-    await assert.rejects(readSelectingFor(forbidding(discovery), 'shop', []), /HTTP 403/);
+    await assert.rejects(readSelectingFor(forbidding(discovery), 'shop'), /HTTP 403/);
 });
 
 test('a forbidden type does not hide the objects of other types', async () => {
@@ -97,7 +97,7 @@ for (const [what, plural, spec, isTooLarge] of [
   ['many patches', 'envoyfilters', { configPatches: many(2000, { match: { proxy: { proxyVersion: '1' } } }) }, true],
 ] as const)
   test(`little is kept of an object with ${what}, and it still loses pods`, async () => {
-    const kept = await readSelectingFor(clusterWith(plural, 'shop', spec), 'shop', []);
+    const kept = await readSelectingFor(clusterWith(plural, 'shop', spec), 'shop');
     assert.ok(keptBytes(kept) < 4096);
     const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
     const lost = lostSelections(kept, pods, { versionOf: () => undefined, matches: () => false });
@@ -113,6 +113,6 @@ test('a VirtualService of another namespace without the label loses the callers 
   const cluster: ApiServer = { send: async ({ path }) => ({ status: 200, body: { items: itemsAt(path) } }) };
   const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
   const versions = { versionOf: () => undefined, matches: () => false };
-  for (const objects of [await readSelectingFor(cluster, 'shop', []), await readSelecting(cluster)])
+  for (const objects of [await readSelectingFor(cluster, 'shop'), await readSelecting(cluster)])
     assert.equal(lostSelections(objects, pods, versions).length, 1);
 });

@@ -20,6 +20,14 @@ import { sendRequest } from './send-request.ts';
 const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
   [...selectingTypes, ...configuringTypes].filter(([, kind]) => kinds.includes(kind));
 
+/** They lose a running pod whose label changes, and Krispr does not change the label of their new pods. */
+const controllers = [
+  ['v1', 'ReplicationController', 'replicationcontrollers'],
+  ['apps/v1', 'ReplicaSet', 'replicasets'],
+  ['apps/v1', 'StatefulSet', 'statefulsets'],
+  ['apps/v1', 'DaemonSet', 'daemonsets'],
+] as const;
+
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
 /** The rights to read Istio's configuration, and to find its control planes. Their ConfigMaps would need a Role in a namespace that may not exist. */
@@ -50,13 +58,12 @@ export async function readSelecting(cluster: ApiServer, onForbidden?: OnForbidde
 }
 
 /**
- * Those that may concern pods of one namespace, which include objects of `controllers`.
+ * Those that may concern pods of one namespace, including their controllers.
  * @param readShared may return an earlier result of `readMeshWide`
  */
 export async function readSelectingFor(
   cluster: ApiServer,
   namespace: string,
-  controllers: readonly ObjectType[],
   readShared = () => readMeshWide(cluster),
 ): Promise<readonly Selecting[]> {
   const [shared, ...own] = await Promise.all([
@@ -67,12 +74,12 @@ export async function readSelectingFor(
   return unique([...own.flat(), ...shared.filter((each) => each.namespace !== namespace)]);
 }
 
-/** As `readSelectingFor` without controllers, but it skips the types that the account may not list. */
+/** As `readSelectingFor`, but it skips the types that the account may not list. */
 export async function readReadableFor(cluster: ApiServer, namespace: string): Promise<readonly Selecting[]> {
   const options = { namespace, onForbidden: (): void => {} };
   const lists = [
     readMeshWide(cluster),
-    readTypes(cluster, selectingTypes, options),
+    readTypes(cluster, [...selectingTypes, ...controllers], options),
     readConfiguration(cluster, options),
   ];
   return unique((await Promise.all(lists)).flat());

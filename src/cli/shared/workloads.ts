@@ -136,7 +136,14 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
 function newPodsOf(workload: Workload) {
   const { pinnedImage, hasOutdatedAgent, kindDependence, mayNeedNative, status: { conditions = [] } = {} } = workload;
   const hasRejectedPods = conditions.some(({ type, status }) => type === 'ReplicaFailure' && status === 'True');
-  return { pinnedImage, hasOutdatedAgent, kindDependence, mayNeedNative, hasRejectedPods };
+  return {
+    pinnedImage,
+    hasOutdatedAgent,
+    kindDependence,
+    mayNeedNative,
+    hasRejectedPods,
+    rejectedMetricsPort: workload.rejectedMetricsPort,
+  };
 }
 
 function timesOf({ metadata, record, spec }: Workload): Pick<WorkloadFacts, 'createdMs' | 'stampMs' | 'restartedMs'> {

@@ -61,6 +61,13 @@ export {
 } from './membership.ts';
 export { rootNamespaceOf } from './mesh-config.ts';
 export {
+  checksMetricsPort,
+  metricsPortOf,
+  metricsPortProblem,
+  rejectedMetricsPort,
+  reservedPorts,
+} from './metrics-port.ts';
+export {
   adoptHint,
   type OverridingLabel,
   overridingKeys,

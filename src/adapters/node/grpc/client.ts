@@ -3,8 +3,10 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectTcp, isIPv6, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { GrpcAnswer, GrpcChannel, GrpcClientCall, GrpcTarget, GrpcUnaryOptions } from '../../../ports/grpc.ts';
+import { failure } from '../failure.ts';
 import { goTrust } from '../go-trust.ts';
 import { machineRoots } from '../machine-roots.ts';
+import { slowLinks } from '../slow-links.ts';
 import { type Connection, openCall } from './call.ts';
 import { keepAlive } from './keep-alive.ts';
 import { windowBytes } from './stream.ts';
@@ -49,7 +51,7 @@ function openConnection(target: GrpcTarget): Connection {
     session.destroy();
     socket.destroy();
   };
-  for (const part of [socket, session]) part.on('error', (error: Error) => close(error.message));
+  for (const part of [socket, session]) part.on('error', (error: Error) => close(failure(error).problem));
   session.on('goaway', () => session.close());
   const timeoutMessage = `no connection within ${target.connectTimeoutMs} ms`;
   const timer = setTimeout(() => close(timeoutMessage), target.connectTimeoutMs);
@@ -65,10 +67,11 @@ function openConnection(target: GrpcTarget): Connection {
 
 function socketTo({ at, tls }: GrpcTarget): Socket | TLSSocket {
   if (at.kind === 'unix') return connectTcp({ path: at.path });
-  if (tls === undefined) return connectTcp({ host: at.host, port: at.port });
+  if (tls === undefined) return connectTcp({ host: at.host, port: at.port, ...slowLinks });
   return connectTls({
     host: at.host,
     port: at.port,
+    ...slowLinks,
     ALPNProtocols: ['h2'],
     ca: tls.roots ?? machineRoots(),
     ...goTrust(tls.serverName ?? at.host),

@@ -45,6 +45,7 @@ export interface WorkloadFacts {
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  readonly rejectedMetricsPort?: string | undefined;
   /** See `mayNeedNativeSidecar`. */
   readonly mayNeedNative?: true | undefined;
   /** Its controller cannot create pods. StatefulSets, DaemonSets and Jobs do not report this. */

@@ -326,6 +326,22 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     { workloads: workload('a-1').map((each) => ({ ...each, injectValue: 'disabled' })) },
     ['injection-value'],
   ],
+  ...(
+    [
+      ['1.30.2', []],
+      ['1.31.0', ['metrics-port']],
+    ] as const
+  ).map(
+    ([version, codes]) =>
+      [
+        `a named metrics port before Istio ${version}`,
+        {
+          workloads: workload('a-1').map((each) => ({ ...each, rejectedMetricsPort: 'http' })),
+          rules: { ...healthy.rules, versionOf: () => version } as NonNullable<Snapshot['rules']>,
+        },
+        codes,
+      ] as const,
+  ),
   ['the selector of istiod', { workloads: workload('a-1', true).map((each) => ({ ...each, isOutside: true })) }, []],
   [
     'a selector with the label in a namespace without injection',

@@ -3,11 +3,13 @@
 import { unreachedHint } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import {
+  checksMetricsPort,
   forTemplate,
   injectKey,
   injectValueProblem,
   type Labels,
   membershipOf,
+  metricsPortProblem,
   revisionKey,
   type Selecting,
   selects,
@@ -28,7 +30,7 @@ export interface Injection {
 }
 
 export function templateFindings(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
-  const { key: path, selectsRevision, revision, isOutside, injectValue } = workload;
+  const { key: path, selectsRevision, revision, isOutside } = workload;
   const contained = containedProxy(workload, injection);
   // The selector matters only in the mesh. That of istiod contains the revision, too.
   if (isOutside === true) return at(path, contained);
@@ -42,7 +44,23 @@ export function templateFindings(workload: WorkloadFacts, injection: Injection):
   }
   if (kind === 'out') return at(path, contained);
   const label = revision === undefined ? unselected(workload, injection) : unusable(revision, workload, injection);
-  return at(path, [...always, ...label, ...(injectValue === undefined ? [] : [injectValueProblem(injectValue)])]);
+  return at(path, [...always, ...label, ...ofValues(workload, injection)]);
+}
+
+/** Values that versions of Istio treat differently. */
+function ofValues(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
+  const { namespace, injectValue, rejectedMetricsPort: port } = workload;
+  const { rules } = injection;
+  const desired = rules?.revisionOf(namespace);
+  const isRejected =
+    port !== undefined &&
+    desired !== undefined &&
+    checksMetricsPort(rules?.versionOf(desired)) &&
+    (isInjected(workload, injection) || isLabelledByKrispr(workload, injection));
+  return [
+    ...(injectValue === undefined ? [] : [injectValueProblem(injectValue)]),
+    ...(isRejected ? [metricsPortProblem(port)] : []),
+  ];
 }
 
 function at(path: string, problems: readonly Problem[]): readonly Problem[] {

@@ -2,13 +2,14 @@
 // pkg/kube/inject/validate.go).
 
 import { parseGoBool } from '../../std/go-bool.ts';
+import { minorOf } from '../../workload/index.ts';
 import { InjectError } from './error.ts';
 import { parseMesh, proxyConfigOf, withProxyConfig } from './mesh.ts';
 import { proxyConfigProblem } from './mesh-problem.ts';
 import { canonicalQuantity } from './schema/quantity.ts';
 
 /** Returns what is wrong with a value, or undefined. */
-type Check = (value: string) => string | undefined;
+type Check = (value: string, istioVersion?: string) => string | undefined;
 
 const checks: Readonly<Record<string, Check>> = {
   'sidecar.istio.io/interceptionMode': (value) => {
@@ -39,11 +40,11 @@ const checks: Readonly<Record<string, Check>> = {
 };
 
 /** @throws InjectError that lists all annotations with invalid values */
-export function checkAnnotations(annotations: Readonly<Record<string, string>>): void {
+export function checkAnnotations(annotations: Readonly<Record<string, string>>, istioVersion?: string): void {
   const problems: string[] = [];
   for (const name of Object.keys(annotations).sort()) {
     const value = annotations[name] ?? '';
-    const problem = Object.hasOwn(checks, name) ? checks[name]?.(value) : undefined;
+    const problem = Object.hasOwn(checks, name) ? checks[name]?.(value, istioVersion) : undefined;
     if (problem !== undefined) problems.push(`invalid value '${value}' for annotation '${name}': ${problem}`);
   }
   if (problems.length > 0) throw new InjectError(problems.join('; '));
@@ -97,12 +98,17 @@ function isV6(address: string): boolean {
   return legal && (halves.length === 2 ? count < 8 : count === 8);
 }
 
-function interfaces(list: string): string | undefined {
+/** Older versions do not check the names (istio/istio#58781), so their pods may have iptables' wildcard: `cali+`. */
+const firstInterfaceMinor = 29;
+
+function interfaces(list: string, istioVersion?: string): string | undefined {
   if (list === '') return undefined;
+  const isOld = istioVersion !== undefined && minorOf(istioVersion) < firstInterfaceMinor;
+  const form = isOld ? /^\w[\w.-]*\+?$/ : /^[a-zA-Z][\w.-]*$/;
   for (const name of list.split(',').map((each) => each.trim())) {
     if (name === '') return 'empty interface name';
     if (name.length > 15) return `interface name "${name}" too long (max 15 chars)`;
-    if (!/^[a-zA-Z][a-zA-Z0-9_.-]*$/.test(name)) return `interface name "${name}" contains invalid characters`;
+    if (!form.test(name)) return `interface name "${name}" contains invalid characters`;
   }
   return undefined;
 }

@@ -11,10 +11,8 @@ import {
   type PodFacts,
   podFactsOf,
   unusualInjectValue,
-  versionOfImage,
-  versionOfRevision,
 } from '../../workload/index.ts';
-import { proxyImage } from './image.ts';
+import { istioVersionOf } from './image.ts';
 import type { InjectRequest } from './params.ts';
 
 export type Because = Exclude<Membership, { kind: 'unknown' }>['because'];
@@ -37,15 +35,11 @@ export function decide(
   const facts = podFactsOf(pod);
   const isWindows = facts.isWindows && compat !== 'istio';
   const value = unusualInjectValue(facts);
-  const isFollowed = value !== undefined && followsUnusualValues(istioVersion(revision, config));
+  const isFollowed = value !== undefined && followsUnusualValues(istioVersionOf({ revision, config }));
   const own = isFollowed ? withValue(facts, meaningOf(value)) : facts;
   const membership = membershipOf({ pod: { ...own, isWindows }, namespace: { name: namespace }, injector });
   const because = membership.because as Because;
   return { inject: membership.kind === 'in', because, warnings: warningsOf(because, value, injector) };
-}
-
-function istioVersion(revision: string, config: Revision['config']): string | undefined {
-  return (config && versionOfImage(proxyImage(config.values, {}, {}))) ?? versionOfRevision(revision);
 }
 
 function withValue(facts: PodFacts, value: string): PodFacts {

@@ -11,10 +11,11 @@ import {
   textAt,
   valueAt,
 } from '../../std/json.ts';
-import { injectionStatusKey } from '../../workload/index.ts';
+import { checksMetricsPort, injectionStatusKey } from '../../workload/index.ts';
 import { addEnv, findContainer, findProxy, proxyName } from './container.ts';
 import { agentPort, type Context, statusPortOf } from './context.ts';
 import { setDrainDeadline } from './drain-time.ts';
+import { istioVersionOf } from './image.ts';
 import { fixLabels } from './labels.ts';
 import { setLifecycle } from './lifecycle.ts';
 import { orderContainers } from './order.ts';
@@ -54,7 +55,8 @@ function mergeMetrics(pod: JsonObject, context: Context): void {
   if (prometheusPort(annotationsOf(pod)) === String(statusPortOf(mesh))) return;
   const port = context.isFairway ? agentPort(pod, context) : statusPortOf(mesh);
   if (port === 0) return;
-  mergePrometheus(pod, mesh.config, port);
+  const version = istioVersionOf(context.request);
+  mergePrometheus(pod, mesh.config, port, version === undefined ? context.isFairway : !checksMetricsPort(version));
   if (port !== statusPortOf(mesh)) preventSecondMerge(annotationsOf(pod), port);
 }
 

@@ -1,6 +1,7 @@
 // The images of the proxy and its init container: hub/name:tag, with the image type as the tag's suffix.
 import { sprintOne } from '../../formats/gotemplate/index.ts';
 import { type JsonObject, type JsonValue, textAt, valueAt } from '../../std/json.ts';
+import { versionOfImage, versionOfRevision } from '../../workload/index.ts';
 
 /** The proxy's image. Its type comes from the annotation, else from ProxyConfig, else from the Helm values. */
 export function proxyImage(values: JsonObject, proxyConfig: JsonObject, annotations: JsonObject): string {
@@ -9,6 +10,17 @@ export function proxyImage(values: JsonObject, proxyConfig: JsonObject, annotati
   const type =
     typeof image === 'object' && image !== null && !Array.isArray(image) ? textAt(image, 'imageType') : undefined;
   return imageOf(values, name, type ?? '', annotations);
+}
+
+/** The version of Istio that a revision has: that of its proxy's image, or else of its name. */
+export function istioVersionOf({
+  revision,
+  config,
+}: {
+  readonly revision: string;
+  readonly config?: { readonly values: JsonObject } | undefined;
+}): string | undefined {
+  return (config && versionOfImage(proxyImage(config.values, {}, {}))) ?? versionOfRevision(revision);
 }
 
 /** The init container's image. */

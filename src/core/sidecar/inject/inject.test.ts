@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nameOf } from '../../std/json.ts';
+import { nameOf, objectAt } from '../../std/json.ts';
 import {
   defaultConfigText,
   defaultValuesText,
@@ -539,13 +539,27 @@ test("Prometheus scrapes the application's metrics through the agent", () => {
   assert.equal(envOf(pod)['ISTIO_PROMETHEUS_ANNOTATIONS'], '{"scrape":"","path":"/m","port":"9100"}');
 });
 
+const newest = {
+  ...config,
+  values: {
+    ...config.values,
+    global: {
+      ...objectAt(config.values, 'global'),
+      proxy: { ...objectAt(objectAt(config.values, 'global'), 'proxy'), image: 'registry.example/proxy:1.31.0' },
+    },
+  },
+};
+for (const [annotations, message] of [
+  [{ 'prometheus.io/port': '15090' }, /port 15090 is reserved for Istio/],
+  [{ 'prometheus.io/port': 'http-metrics' }, /invalid port "http-metrics"/],
+  [{ 'traffic.sidecar.istio.io/excludeInterfaces': 'cali+' }, /invalid characters/],
+] as const)
+  test(`${JSON.stringify(annotations)} is accepted with Istio 1.25, and rejected with 1.31`, () => {
+    assert.doesNotThrow(() => run(podOf({ annotations })));
+    assert.throws(() => run(podOf({ annotations }), { config: newest }), message);
+  });
+
 const invalid: readonly (readonly [name: string, pod: PodOptions, message: RegExp])[] = [
-  [
-    'a metrics port that Istio uses',
-    { annotations: { 'prometheus.io/port': '15090' } },
-    /port 15090 is reserved for Istio/,
-  ],
-  ['an invalid port', { annotations: { 'prometheus.io/port': 'x' } }, /invalid port "x"/],
   [
     'two bad annotations at once',
     { annotations: { 'sidecar.istio.io/proxyCPU': 'much', 'status.sidecar.istio.io/port': '70000' } },

@@ -8,6 +8,7 @@ import { containersOf, findContainer, proxyName, setContainers } from './contain
 import { contextOf, statusPortOf, withStatusPort } from './context.ts';
 import { editable } from './editable.ts';
 import { finish } from './finish.ts';
+import { istioVersionOf } from './image.ts';
 import { proxyConfigOf } from './mesh.ts';
 import { applyOverrides, applyProxyUser } from './overrides.ts';
 import type { Injected, InjectRequest } from './params.ts';
@@ -43,7 +44,7 @@ function originalOf(pod: JsonObject, request: InjectRequest): JsonObject {
 }
 
 function renderFor(request: InjectRequest, pod: JsonObject) {
-  checkAnnotations(annotationsOf(pod) as Record<string, string>);
+  checkAnnotations(annotationsOf(pod) as Record<string, string>, istioVersionOf(request));
   const context = contextOf(request, pod);
   const stripped = withStatusPort(strippedPod(pod, statusPortOf(request.config.mesh), context.overrides), context);
   return { context, ...render({ request: context.request, mesh: context.mesh, pod, stripped }) };

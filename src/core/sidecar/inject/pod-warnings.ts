@@ -1,8 +1,8 @@
 // Warnings about the injected pod as a whole.
 
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
+import { reservedPorts } from '../../workload/index.ts';
 import { classicProxyRisks } from '../classic/index.ts';
-import { reservedPorts } from '../proxy/index.ts';
 import { sharedUserWarnings } from './application-user.ts';
 import { containersOf, findContainer, findProxy, proxyName } from './container.ts';
 

@@ -3,7 +3,7 @@
 
 import { parseGoBool } from '../../std/go-bool.ts';
 import { type JsonObject, marshalJson, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { reservedPorts } from '../proxy/index.ts';
+import { metricsPortOf, reservedPorts } from '../../workload/index.ts';
 import { addEnv, findProxy } from './container.ts';
 import { InjectError } from './error.ts';
 import { limitCopy, maxVariableBytes } from './size.ts';
@@ -55,13 +55,18 @@ export function clearPrometheus(annotations: JsonObject): void {
     if (key.startsWith('prometheus') && known.includes(labelName(key))) delete annotations[key];
 }
 
-/** Changes the annotations to the agent's port. @throws InjectError if the application's port is invalid or reserved */
-export function mergePrometheus(pod: JsonObject, mesh: JsonObject, statusPort: number): void {
+/**
+ * Changes the annotations to the agent's port.
+ * @param acceptsAnyPort whether `prometheus.io/port` may have any value
+ * @throws InjectError if the application's port is invalid or reserved
+ */
+export function mergePrometheus(pod: JsonObject, mesh: JsonObject, statusPort: number, acceptsAnyPort: boolean): void {
   const annotations = objectAt(objectAt(pod, 'metadata'), 'annotations');
   if (!isScraped(annotations) || !isMerged(mesh, annotations)) return;
   // The port is already the agent's, set by the user or a previous injection.
   if (prometheusPort(annotations) === String(statusPort)) return;
-  const scrape = checkedScrape(readScrape(annotations), String(statusPort));
+  const found = readScrape(annotations);
+  const scrape = acceptsAnyPort && found.targets.length === 0 ? found : checkedScrape(found, String(statusPort));
   const proxy = findProxy(pod);
   const { targets } = scrape;
   if (proxy !== undefined && (scrape.scrape !== '' || scrape.path !== '' || scrape.port !== '' || targets.length > 0)) {
@@ -138,9 +143,9 @@ interface Wording {
 }
 
 function checkPort(port: string, statusPort: string, { what, noun }: Wording): void {
-  const number = /^[+-]?\d+$/.test(port) ? Number(port) : Number.NaN;
+  const number = metricsPortOf(port);
   const prefix = `invalid prometheus ${what}: `;
-  if (!(number >= 1 && number <= 65535)) throw new InjectError(`${prefix}invalid ${noun} "${port}"`);
+  if (number === undefined) throw new InjectError(`${prefix}invalid ${noun} "${port}"`);
   if (String(number) === statusPort) throw new InjectError(`${prefix}${noun} ${port} conflicts with agent port`);
   const reason = reservedPorts[String(number)];
   if (reason !== undefined)

@@ -15,7 +15,7 @@ export { beginProxy, dueAtMs, isTerminating, neverReadyCode, transition } from '
 export { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from './metrics-format.ts';
 export { requiredFieldProblems, withNodeSettings } from './node-settings.ts';
 export { connectionTables, countOutbound } from './outbound.ts';
-export { parsePodPorts, podPortsVariable, reservedPorts } from './pod-ports.ts';
+export { parsePodPorts, podPortsVariable } from './pod-ports.ts';
 export {
   type AppExitCheck,
   assumedDeadlineMs,

@@ -1,24 +1,12 @@
 // The application's TCP ports: ISTIO_META_POD_PORTS, which the injector writes as a JSON list of container ports.
 import { asObject } from '../../std/json.ts';
+import { reservedPorts } from '../../workload/index.ts';
 
 type PodPorts =
   | { readonly kind: 'ports'; readonly tcp: readonly number[] }
   | { readonly kind: 'invalid'; readonly problem: string };
 
 export const podPortsVariable = 'ISTIO_META_POD_PORTS';
-
-/** The ports of the proxy, with their use. */
-export const reservedPorts: Readonly<Record<string, string>> = {
-  '15000': 'Envoy admin',
-  '15001': 'outbound traffic capture',
-  '15004': 'pilot debug',
-  '15006': 'inbound traffic capture',
-  '15008': 'HBONE tunnel',
-  '15020': 'pilot-agent status / merged Prometheus',
-  '15021': 'Envoy health',
-  '15053': 'DNS proxy',
-  '15090': 'Envoy Prometheus (already merged)',
-};
 
 /**
  * Without `reservedPorts`, which pods declare for monitors. Sorted and without duplicates.

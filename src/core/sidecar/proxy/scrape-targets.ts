@@ -2,7 +2,7 @@
 // annotations. Source: Istio's pilot/cmd/pilot-agent/status/server.go.
 import type { Problem } from '../../std/errors.ts';
 import { asList, asObject, type JsonObject, parseObject, textAt } from '../../std/json.ts';
-import { reservedPorts } from './pod-ports.ts';
+import { reservedPorts } from '../../workload/index.ts';
 
 export interface ScrapeTarget {
   readonly port: number;

@@ -3,14 +3,17 @@ import { isNamespaceName } from '../../../std/object-name.ts';
 import {
   breaksAgent,
   brokenAgentText,
+  checksMetricsPort,
   controlPlaneNamespace,
   decidingPodFacts,
   injectionKey,
   injectKey,
   injectValueProblem,
   keysOf,
+  metricsPortProblem,
   overridingLabel,
   pinnedImage,
+  rejectedMetricsPort,
   revisionKey,
   type Selector,
   unusualInjectValue,
@@ -208,7 +211,7 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
   return [
     ...remarks,
     ...placeholder(subject, revision),
-    ...injectValueRemarks(subject),
+    ...valueRemarks(subject, settings),
     ...pinnedRemarks(subject, settings),
     ...sidecarKindRemarks(subject, settings),
     ...newJob(subject),
@@ -217,9 +220,15 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
   ];
 }
 
-function injectValueRemarks(subject: Subject): readonly Remark[] {
-  const value = unusualInjectValue(decidingPodFacts((to) => subject.at('template', to)));
-  return value === undefined ? [] : [injectValueProblem(value)];
+/** Values that versions of Istio treat differently. */
+function valueRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
+  const at = (to: readonly string[]) => subject.at('template', to);
+  const value = unusualInjectValue(decidingPodFacts(at));
+  const port = rejectedMetricsPort(at);
+  return [
+    ...(value === undefined ? [] : [injectValueProblem(value)]),
+    ...(port !== undefined && checksMetricsPort(versionOf(revision)) ? [metricsPortProblem(port)] : []),
+  ];
 }
 
 function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
