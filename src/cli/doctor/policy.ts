@@ -36,6 +36,7 @@ export async function readPolicy(
       tables,
       [...facts.selecting].filter(({ namespace }) => revisions.has(namespace)),
     ),
+    labelsUnlabelled: read?.fleet.unlabelled.some(({ action }) => action === 'label') === true,
     isGuardEnabled: read?.fleet.shutdownGuard !== undefined,
   };
 }

@@ -310,6 +310,7 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     underPolicy({ hasWebhook: true, stale: [{ namespace: 'shop', stored: 'a-1', desired: undefined }] }),
     ['policy-stale', 'policy-no-age', 'policy-and-webhook'],
   ],
+  ['unlabelled pods, with a policy', underPolicy({ labelsUnlabelled: true }), ['policy-no-age', 'policy-gap']],
   ['a bare pod, with a policy', { ...underPolicy({}), barePods: ['shop/one'] }, ['policy-no-age']],
   [
     'a Job on another revision, with a policy',

@@ -18,10 +18,14 @@ export interface PolicyFacts {
   readonly unknownSelectors: readonly string[];
   /** fairway.yml switches the shutdown guard on. */
   readonly isGuardEnabled: boolean;
+  /** Whether some pods get their sidecar only because of `admission.unlabelled`. */
+  readonly labelsUnlabelled?: boolean;
 }
 
 export function policyFindings(facts: PolicyFacts): readonly Problem[] {
-  return [noAgeRule, noGuard, incomplete, policyAndWebhook, stale, unknownSelectors].flatMap((find) => find(facts));
+  return [noAgeRule, noGuard, restartGap, incomplete, policyAndWebhook, stale, unknownSelectors].flatMap((find) =>
+    find(facts),
+  );
 }
 
 function noAgeRule({ name: path }: PolicyFacts): Problem {
@@ -30,6 +34,15 @@ function noAgeRule({ name: path }: PolicyFacts): Problem {
   const hint =
     'if you need the age rule, apply `fairway admission manifests --mode webhook`, and delete the policy and its binding';
   return { code: 'policy-no-age', severity: 'warning', path, message, hint };
+}
+
+/** An API server finds the kind of the tables only with its next discovery (kubernetes/kubernetes#122658). */
+function restartGap({ name: path, labelsUnlabelled }: PolicyFacts): readonly Problem[] {
+  if (labelsUnlabelled !== true) return [];
+  const message =
+    'an API server can ignore the policy for 30 s after its start; pods that depend on admission.unlabelled then get no sidecar';
+  const hint = 'use the webhook mode, or deploy these workloads with the label istio.io/rev';
+  return [{ code: 'policy-gap', severity: 'warning', path, message, hint }];
 }
 
 function noGuard({ name: path, isGuardEnabled }: PolicyFacts): readonly Problem[] {
