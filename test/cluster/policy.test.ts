@@ -21,11 +21,11 @@ const write = (name: string, text: string): void => writeFileSync(join(folder, n
 const fleet = `remutateAfter: 0
 revisions: {a-1: {}, b-2: {}, c-3: {}, gone: {retired: true}}
 exclude: [excluded]
-admission: {unlabelled: {opted: label}}
+admission: {unlabelled: {opted: label, istio-system: label}}
 `;
 /** No injector serves c-3. Two patterns match `twin` equally. */
 const rollouts = (revision: string): string =>
-  `production: {${revision}: 100}\nahead: {c-3: 100}\ntw.*: {a-1: 100}\n.*in: {b-2: 100}\n`;
+  `production: {${revision}: 100}\nistio-system: {b-2: 100}\nahead: {c-3: 100}\ntw.*: {a-1: 100}\n.*in: {b-2: 100}\n`;
 write('fairway.yml', fleet);
 write('rollouts.yml', rollouts('b-2'));
 
@@ -42,6 +42,7 @@ before(async () => {
     excluded: {},
     opted: {},
     ahead: {},
+    'istio-system': {},
     mist: { 'istio.io/dataplane-mode': 'ambient' },
   };
   await Promise.all(Object.entries(namespaces).map(([name, labels]) => newNamespace(name, labels)));
@@ -174,7 +175,7 @@ test('pods keep a label that a Service selects, or that the unknown selector of 
 });
 
 const rows = {
-  namespace: ['shop', 'excluded', 'opted', 'ahead', 'mist', 'twin'],
+  namespace: ['shop', 'excluded', 'opted', 'ahead', 'mist', 'twin', 'istio-system'],
   revision: [undefined, '', 'a-1', 'b-2', 'gone', 'lost', 'stable'],
   inject: [undefined, undefined, 'true', 'false'],
   annotations: [undefined, { 'sidecar.istio.io/inject': 'false' }, { 'sidecar.istio.io/inject': 'true' }, { a: 'b' }],

@@ -14,7 +14,7 @@ await once(grpc.listen(8001, '127.0.0.1'), 'listening');
 await once(createServer((_request, response) => response.end('{}')).listen(8002, '127.0.0.1'), 'listening');
 
 const channel = connectGrpc({ at: { kind: 'tcp', host, port: 8001 }, tls: undefined, connectTimeoutMs: 20_000 });
-const call = await channel.unary('/a/B', new Uint8Array(), { maxBytes: 1 });
+const call = await channel.unary('/a/B', new Uint8Array(), { maxBytes: 1, timeoutMs: 20_000 });
 const request = await nodeNet.fetch({ method: 'GET', host, port: 8002, path: '/', timeoutMs: 20_000 });
 const server = { url: new URL(`http://${host}:8002`), options: () => Promise.resolve({}) };
 const { status } = await transport(server).send({ method: 'GET', path: '/' });

@@ -11,7 +11,7 @@ test('localhost resolves without the threads of lookups, which hang while DNS is
   const found: unknown[] = [];
   for (const options of [{ all: true }, { family: 6 }])
     sourceOptions(undefined).lookup('localhost', options, (_error, address) => found.push(address));
-  await new Promise(process.nextTick);
+  await new Promise((resolve) => process.nextTick(resolve));
   const both = [
     { address: '127.0.0.1', family: 4 },
     { address: '::1', family: 6 },

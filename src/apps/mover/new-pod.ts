@@ -71,7 +71,7 @@ export async function readTaggedRevision(cluster: Cluster, tag: string): Promise
 }
 
 /** Why a new pod gets no proxy. */
-export async function uninjected(cluster: Cluster, { namespace, revision }: Wanted): Promise<Refusal> {
+export async function withoutProxy(cluster: Cluster, { namespace, revision }: Wanted): Promise<Refusal> {
   const labels = (await readNamespaceLabels(cluster, namespace)) ?? {};
   return switchesInjectionOff(labels) ? injectionOff(namespace) : notServed(revision);
 }

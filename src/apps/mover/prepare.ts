@@ -38,7 +38,7 @@ import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { readWarnings } from './move-warnings.ts';
-import { isTag, newPod, overridden, readTaggedRevision, uninjected } from './new-pod.ts';
+import { isTag, newPod, overridden, readTaggedRevision, withoutProxy } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
 import { held, ofGateway, retired, withWayOut } from './refusals.ts';
 import { tryPatches } from './try-patches.ts';
@@ -121,7 +121,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
   const isKnown = isBack && isFromSameRepository(pod);
   const injected = isKnown ? asCreated(pod) : await newPod(cluster, pod, { namespace, revision });
   const destination = injected && destinationOf(injected);
-  if (injected === undefined || destination === undefined) return refused(await uninjected(cluster, wanted));
+  if (injected === undefined || destination === undefined) return refused(await withoutProxy(cluster, wanted));
   const isOther = revision !== undefined && destination.revision !== revision;
   if (isOther && !(await isTag(cluster, pod, injected, { namespace, revision })))
     return refused(await overriddenRefusal(cluster, { pod, injected, revision }, wanted));

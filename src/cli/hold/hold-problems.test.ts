@@ -88,9 +88,9 @@ test('a hold warns of a workload whose own selector keeps its pods on their revi
   const labels = { 'istio.io/rev': 'b-2' };
   const pod = injectedPod('b-2');
   const set = { metadata: { name: 'db', namespace: 'shop' }, spec: { selector: { matchLabels: labels } } };
-  const lists = { 'shop/pods': [{ ...pod, metadata: { ...pod.metadata, labels } }], 'shop/statefulsets': [set] };
+  const own = { 'shop/pods': [{ ...pod, metadata: { ...pod.metadata, labels } }], 'shop/statefulsets': [set] };
   const answer: Cluster['send'] = ({ path }) => {
-    const [, items = []] = Object.entries(lists).find(([key]) => path.includes(key)) ?? [];
+    const [, items = []] = Object.entries(own).find(([key]) => path.includes(key)) ?? [];
     return Promise.resolve({ status: 200, body: { items } });
   };
   const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };

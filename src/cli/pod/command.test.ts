@@ -249,7 +249,7 @@ test('pod simulate -o yaml --at', async () => {
   assert.match(stdout, /^apiVersion: v1\nkind: Pod\n/);
   assert.match(stdout, /creationTimestamp: "2026-01-01T00:00:00Z"/);
   assert.match(stdout, /phase: Running/);
-  assert.match(stdout, /running:\n +startedAt: 2026-01-01T00:00:00Z/);
+  assert.match(stdout, /running:\n +startedAt: "2026-01-01T00:00:00Z"/);
 });
 
 test('pod simulate: the template of a workload, from standard input', async () => {

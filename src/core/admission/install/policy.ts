@@ -4,7 +4,7 @@
 // objects. This file creates the policy, its binding, and the definition of the tables.
 import { localConfigKey } from '../../rollout/mutate/index.ts';
 import { dataplaneModeKey, injectedKeys, injectKey, revisionKey } from '../../workload/index.ts';
-import { tableLabel } from '../policy-table/index.ts';
+import { requestingSuffix, tableLabel } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
 import { createPods, krisprConfigurationName, krisprSelectors } from './webhooks.ts';
@@ -133,6 +133,8 @@ const [pairKey, pairValue] = ['p.split("=")[0]', 'p.split("=")[1]'];
 const missingValue = `${pairKey} in ${JSON.stringify(injectedKeys)} ? ${pairValue} : ""`;
 const hasPair = `object.metadata.?labels[?${pairKey}].orValue(${missingValue}) == ${pairValue}`;
 
+const isRequesting = `(${labelOf(injectKey)}.orValue("") == "true" && (request.namespace + "${requestingSuffix}") in params.spec.unlabelled)`;
+
 /** The checks of Krispr (`../review/decide.ts`) in their order, without those of the age. */
 const conditions: readonly KubeObject[] = [
   { name: 'known-namespace', expression: `${desired} != ""` },
@@ -141,7 +143,10 @@ const conditions: readonly KubeObject[] = [
   { name: 'not-ambient', expression: `${labelOf(dataplaneModeKey)}.orValue("") != "ambient"` },
   { name: 'not-windows', expression: `${operatingSystem} != "windows" && ${selectedSystem} != "windows"` },
   { name: 'not-local', expression: `${annotation(localConfigKey)} != "true"` },
-  { name: 'labelled-or-opted-in', expression: `${label} != "" || request.namespace in params.spec.unlabelled` },
+  {
+    name: 'labelled-or-opted-in',
+    expression: `${label} != "" || request.namespace in params.spec.unlabelled || ${isRequesting}`,
+  },
   { name: 'no-tag', expression: `!(${label} in params.spec.tags) || request.namespace in params.spec.held` },
   {
     name: 'not-selected-by-label',

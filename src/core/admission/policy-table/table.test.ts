@@ -44,8 +44,8 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
   });
   assert.deepEqual(table, {
     revisions: { 'istio-system': 'b-2', opted: 'b-2', shop: 'b-2', tagged: 'stable' },
-    // A label would inject the control plane itself.
-    unlabelled: { opted: '' },
+    // A label for every pod would inject the control plane itself.
+    unlabelled: { 'istio-system/requesting': '', opted: '' },
     held: {},
     tags: { stable: '' },
     selecting: { 'opted/StatefulSet/web': '', 'shop/Deployment/web': '', 'shop/ReplicaSet/web': '' },

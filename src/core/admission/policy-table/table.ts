@@ -50,6 +50,9 @@ export interface ClusterFacts {
   readonly kinds?: readonly string[];
 }
 
+/** After a namespace in `unlabelled`: only for pods that request a proxy by a label, such as the gateways of istio-system. */
+export const requestingSuffix = '/requesting';
+
 export function policyTable(facts: ClusterFacts): PolicyTable {
   const { rules, served, injectors = [], holds, namespaces, selecting, services = [], kinds = [] } = facts;
   const revisions = new Map<string, string>();
@@ -61,7 +64,7 @@ export function policyTable(facts: ClusterFacts): PolicyTable {
     revisions.set(name, wanted.revision);
     if (wanted.hold !== undefined) held.set(name, '');
     const isPlainPodOut = membershipOf({ pod: { labels: {} }, namespace: { name, labels } }).kind === 'out';
-    if (rules.unlabelled(name) === 'label' && !isPlainPodOut) unlabelled.set(name, '');
+    if (rules.unlabelled(name) === 'label') unlabelled.set(isPlainPodOut ? `${name}${requestingSuffix}` : name, '');
   }
   const isManaged = ({ namespace }: { readonly namespace: string }): boolean => revisions.has(namespace);
   return {

@@ -529,7 +529,7 @@ spec:
     - name: not-local
       expression: object.metadata.?annotations[?"config.kubernetes.io/local-config"].orValue("") != "true"
     - name: labelled-or-opted-in
-      expression: object.metadata.?labels[?"istio.io/rev"].orValue("") != "" || request.namespace in params.spec.unlabelled
+      expression: object.metadata.?labels[?"istio.io/rev"].orValue("") != "" || request.namespace in params.spec.unlabelled || (object.metadata.?labels[?"sidecar.istio.io/inject"].orValue("") == "true" && (request.namespace + "/requesting") in params.spec.unlabelled)
     - name: no-tag
       expression: '!(object.metadata.?labels[?"istio.io/rev"].orValue("") in params.spec.tags) || request.namespace in params.spec.held'
     - name: not-selected-by-label
