@@ -141,6 +141,21 @@ test('plan: the pods of a custom kind with the name of a built-in one do not mov
   ]);
 });
 
+test('plan: a workload whose metrics port the new revision rejects does not move', async () => {
+  const cwd = repository();
+  const template = { metadata: { annotations: { 'prometheus.io/port': 'http-metrics' } } };
+  const metadata = { name: 'loki', namespace: 'shop-1' };
+  writeFileSync(
+    join(cwd, 'a.json'),
+    JSON.stringify({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { template } }),
+  );
+  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-31-0: 100}\n');
+  const { stdout } = await capture(['plan', '--manifests', 'a.json', '-o', 'json'], { cwd });
+  assert.deepEqual(JSON.parse(stdout).stuck, [
+    { workload: 'shop-1/StatefulSet/loki', pods: 1, because: 'metrics-port' },
+  ]);
+});
+
 test('plan: Gateways of Istio are listed, because istiod moves them; without a new revision there is no date', async () => {
   const cwd = repository();
   const gateway = (name: string, gatewayClassName: string) =>

@@ -153,12 +153,15 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       installedWith: prunedWith(metadata.labels),
       ...(identity.kind === 'Gateway' ? { stuck: 'gateway' as const } : { stuck: unreached, controllerKind }),
       isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
-      pinnedImage: workload.pinnedImage,
-      hasOutdatedAgent: workload.hasOutdatedAgent,
+      ...versionLimits(workload),
       kindDependence: outsideMesh ? undefined : workload.kindDependence,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };
+}
+
+function versionLimits({ pinnedImage, hasOutdatedAgent, rejectedMetricsPort }: Workload) {
+  return { pinnedImage, hasOutdatedAgent, hasRejectedMetricsPort: rejectedMetricsPort !== undefined || undefined };
 }
 
 function controllerKindOf(workload: Workload): string | undefined {

@@ -66,6 +66,7 @@ export {
   metricsPortProblem,
   rejectedMetricsPort,
   reservedPorts,
+  startsCheckingMetricsPort,
 } from './metrics-port.ts';
 export {
   adoptHint,

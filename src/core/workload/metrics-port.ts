@@ -29,6 +29,11 @@ export function checksMetricsPort(istioVersion: string | undefined): boolean {
   return istioVersion !== undefined && minorOf(istioVersion) >= firstCheckingMinor;
 }
 
+/** Whether only the version `to` checks the port. Pods that already run with such a version are in a mesh that does not merge metrics. */
+export function startsCheckingMetricsPort({ from, to }: Readonly<Record<'from' | 'to', string | undefined>>): boolean {
+  return checksMetricsPort(to) && !checksMetricsPort(from);
+}
+
 /** Undefined if the text is not a number from 1 to 65535. */
 export function metricsPortOf(text: string): number | undefined {
   const number = /^[+-]?\d+$/.test(text) ? Number(text) : 0;

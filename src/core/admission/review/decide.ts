@@ -13,6 +13,7 @@
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
 //   its pinned proxy would not start                  keep, with a warning
+//   the revision would reject its metrics port        keep, with a warning
 //   remutateAfter is 0                                set
 //   the last deploy is unknown                        keep, with a warning
 //   the last deploy was more than remutateAfter ago   set
@@ -38,12 +39,17 @@ export interface Rules {
   readonly versionOf?: (revision: string) => string | undefined;
 }
 
+const breakages = {
+  'pinned-image': brokenAgentText,
+  'metrics-port': 'the new revision would reject the pod because of its annotation prometheus.io/port',
+} as const;
+
 /** What the decision depends on. */
 export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
-  /** Whether its pinned proxy image works with its label, but not with this revision. */
-  readonly breaksWith?: (revision: string) => boolean;
+  /** Why it works with its label, but not with this revision. */
+  readonly breaksWith?: (revision: string) => keyof typeof breakages | undefined;
   /** Whether an injector selects it now, but none would with this revision. */
   readonly losesInjectorWith?: (revision: string) => boolean;
 }
@@ -68,7 +74,7 @@ export type LeaveReason =
   | 'tag'
   | 'selector'
   | 'owner-unknown'
-  | 'pinned-image'
+  | keyof typeof breakages
   | 'young';
 export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age';
 
@@ -122,7 +128,8 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
       because: 'unserved',
       note: `no injector serves revision ${label}: using ${revision}`,
     });
-  if (pod.breaksWith?.(revision) === true) return leave('pinned-image', `label not changed: ${brokenAgentText}`);
+  const breakage = pod.breaksWith?.(revision);
+  if (breakage !== undefined) return leave(breakage, `label not changed: ${breakages[breakage]}`);
   const limitMs = rules.remutateAfterMs(bucket, label);
   if (limitMs === 0) return setLabel(pod, context, revision, { because: 'forced' });
   const deploy = lastDeploy(pod.owners(), nowMs);

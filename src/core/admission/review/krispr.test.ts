@@ -252,3 +252,20 @@ for (const [label, image, lifecycle, expected] of [
     const rules = { ...context.rules, assignmentOf: () => assigned('shop', '1-26-0'), remutateAfterMs: () => 0 };
     assert.equal(summary(reviewKrispr(review({ object }), { ...context, rules }, 0)), `decided ${expected}`);
   });
+
+for (const [from, to, port, expected] of [
+  ['1-30-0', '1-31-0', 'http-metrics', 'leave metrics-port'],
+  ['1-30-0', '1-31-0', '9090', 'label forced'],
+  ['1-29-0', '1-30-0', 'http-metrics', 'label forced'],
+  ['1-31-0', '1-32-0', 'http-metrics', 'label forced'],
+] as const)
+  test(`a pod with the metrics port ${port}, from ${from} to ${to}: ${expected}`, () => {
+    const metadata = { labels: { 'istio.io/rev': from }, annotations: { 'prometheus.io/port': port } };
+    const rules = { ...context.rules, assignmentOf: () => assigned('shop', to), remutateAfterMs: () => 0 };
+    const result = reviewKrispr(
+      review({ object: { metadata, spec: {} } }),
+      { ...context, rules, served: undefined },
+      0,
+    );
+    assert.equal(summary(result), `decided ${expected}`);
+  });

@@ -10,7 +10,14 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import { breaksAgent, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
+import {
+  breaksAgent,
+  rejectedMetricsPort,
+  revisionKey,
+  startsCheckingMetricsPort,
+  textMap,
+  versionOfRevision,
+} from '../../workload/index.ts';
 import { decide, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
@@ -101,8 +108,12 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
 }
 
 function breakTest(pod: Subject, label: string | undefined, { versionOf = versionOfRevision }: ReviewContext['rules']) {
-  return (revision: string): boolean =>
-    breaksAgent((path) => pod.at('template', path), { from: versionOf(label ?? ''), to: versionOf(revision) });
+  const at = (path: readonly string[]) => pod.at('template', path);
+  return (revision: string) => {
+    const versions = { from: versionOf(label ?? ''), to: versionOf(revision) };
+    if (breaksAgent(at, versions)) return 'pinned-image';
+    return startsCheckingMetricsPort(versions) && rejectedMetricsPort(at) !== undefined ? 'metrics-port' : undefined;
+  };
 }
 
 const unchanged = { patch: [], remarks: [] };

@@ -125,10 +125,14 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
       templateProxy,
       stuck: stuckBy(workload, proxy !== undefined),
       controllerKind: workload.controller?.qualifiedKind,
-      pinnedImage: pod?.pinnedImage,
-      graceSeconds: pod?.graceSeconds,
+      ...ofTemplate(pod),
     }),
   };
+}
+
+function ofTemplate(pod: Workload['pod']) {
+  const { pinnedImage, hasRejectedMetricsPort, graceSeconds } = pod ?? {};
+  return { pinnedImage, hasRejectedMetricsPort, graceSeconds };
 }
 
 /** istiod chooses the number of pods, so a Gateway counts as one. */

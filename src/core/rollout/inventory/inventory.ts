@@ -43,6 +43,8 @@ export interface InventoryWorkload {
   readonly controllerKind?: string;
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
+  /** See `rejectedMetricsPort`. */
+  readonly hasRejectedMetricsPort?: boolean;
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */
   readonly hasOutdatedAgent?: true;
   /** Why its pods work with only one kind of sidecar. Snapshots do not have this field. */

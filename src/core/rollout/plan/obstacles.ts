@@ -2,7 +2,6 @@
 
 import { hasVersion } from '../../std/revision-name.ts';
 import {
-  isImageOf,
   type Labels,
   mayHaveSidecars,
   membershipOf,
@@ -29,6 +28,7 @@ import {
 } from '../reach/index.ts';
 import type { Assignment } from '../spec/index.ts';
 import type { Side } from './side.ts';
+import { versionObstacle } from './version-obstacle.ts';
 
 /** A workload that does not move automatically, although this edit or an earlier one moves its namespace. */
 export interface StuckWorkload extends UnreachedWorkload {
@@ -85,7 +85,7 @@ export function stuckAmong(workloads: readonly InventoryWorkload[], movement: Mo
   const { kinds, isTag, revisionIn, versionIn, mover } = movement;
   return workloads.flatMap((workload) => {
     const { namespace, kind, name, pods, revision, injected } = workload;
-    const stuck = keepsImage(workload, versionIn) ? 'pinned-image' : workload.stuck;
+    const stuck = versionObstacle(workload, versionIn(namespace)) ?? workload.stuck;
     const hasTag =
       revision !== undefined && isTag(revision) && (injected === undefined || injected !== revisionIn(namespace));
     const isWatched = [kind, workload.controllerKind ?? kind].every((each) => isWatchedKind(each, kinds));
@@ -126,15 +126,6 @@ export function withOtherProxy(
     const assignment = resolve(namespace);
     return assignment.kind === 'assigned' && resolveTag(assignment.revision, revisions) !== templateProxy;
   });
-}
-
-/** istiod writes the image of a Gateway's pods itself. */
-function keepsImage(
-  { namespace, kind, pinnedImage, outsideMesh }: InventoryWorkload,
-  versionIn: Movement['versionIn'],
-): boolean {
-  if (pinnedImage === undefined || outsideMesh || kind === 'Gateway') return false;
-  return !isImageOf(pinnedImage, versionIn(namespace));
 }
 
 /**

@@ -8,13 +8,14 @@ interface Candidate {
   readonly stuck: Unreached | undefined;
 }
 
-/** The labels of these pods must stay as they are, or their proxy would stay the same, or no injector selects them. */
+/** The labels of these pods must stay as they are, or their proxy would stay the same, or no injector accepts them. */
 const unmovable: ReadonlySet<Unreached | undefined> = new Set([
   'selector',
   'service',
   'gateway',
   'own-proxy',
   'pinned-image',
+  'metrics-port',
   'injection-off',
 ] as const);
 /** A new pod would keep its revision, and the mover replaces no pod of a paused Deployment. */

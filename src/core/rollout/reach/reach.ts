@@ -11,6 +11,7 @@ export const unreached = [
   'gateway',
   'own-proxy',
   'pinned-image',
+  'metrics-port',
   'bare-pod',
   'injection-off',
   'ambient',
@@ -143,6 +144,10 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   'pinned-image': [
     'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes. With HTTP or TCP hooks, an agent older than 1.25 does not start under a newer istiod',
     'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
+  ],
+  'metrics-port': [
+    'the new revision rejects pods whose prometheus.io/port is a name or a port of the proxy, so Krispr keeps their label',
+    'write the number of one of the application\'s ports, or annotate the pods with prometheus.istio.io/merge-metrics: "false"',
   ],
   'bare-pod': [
     'no controller replaces a pod without an owner, and a recreated one counts as newly deployed',

@@ -25,6 +25,7 @@ import {
   pinnedImage,
   podFacts,
   qualifiedKind,
+  rejectedMetricsPort,
   type Selector,
   workloadSelector,
 } from '../index.ts';
@@ -68,6 +69,7 @@ export interface PodTemplate extends PodFacts {
   /** spec.terminationGracePeriodSeconds, if it is a number. */
   readonly graceSeconds: number | undefined;
   readonly pinnedImage: string | undefined;
+  readonly hasRejectedMetricsPort?: true;
 }
 
 /** `namespace/kind/name`; an unknown namespace is left empty. */
@@ -135,6 +137,7 @@ function readTemplate(tape: Tape, template: number): PodTemplate | undefined {
   return {
     ...podFacts(at),
     pinnedImage: pinnedImage(at),
+    ...(rejectedMetricsPort(at) !== undefined && { hasRejectedMetricsPort: true }),
     graceSeconds: numberAt(tape, childOf(tape, template, 'spec'), 'terminationGracePeriodSeconds'),
   };
 }
