@@ -128,5 +128,5 @@ function workloadSource(label: string | undefined): Refusal & { readonly hint: s
 /** Undefined if the user may not read the namespace. */
 async function readNamespaceLabels(cluster: Cluster, namespace: string): Promise<Labels | undefined> {
   const { status, body } = await cluster.send({ method: 'GET', path: `/api/v1/namespaces/${namespace}` });
-  return status === 200 ? ((body as Pick<Pod, 'metadata'>).metadata.labels ?? {}) : undefined;
+  return status === 200 ? ((body as Partial<Pod>).metadata?.labels ?? {}) : undefined;
 }

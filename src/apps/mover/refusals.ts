@@ -10,6 +10,11 @@ export function withWayOut(because: string): Refusal {
       because,
       hint: "check this field in the workload and in the revision's injection template; if new pods are valid, restart the pod instead",
     };
+  if (/admission webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied/.test(because))
+    return {
+      because,
+      hint: 'correct this in the workload, and deploy. Do not restart the pod before: the injector would reject its successor',
+    };
   if (!because.includes('exceeded quota'))
     return { because, hint: "ask the cluster's administrator to allow the request, or restart the pod instead" };
   return {

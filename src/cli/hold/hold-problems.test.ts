@@ -100,3 +100,23 @@ test('a hold warns of a workload whose own selector keeps its pods on their revi
     [['selector-loses-pods', 'shop/StatefulSet/db']],
   );
 });
+
+for (const [sidecar, count] of [
+  ['classic', 1],
+  ['native', 0],
+] as const)
+  test(`a hold on a revision with ${sidecar} sidecars warns of ${count} pods with init containers`, async () => {
+    const pod = injectedPod('b-2');
+    const initContainers = [...(pod.spec.initContainers ?? []), { name: 'wait' }];
+    const items = [{ ...pod, spec: { ...pod.spec, initContainers } }];
+    const created = { metadata: {}, spec: { containers: sidecar === 'classic' ? [{}, {}] : [{}] } };
+    const answer: Cluster['send'] = ({ method, path }) =>
+      Promise.resolve(
+        method === 'POST'
+          ? { status: 201, body: created }
+          : { status: 200, body: { items: path.includes('/pods') ? items : [] } },
+      );
+    const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+    const problems = await readHoldProblems({ send: answer } as Cluster, held);
+    assert.equal(problems.filter(({ code }) => code === 'sidecar-kind').length, count);
+  });

@@ -2,14 +2,17 @@
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
+import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
   controllerKey,
   gatewayNameKey,
+  initContainerProblem,
   labelGatewaysArguments,
   managedGatewayKey,
+  mayNeedNativeSidecar,
   ownerOf,
   proxyRevision,
   qualifiedKind,
@@ -33,6 +36,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...gatewayProblems(pods, hold),
     ...operatorProblems(pods, hold),
     ...(await readUnlabelled(cluster, all, hold)),
+    ...(await readInitContainers(cluster, pods, hold)),
   ];
   return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
 }
@@ -84,4 +88,19 @@ async function readUnlabelled(
   const message = `new pods of ${listNames(found.flat())} do not follow the hold, because they lack the label ${revisionKey}`;
   const hint = `deploy them with the label ${revisionKey}=${revision}`;
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
+}
+
+async function readInitContainers(
+  cluster: Cluster,
+  pods: readonly Pod[],
+  { namespace, revision }: Hold,
+): Promise<readonly Problem[]> {
+  const affected = pods.filter(
+    (pod) => proxyListOf(pod) === 'initContainers' && mayNeedNativeSidecar((path) => valueAt(asObject(pod), path)),
+  );
+  if (affected.length === 0) return [];
+  const created = await dryRunPod(cluster, namespace, { [revisionKey]: revision });
+  if (created.kind !== 'created' || created.isClassic !== true) return [];
+  const owners = new Set(affected.map(({ metadata }) => controllerKey(metadata) ?? `Pod/${metadata.name}`));
+  return Array.from(owners, (owner) => ({ ...initContainerProblem(revision), path: `${namespace}/${owner}` }));
 }

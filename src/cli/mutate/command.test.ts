@@ -589,6 +589,8 @@ for (const [to, annotations, isReported] of [
   ['1-31-0', 'prometheus.io/port: http-metrics', true],
   ['1-31-0', 'prometheus.io/port: "15090"', true],
   ['1-30-0', 'prometheus.io/port: http-metrics', false],
+  ['1-29-0', 'traffic.sidecar.istio.io/kubevirtInterfaces: "docker0,br-+"', true],
+  ['1-29-0', 'traffic.sidecar.istio.io/kubevirtInterfaces: "docker0, br-0"', false],
   ['1-31-0', 'prometheus.io/port: "15020"', false],
   ['1-31-0', 'prometheus.io/port: "9090"', false],
   ['1-31-0', 'prometheus.io/port: http-metrics, prometheus.io/scrape: "false"', false],
@@ -596,5 +598,5 @@ for (const [to, annotations, isReported] of [
   test(`${to} ${isReported ? 'rejects' : 'accepts'} a pod with ${annotations}`, async () => {
     const stdin = `apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {${annotations}}}\n`;
     const { stderr } = await capture(['mutate', '--revision', to], { stdin });
-    assert.equal(stderr.includes('[metrics-port]'), isReported, stderr);
+    assert.equal(stderr.includes('[annotation-rejected]'), isReported, stderr);
   });

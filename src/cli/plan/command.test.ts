@@ -152,7 +152,7 @@ test('plan: a workload whose metrics port the new revision rejects does not move
   writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-31-0: 100}\n');
   const { stdout } = await capture(['plan', '--manifests', 'a.json', '-o', 'json'], { cwd });
   assert.deepEqual(JSON.parse(stdout).stuck, [
-    { workload: 'shop-1/StatefulSet/loki', pods: 1, because: 'metrics-port' },
+    { workload: 'shop-1/StatefulSet/loki', pods: 1, because: 'annotation-rejected' },
   ]);
 });
 

@@ -1,6 +1,6 @@
 // Creates a pod by server-side dry run, and returns the revision label and the proxy that it got.
 import { TransientError } from '../../core/std/errors.ts';
-import { asObject, isObject, textAt, textsAt } from '../../core/std/json.ts';
+import { asObject, isObject, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
 import { injectKey, type Labels, proxyRevision, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { notAnApiServer } from './list-objects.ts';
@@ -35,10 +35,15 @@ export async function dryRunPod(cluster: ApiServer, namespace: string, labels: L
 }
 
 function labelsOf(pod: unknown, path: string) {
-  const { metadata } = asObject(pod);
+  const { metadata, spec: created } = asObject(pod);
   if (!isObject(metadata)) throw new TransientError(`POST ${path}: the answer is not a pod`, { hint: notAnApiServer });
   const [labels, annotations] = [textsAt(metadata, 'labels'), textsAt(metadata, 'annotations')];
-  return { label: labels[revisionKey], injected: proxyRevision({ labels, annotations }) };
+  const isClassic = objectsAt(asObject(created), 'containers').length > 1;
+  return {
+    label: labels[revisionKey],
+    injected: proxyRevision({ labels, annotations }),
+    ...(isClassic && { isClassic }),
+  };
 }
 
 function reasonOf({ status, body }: ClusterResponse): string {

@@ -12,7 +12,8 @@ import {
   mayNeedNativeSidecar,
   pinnedImageOf,
   proxyRevision,
-  rejectedMetricsPort,
+  type Rejection,
+  rejectionsOf,
   sidecarKindDependence,
   textMap,
 } from '../../core/workload/index.ts';
@@ -30,7 +31,7 @@ export interface Workload extends Named {
   /** An injector may keep that proxy. */
   readonly mayKeepProxy?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
-  readonly rejectedMetricsPort?: string | undefined;
+  readonly rejections?: readonly Rejection[] | undefined;
   readonly mayNeedNative?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
@@ -81,11 +82,10 @@ export function leanWorkload(
 
 /** What can keep its pods from starting with another revision. */
 function risksOf(at: (path: readonly string[]) => unknown) {
-  const port = rejectedMetricsPort(at);
   return {
     kindDependence: sidecarKindDependence(at),
     mayNeedNative: mayNeedNativeSidecar(at) || undefined,
-    rejectedMetricsPort: port && detachText(port),
+    rejections: rejectionsOf(at),
   };
 }
 

@@ -142,7 +142,7 @@ function newPodsOf(workload: Workload) {
     kindDependence,
     mayNeedNative,
     hasRejectedPods,
-    rejectedMetricsPort: workload.rejectedMetricsPort,
+    rejections: workload.rejections,
   };
 }
 

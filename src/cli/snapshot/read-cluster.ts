@@ -160,8 +160,8 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   };
 }
 
-function versionLimits({ pinnedImage, hasOutdatedAgent, rejectedMetricsPort }: Workload) {
-  return { pinnedImage, hasOutdatedAgent, hasRejectedMetricsPort: rejectedMetricsPort !== undefined || undefined };
+function versionLimits({ pinnedImage, hasOutdatedAgent, rejections, mayNeedNative }: Workload) {
+  return { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative };
 }
 
 function controllerKindOf(workload: Workload): string | undefined {

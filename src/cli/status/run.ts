@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { injectedByFairway, injectorsOf, krisprsOf } from '../../core/admission/injectors/index.ts';
 import {
   type ClusterState,
+  initContainerWarnings,
   labelCommands,
   lostNamespaceWarnings,
   type Progress,
@@ -103,7 +104,10 @@ async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
 
 function writeCaveats({ stragglers, remaining }: Progress, clusters: readonly ClusterState[], io: Io): void {
   writeProblems(
-    clusters.flatMap((each) => lostNamespaceWarnings(stragglers, each)),
+    clusters.flatMap((each) => [
+      ...lostNamespaceWarnings(stragglers, each),
+      ...initContainerWarnings(stragglers, each),
+    ]),
     io,
   );
   const undated = new Set(

@@ -11,6 +11,7 @@ import {
   controlPlaneNamespace,
   defaultRevision,
   discoveryKind,
+  initContainerProblem,
   kindAnnotationHint,
   labelGatewaysArguments,
   losingNamespace,
@@ -20,6 +21,7 @@ import {
   reselectHint,
   revisionKey,
   startsForwardingHooks,
+  startsRejecting,
   withoutOverriding,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -29,7 +31,7 @@ import type { Counted } from './workloads.ts';
 /** `labelled` is the revision that the label names now. */
 export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
   const losing = cluster.inventory.workloads.filter(
-    ({ lostWith, hasOutdatedAgent, kindDependence }) => (lostWith ?? hasOutdatedAgent ?? kindDependence) !== undefined,
+    (each) => (each.lostWith ?? each.hasOutdatedAgent ?? each.kindDependence ?? each.rejections) !== undefined,
   );
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
   return ({ remaining: { namespace, to } }, labelled) => {
@@ -41,7 +43,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
     return (
       revisionStep({ namespace, to }, cluster) ??
       lostPodsStep(lost, to) ??
-      agentStep(workloads, { from: labelled, to }, cluster) ??
+      versionStep(workloads, { from: labelled, to }, cluster) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
     );
@@ -65,6 +67,20 @@ export function lostNamespaceWarnings(stragglers: readonly Straggler[], cluster:
       hint: reselectHint([object]),
     }),
   );
+}
+
+/** Init containers do not stop the command of a rollback, because most of them do not call the mesh. */
+export function initContainerWarnings(stragglers: readonly Straggler[], cluster: ClusterState): readonly Problem[] {
+  const isNative = (revision: string) => cluster.sidecarKinds?.get(revision);
+  const changes = stragglers.filter((each) => isLabelCommand(each) && (each.cluster ?? '') === cluster.name);
+  const classic = new Map(
+    changes.filter(({ to }) => isNative(to) === false).map(({ namespace, to }) => [namespace, to]),
+  );
+  return cluster.inventory.workloads.flatMap((each) => {
+    const to = classic.get(each.namespace);
+    const isAffected = to !== undefined && each.mayNeedNative === true && isNative(each.injected ?? '') === true;
+    return isAffected ? { ...initContainerProblem(to), path: workloadKey(each) } : [];
+  });
 }
 
 /** A shell may run such a remedy, because it is built from quoted names. All other texts of a straggler can contain what a tenant has written. */
@@ -104,16 +120,19 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
     : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;
 }
 
-function agentStep(
+function versionStep(
   workloads: readonly InventoryWorkload[],
   { from, to }: Readonly<Record<'from' | 'to', string>>,
   { fleet }: ClusterState,
 ): string | undefined {
   const { versionOf } = proxyVersions(fleet);
   const outdated = workloads.filter(({ hasOutdatedAgent }) => hasOutdatedAgent === true).map(workloadKey);
-  return outdated.length > 0 && startsForwardingHooks({ from: versionOf(from), to: versionOf(to) })
-    ? unpinHint(outdated)
-    : undefined;
+  const versions = { from: versionOf(from), to: versionOf(to) };
+  if (outdated.length > 0 && startsForwardingHooks(versions)) return unpinHint(outdated);
+  const rejected = workloads.filter((each) => !each.outsideMesh && startsRejecting(each.rejections, versions));
+  return rejected.length === 0
+    ? undefined
+    : `first correct the annotations of ${listNames(rejected.map(workloadKey))} that ${to} rejects; \`fairway doctor\` names them`;
 }
 
 function kindStep(

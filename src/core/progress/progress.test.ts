@@ -5,7 +5,7 @@ import type { Activity, ClusterInventory, InventoryWorkload } from '../rollout/i
 import { parseRollouts } from '../rollout/spec/index.ts';
 import { dayMs } from '../std/duration.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
-import { type ClusterState, type Progress, progressOf, type Stop } from './index.ts';
+import { type ClusterState, initContainerWarnings, type Progress, progressOf, type Stop } from './index.ts';
 
 interface Case {
   readonly assigned?: string;
@@ -244,6 +244,14 @@ for (const [kindDependence, isNative, expected] of [
     );
   });
 
+test('the label of a namespace does not change to a revision that rejects its pods', () => {
+  const workload = { ...arrived, rejections: [{ key: 'prometheus.io/port', minor: 26 }] };
+  assert.match(
+    progress({ workload, inventory: oldLabel }).stragglers[0]?.remedy ?? '',
+    /^first correct the annotations of shop\//,
+  );
+});
+
 for (const [object, label, hasCommand] of [
   ['shop/AuthorizationPolicy/deny', '1-25-2', false],
   ['cart/VirtualService/route', '1-25-2', false],
@@ -266,4 +274,16 @@ test('without Krispr, new nodes move only the workloads whose new pods get the r
     progress({ workload: { injected, revision: injected }, cluster: { lacksKrispr } }).remaining[0]?.movesWith ===
     'nodes';
   assert.deepEqual([hasDate('1-25-2', false), hasDate('1-25-2', true), hasDate(to, true)], [true, false, true]);
+});
+
+test('init containers do not stop the label command to classic sidecars, but get a warning', () => {
+  const sidecarKinds = new Map(Object.entries({ '1-25-2': true, [to]: false }));
+  const workload = { injected: '1-25-2', mayNeedNative: true } as const;
+  const scene = { workload, inventory: oldLabel, cluster: { sidecarKinds } };
+  const { stragglers } = progress(scene);
+  assert.match(stragglers[0]?.remedy ?? '', /^kubectl label/);
+  assert.deepEqual(
+    initContainerWarnings(stragglers, clusterOf(scene)).map(({ path }) => path),
+    ['shop/StatefulSet/db'],
+  );
 });

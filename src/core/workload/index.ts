@@ -61,14 +61,6 @@ export {
 } from './membership.ts';
 export { rootNamespaceOf } from './mesh-config.ts';
 export {
-  checksMetricsPort,
-  metricsPortOf,
-  metricsPortProblem,
-  rejectedMetricsPort,
-  reservedPorts,
-  startsCheckingMetricsPort,
-} from './metrics-port.ts';
-export {
   adoptHint,
   type OverridingLabel,
   overridingKeys,
@@ -112,6 +104,19 @@ export {
   validRevisionName,
 } from './proxy-revision.ts';
 export { componentKey, prunedWith } from './pruned.ts';
+export {
+  firstChecking,
+  interfaceKeys,
+  interfaceName,
+  isAtLeast,
+  isRejectedPort,
+  metricsPortOf,
+  type Rejection,
+  rejectionProblems,
+  rejectionsOf,
+  reservedPorts,
+  startsRejecting,
+} from './rejected-annotations.ts';
 export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';

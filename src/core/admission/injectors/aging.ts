@@ -17,6 +17,7 @@ import {
   type Labels,
   membershipOf,
   overridingLabel,
+  type Rejection,
   revisionKey,
 } from '../../workload/index.ts';
 import type { LabelledNamespace } from './namespace-findings.ts';
@@ -45,7 +46,7 @@ export interface WorkloadFacts {
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
-  readonly rejectedMetricsPort?: string | undefined;
+  readonly rejections?: readonly Rejection[] | undefined;
   /** See `mayNeedNativeSidecar`. */
   readonly mayNeedNative?: true | undefined;
   /** Its controller cannot create pods. StatefulSets, DaemonSets and Jobs do not report this. */

@@ -137,6 +137,11 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     { ...withKinds('never', 'auto', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
     ['native-sidecars'],
   ],
+  [
+    'an init container of pods that Krispr labels, before classic sidecars',
+    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, revision: 'b-2', mayNeedNative: true }] },
+    ['sidecar-kind', 'native-sidecars'],
+  ],
   ['a Job that has a classic sidecar', withKinds('never', 'never', 'job'), []],
   [
     'a sleep hook whose template has moved, but not its pods',
@@ -330,14 +335,17 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
   ...(
     [
       ['1.30.2', []],
-      ['1.31.0', ['metrics-port']],
+      ['1.31.0', ['annotation-rejected']],
     ] as const
   ).map(
     ([version, codes]) =>
       [
         `a named metrics port before Istio ${version}`,
         {
-          workloads: workload('a-1').map((each) => ({ ...each, rejectedMetricsPort: 'http' })),
+          workloads: workload('a-1').map((each) => ({
+            ...each,
+            rejections: [{ key: 'prometheus.io/port', minor: 31 }],
+          })),
           rules: { ...healthy.rules, versionOf: () => version } as NonNullable<Snapshot['rules']>,
         },
         codes,

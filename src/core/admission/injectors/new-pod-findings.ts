@@ -29,7 +29,10 @@ export function newPodFindings({ workloads, proxies }: Facts, injection: Injecti
     };
     const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
     const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
-    const possible = kindDependence === undefined && mayNeedNative ? ofInitContainers(revisions, kinds) : [];
+    const possible =
+      kindDependence === undefined && mayNeedNative
+        ? ofInitContainers([...current, ...running], revisions.next[0], kinds)
+        : [];
     return [...found, ...possible].map((problem) => ({ ...problem, path: key }));
   });
 }
@@ -50,10 +53,10 @@ function ofKind(
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 
-function ofInitContainers({ before, next }: Revisions, kinds: SidecarKinds): readonly Problem[] {
-  const hasNative = before.length > 0 && before.every((each) => kinds.get(each) === true);
-  const revision = next.find((each) => kinds.get(each) === false);
-  return hasNative && revision !== undefined ? [initContainerProblem(revision)] : [];
+/** `known` are the revisions of its template and of its running pods. */
+function ofInitContainers(known: readonly string[], next: string | undefined, kinds: SidecarKinds): readonly Problem[] {
+  const hasNative = known.some((each) => kinds.get(each) === true);
+  return hasNative && next !== undefined && kinds.get(next) === false ? [initContainerProblem(next)] : [];
 }
 
 /** Unless its present kind of sidecar is the cause, it is only a warning, because the cause may be one team's mistake. */

@@ -3,17 +3,17 @@
 import { unreachedHint } from '../../rollout/reach/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import {
-  checksMetricsPort,
   forTemplate,
   injectKey,
   injectValueProblem,
   type Labels,
   membershipOf,
-  metricsPortProblem,
+  rejectionProblems,
   revisionKey,
   type Selecting,
   selects,
   systemNamespaces,
+  versionOfRevision,
 } from '../../workload/index.ts';
 import type { RuleFacts, WorkloadFacts } from './aging.ts';
 import { type Injector, matching, namedRevisions, revisionBehind } from './configuration.ts';
@@ -49,18 +49,14 @@ export function templateFindings(workload: WorkloadFacts, injection: Injection):
 
 /** Values that versions of Istio treat differently. */
 function ofValues(workload: WorkloadFacts, injection: Injection): readonly Problem[] {
-  const { namespace, injectValue, rejectedMetricsPort: port } = workload;
-  const { rules } = injection;
-  const desired = rules?.revisionOf(namespace);
-  const isRejected =
-    port !== undefined &&
-    desired !== undefined &&
-    checksMetricsPort(rules?.versionOf(desired)) &&
-    (isInjected(workload, injection) || isLabelledByKrispr(workload, injection));
-  return [
-    ...(injectValue === undefined ? [] : [injectValueProblem(injectValue)]),
-    ...(isRejected ? [metricsPortProblem(port)] : []),
-  ];
+  const { namespace, injectValue, rejections } = workload;
+  const { rules, injectors } = injection;
+  const ofLabel = injectValue === undefined ? [] : [injectValueProblem(injectValue)];
+  if (rejections === undefined || !(isInjected(workload, injection) || isLabelledByKrispr(workload, injection)))
+    return ofLabel;
+  // Every installed revision counts, because people run `doctor` before they edit rollouts.yml.
+  const revisions = [rules?.revisionOf(namespace) ?? '', ...injectors.map(({ revision }) => revision)];
+  return [...ofLabel, ...rejectionProblems(rejections, revisions.map(rules?.versionOf ?? versionOfRevision))];
 }
 
 function at(path: string, problems: readonly Problem[]): readonly Problem[] {

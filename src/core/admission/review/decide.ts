@@ -13,7 +13,7 @@
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
 //   its pinned proxy would not start                  keep, with a warning
-//   the revision would reject its metrics port        keep, with a warning
+//   the revision would reject an annotation           keep, with a warning
 //   remutateAfter is 0                                set
 //   the last deploy is unknown                        keep, with a warning
 //   the last deploy was more than remutateAfter ago   set
@@ -41,7 +41,7 @@ export interface Rules {
 
 const breakages = {
   'pinned-image': brokenAgentText,
-  'metrics-port': 'the new revision would reject the pod because of its annotation prometheus.io/port',
+  'annotation-rejected': 'the new revision would reject the pod because of an annotation; `fairway doctor` names it',
 } as const;
 
 /** What the decision depends on. */

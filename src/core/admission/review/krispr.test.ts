@@ -254,7 +254,7 @@ for (const [label, image, lifecycle, expected] of [
   });
 
 for (const [from, to, port, expected] of [
-  ['1-30-0', '1-31-0', 'http-metrics', 'leave metrics-port'],
+  ['1-30-0', '1-31-0', 'http-metrics', 'leave annotation-rejected'],
   ['1-30-0', '1-31-0', '9090', 'label forced'],
   ['1-29-0', '1-30-0', 'http-metrics', 'label forced'],
   ['1-31-0', '1-32-0', 'http-metrics', 'label forced'],

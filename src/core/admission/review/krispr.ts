@@ -12,9 +12,9 @@ import {
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import {
   breaksAgent,
-  rejectedMetricsPort,
+  rejectionsOf,
   revisionKey,
-  startsCheckingMetricsPort,
+  startsRejecting,
   textMap,
   versionOfRevision,
 } from '../../workload/index.ts';
@@ -112,7 +112,7 @@ function breakTest(pod: Subject, label: string | undefined, { versionOf = versio
   return (revision: string) => {
     const versions = { from: versionOf(label ?? ''), to: versionOf(revision) };
     if (breaksAgent(at, versions)) return 'pinned-image';
-    return startsCheckingMetricsPort(versions) && rejectedMetricsPort(at) !== undefined ? 'metrics-port' : undefined;
+    return startsRejecting(rejectionsOf(at), versions) ? 'annotation-rejected' : undefined;
   };
 }
 

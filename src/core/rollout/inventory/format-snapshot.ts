@@ -33,6 +33,7 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
     hasAmbientProxy: _ambient,
     hasOutdatedAgent: _agent,
     kindDependence: _kind,
+    mayNeedNative: _native,
     ...rest
   } = lasting;
   return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };

@@ -131,8 +131,8 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
 }
 
 function ofTemplate(pod: Workload['pod']) {
-  const { pinnedImage, hasRejectedMetricsPort, graceSeconds } = pod ?? {};
-  return { pinnedImage, hasRejectedMetricsPort, graceSeconds };
+  const { pinnedImage, rejections, graceSeconds } = pod ?? {};
+  return { pinnedImage, rejections, graceSeconds };
 }
 
 /** istiod chooses the number of pods, so a Gateway counts as one. */

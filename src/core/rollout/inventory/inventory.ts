@@ -1,7 +1,7 @@
 // The inventory: namespaces and workloads, from manifests, a snapshot of a cluster, or a list of namespaces.
 
 import { compareCodePoints } from '../../std/order.ts';
-import { type KindDependence, requestedByNamespace } from '../../workload/index.ts';
+import { type KindDependence, type Rejection, requestedByNamespace } from '../../workload/index.ts';
 import { workloadKey } from '../../workload/manifests/index.ts';
 import type { Unreached } from '../reach/index.ts';
 import type { Machines } from './machines.ts';
@@ -43,8 +43,9 @@ export interface InventoryWorkload {
   readonly controllerKind?: string;
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
-  /** See `rejectedMetricsPort`. */
-  readonly hasRejectedMetricsPort?: boolean;
+  readonly rejections?: readonly Rejection[];
+  /** See `mayNeedNativeSidecar`. Snapshots do not have it. */
+  readonly mayNeedNative?: true;
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */
   readonly hasOutdatedAgent?: true;
   /** Why its pods work with only one kind of sidecar. Snapshots do not have this field. */

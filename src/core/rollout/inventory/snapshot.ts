@@ -68,10 +68,10 @@ const clusterShape = {
           .optional()
           .describe('The kind of the object that controls it, such as that of an operator.'),
         pinnedImage: name.optional().describe('The proxy image that its pod template names.'),
-        hasRejectedMetricsPort: z
-          .boolean()
+        rejections: z
+          .array(z.object({ key: name, minor: z.int() }))
           .optional()
-          .describe('Istio 1.31 and later reject the prometheus.io/port of its pod template.'),
+          .describe('Annotations of its pod template that Istio rejects, with the first minor version that does.'),
         lostWith: z
           .record(name, z.array(name))
           .optional()

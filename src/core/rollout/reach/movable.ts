@@ -15,7 +15,7 @@ const unmovable: ReadonlySet<Unreached | undefined> = new Set([
   'gateway',
   'own-proxy',
   'pinned-image',
-  'metrics-port',
+  'annotation-rejected',
   'injection-off',
 ] as const);
 /** A new pod would keep its revision, and the mover replaces no pod of a paused Deployment. */

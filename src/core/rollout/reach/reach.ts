@@ -11,7 +11,7 @@ export const unreached = [
   'gateway',
   'own-proxy',
   'pinned-image',
-  'metrics-port',
+  'annotation-rejected',
   'bare-pod',
   'injection-off',
   'ambient',
@@ -145,9 +145,9 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes. With HTTP or TCP hooks, an agent older than 1.25 does not start under a newer istiod',
     'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
   ],
-  'metrics-port': [
-    'the new revision rejects pods whose prometheus.io/port is a name or a port of the proxy, so Krispr keeps their label',
-    'write the number of one of the application\'s ports, or annotate the pods with prometheus.istio.io/merge-metrics: "false"',
+  'annotation-rejected': [
+    'the new revision rejects an annotation of the pods, so Krispr keeps their label',
+    'correct the annotation that `fairway doctor` or `fairway mutate` names, and deploy',
   ],
   'bare-pod': [
     'no controller replaces a pod without an owner, and a recreated one counts as newly deployed',

@@ -1,11 +1,16 @@
 // Where a pod moves to. The injector of the new revision says it: a server-side dry run creates the pod as a new one.
 import { parseObject, textAt } from '../../std/json.ts';
 import {
+  firstChecking,
+  hasFairwayAgent,
   injectedRevision,
   injectionStatusKey,
+  isAtLeast,
+  isRejectedPort,
   probersVariable,
   revisionKey,
   unsupportedProbers,
+  versionOfImage,
 } from '../../workload/index.ts';
 import { proxyDefaults } from '../mesh/index.ts';
 import { withoutInjectedProxy } from './injected-proxy.ts';
@@ -110,7 +115,16 @@ export function incompatibility(pod: Pod, injected: Pod): string | undefined {
   if (roots !== newRoots)
     return `the new revision has other root certificates (ConfigMap ${newRoots} instead of ${roots})`;
   if (rulesOf(pod) !== rulesOf(injected)) return 'the new revision redirects traffic by other rules';
-  return olderAgent(own, next);
+  return olderAgent(own, next) ?? stricterAgent(own, next?.image ?? '');
+}
+
+/** The dry run does not show this, because the first injector has replaced the annotation. */
+function stricterAgent(own: Container | undefined, image: string): string | undefined {
+  if (hasFairwayAgent(image) || !isAtLeast(versionOfImage(image), firstChecking.metricsPort)) return undefined;
+  const port = textAt(parseObject(variableOf(own, 'ISTIO_PROMETHEUS_ANNOTATIONS') ?? '') ?? {}, 'port') ?? '';
+  return isRejectedPort(port)
+    ? 'the new revision rejects its prometheus.io/port; correct that before the pod restarts'
+    : undefined;
 }
 
 /** A moved pod keeps its variables. If new pods have the entry too, the image has another agent than its version suggests. */

@@ -185,6 +185,16 @@ test('a pod does not move to an agent that cannot start with its hooks', () => {
     assert.equal(incompatibility(hooked, target), undefined);
 });
 
+test('a pod does not move to an agent that rejects its metrics port', () => {
+  const env = [{ name: 'ISTIO_PROMETHEUS_ANNOTATIONS', value: '{"port":"http-metrics"}' }];
+  const podOf = (image: string): Pod => ({ ...old, spec: { containers: [{ name: 'istio-proxy', image, env }] } });
+  const reasons = ['proxyv2:1.31.0', 'proxyv2:1.30.2'].map((image) =>
+    incompatibility(podOf('proxyv2:1.30.1'), podOf(image)),
+  );
+  assert.match(reasons[0] ?? '', /rejects its prometheus.io\/port/);
+  assert.equal(reasons[1], undefined);
+});
+
 test('pods that start, end, are static or have too little memory do not move', () => {
   const limits = { memory: '200Mi' };
   const small = {

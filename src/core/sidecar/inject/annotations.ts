@@ -2,7 +2,7 @@
 // pkg/kube/inject/validate.go).
 
 import { parseGoBool } from '../../std/go-bool.ts';
-import { minorOf } from '../../workload/index.ts';
+import { firstChecking, interfaceKeys, interfaceName, isAtLeast } from '../../workload/index.ts';
 import { InjectError } from './error.ts';
 import { parseMesh, proxyConfigOf, withProxyConfig } from './mesh.ts';
 import { proxyConfigProblem } from './mesh-problem.ts';
@@ -28,9 +28,7 @@ const checks: Readonly<Record<string, Check>> = {
     value === '*' ? undefined : ports('includeInboundPorts', value),
   'traffic.sidecar.istio.io/excludeInboundPorts': (value) => ports('excludeInboundPorts', value),
   'traffic.sidecar.istio.io/excludeOutboundPorts': (value) => ports('excludeOutboundPorts', value),
-  'traffic.sidecar.istio.io/excludeInterfaces': interfaces,
-  'traffic.sidecar.istio.io/kubevirtInterfaces': interfaces,
-  'istio.io/reroute-virtual-interfaces': interfaces,
+  ...Object.fromEntries(interfaceKeys.map((key) => [key, interfaces])),
   'prometheus.istio.io/merge-metrics': (value) => (parseGoBool(value) === undefined ? 'want true or false' : undefined),
   'proxy.istio.io/config': proxyConfig,
   'sidecar.istio.io/proxyCPU': quantity,
@@ -98,13 +96,10 @@ function isV6(address: string): boolean {
   return legal && (halves.length === 2 ? count < 8 : count === 8);
 }
 
-/** Older versions do not check the names (istio/istio#58781), so their pods may have iptables' wildcard: `cali+`. */
-const firstInterfaceMinor = 29;
-
 function interfaces(list: string, istioVersion?: string): string | undefined {
   if (list === '') return undefined;
-  const isOld = istioVersion !== undefined && minorOf(istioVersion) < firstInterfaceMinor;
-  const form = isOld ? /^\w[\w.-]*\+?$/ : /^[a-zA-Z][\w.-]*$/;
+  const isOld = istioVersion !== undefined && !isAtLeast(istioVersion, firstChecking.interfaces);
+  const form = isOld ? /^\w[\w.-]*\+?$/ : interfaceName;
   for (const name of list.split(',').map((each) => each.trim())) {
     if (name === '') return 'empty interface name';
     if (name.length > 15) return `interface name "${name}" too long (max 15 chars)`;

@@ -11,7 +11,7 @@ import {
   textAt,
   valueAt,
 } from '../../std/json.ts';
-import { checksMetricsPort, injectionStatusKey } from '../../workload/index.ts';
+import { firstChecking, injectionStatusKey, isAtLeast } from '../../workload/index.ts';
 import { addEnv, findContainer, findProxy, proxyName } from './container.ts';
 import { agentPort, type Context, statusPortOf } from './context.ts';
 import { setDrainDeadline } from './drain-time.ts';
@@ -56,7 +56,12 @@ function mergeMetrics(pod: JsonObject, context: Context): void {
   const port = context.isFairway ? agentPort(pod, context) : statusPortOf(mesh);
   if (port === 0) return;
   const version = istioVersionOf(context.request);
-  mergePrometheus(pod, mesh.config, port, version === undefined ? context.isFairway : !checksMetricsPort(version));
+  mergePrometheus(
+    pod,
+    mesh.config,
+    port,
+    version === undefined ? context.isFairway : !isAtLeast(version, firstChecking.metricsPort),
+  );
   if (port !== statusPortOf(mesh)) preventSecondMerge(annotationsOf(pod), port);
 }
 

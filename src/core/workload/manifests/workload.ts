@@ -14,7 +14,7 @@ import {
   type Tape,
   textAt,
 } from '../../formats/manifest/index.ts';
-import { type JsonObject, textAt as memberText, nameOf } from '../../std/json.ts';
+import { type JsonObject, textAt as memberText, nameOf, withoutUndefined } from '../../std/json.ts';
 import { pointerSegments } from '../../std/json-pointer.ts';
 import {
   controllerReference,
@@ -25,7 +25,8 @@ import {
   pinnedImage,
   podFacts,
   qualifiedKind,
-  rejectedMetricsPort,
+  type Rejection,
+  rejectionsOf,
   type Selector,
   workloadSelector,
 } from '../index.ts';
@@ -69,7 +70,7 @@ export interface PodTemplate extends PodFacts {
   /** spec.terminationGracePeriodSeconds, if it is a number. */
   readonly graceSeconds: number | undefined;
   readonly pinnedImage: string | undefined;
-  readonly hasRejectedMetricsPort?: true;
+  readonly rejections?: readonly Rejection[];
 }
 
 /** `namespace/kind/name`; an unknown namespace is left empty. */
@@ -137,7 +138,7 @@ function readTemplate(tape: Tape, template: number): PodTemplate | undefined {
   return {
     ...podFacts(at),
     pinnedImage: pinnedImage(at),
-    ...(rejectedMetricsPort(at) !== undefined && { hasRejectedMetricsPort: true }),
+    ...withoutUndefined({ rejections: rejectionsOf(at) }),
     graceSeconds: numberAt(tape, childOf(tape, template, 'spec'), 'terminationGracePeriodSeconds'),
   };
 }

@@ -3,17 +3,16 @@ import { isNamespaceName } from '../../../std/object-name.ts';
 import {
   breaksAgent,
   brokenAgentText,
-  checksMetricsPort,
   controlPlaneNamespace,
   decidingPodFacts,
   injectionKey,
   injectKey,
   injectValueProblem,
   keysOf,
-  metricsPortProblem,
   overridingLabel,
   pinnedImage,
-  rejectedMetricsPort,
+  rejectionProblems,
+  rejectionsOf,
   revisionKey,
   type Selector,
   unusualInjectValue,
@@ -224,10 +223,9 @@ function remarksOf(subject: Subject, selector: Selector, settings: Settings): re
 function valueRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
   const at = (to: readonly string[]) => subject.at('template', to);
   const value = unusualInjectValue(decidingPodFacts(at));
-  const port = rejectedMetricsPort(at);
   return [
     ...(value === undefined ? [] : [injectValueProblem(value)]),
-    ...(port !== undefined && checksMetricsPort(versionOf(revision)) ? [metricsPortProblem(port)] : []),
+    ...rejectionProblems(rejectionsOf(at), [versionOf(revision)]),
   ];
 }
 
