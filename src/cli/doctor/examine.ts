@@ -23,6 +23,7 @@ import { readLabelUsers } from '../shared/label-users.ts';
 import { notAnApiServer } from '../shared/list-objects.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
+import { readGatewayProblems } from './gateways.ts';
 import { readSnapshot } from './snapshot.ts';
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
@@ -39,12 +40,11 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const snapshot = await readSnapshot(options);
     const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
-    const found = [
-      diagnosed,
-      await readTemplateProblems(cluster, snapshot),
-      unused,
-      hiddenRevision(snapshot, read),
-    ].flat();
+    const further = await Promise.all([
+      readTemplateProblems(cluster, snapshot),
+      readGatewayProblems(cluster, snapshot),
+    ]);
+    const found = [diagnosed, ...further, unused, hiddenRevision(snapshot, read)].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;

@@ -1,7 +1,7 @@
 // What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { isWatchedKind } from '../../core/rollout/reach/index.ts';
+import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
 import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
@@ -48,7 +48,7 @@ function gatewayProblems(pods: readonly Pod[], { namespace, revision }: Hold): r
   );
   const gateways = [...new Set(names)].map((name) => `${namespace}/Gateway/${name}`);
   if (gateways.length === 0) return [];
-  const message = `the pods of ${listNames(gateways)} do not follow the hold, because istiod creates them`;
+  const message = `the pods of ${listNames(gateways)} do not follow the hold, because istiod creates them, and only a new label of the Gateway moves them. ${gatewayOutage}`;
   const hint = `run: kubectl ${labelGatewaysArguments(namespace, gateways, `${revisionKey}=${revision}`)} --overwrite`;
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
 }

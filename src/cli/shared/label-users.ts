@@ -5,6 +5,7 @@ import {
   gatewayNameKey,
   isIstioGateway,
   managedGatewayKey,
+  manualGatewayOf,
   namespaceSelections,
   overridingLabel,
   revisionKey,
@@ -13,18 +14,17 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { ofControlPlanes } from './control-planes.ts';
 import { listIfServed, type Named } from './list-objects.ts';
 
+export const gatewaysPath = '/apis/gateway.networking.k8s.io/v1/gateways';
+
 /** Reads nothing if none of the namespaces has a label that could change. */
-export async function readLabelUsers(
-  cluster: ApiServer,
-  namespaces: AdoptionFacts['namespaces'],
-): Promise<Required<Pick<AdoptionFacts, 'selections' | 'unlabelledGateways'>>> {
+export async function readLabelUsers(cluster: ApiServer, namespaces: AdoptionFacts['namespaces']) {
   const isNeeded = namespaces.some(({ labels }) => overridingLabel(labels) !== undefined);
   const read = async (path: string) =>
     isNeeded ? ((await listIfServed<JsonObject & Named>(cluster, path)) ?? []) : [];
   const [configMaps, policies, gateways, deployments] = await Promise.all([
     read(`/api/v1/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`),
     read('/apis/networking.k8s.io/v1/networkpolicies'),
-    read('/apis/gateway.networking.k8s.io/v1/gateways'),
+    read(gatewaysPath),
     read(`/apis/apps/v1/deployments?labelSelector=${encodeURIComponent(managedGatewayKey)}`),
   ]);
   return {
@@ -34,6 +34,7 @@ export async function readLabelUsers(
       ...namespaceSelections('Gateway', gateways),
     ],
     unlabelledGateways: unlabelledAmong(gateways, deployments),
+    manualGateways: gateways.flatMap((each) => manualGatewayOf(each) ?? []),
   };
 }
 

@@ -8,7 +8,13 @@ import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
-import { type InjectedKinds, type Labels, mayHaveSidecars, type NamespaceSelection } from '../workload/index.ts';
+import {
+  type InjectedKinds,
+  type Labels,
+  type ManualGateway,
+  mayHaveSidecars,
+  type NamespaceSelection,
+} from '../workload/index.ts';
 import type { MoverState } from './mover-state.ts';
 import type { Progress } from './schema.ts';
 
@@ -39,6 +45,7 @@ export interface ClusterState extends InjectedKinds {
   readonly selections?: readonly NamespaceSelection[];
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];
+  readonly manualGateways?: readonly ManualGateway[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
   /** Neither the webhook nor the policy of Krispr is installed. */

@@ -11,10 +11,13 @@ import {
   controlPlaneNamespace,
   defaultRevision,
   discoveryKind,
+  ignoredGateways,
+  ignoresOtherGateways,
   initContainerProblem,
   kindAnnotationHint,
   labelGatewaysArguments,
   losingNamespace,
+  manualGatewayText,
   needsKindAnnotation,
   overridingLabelHint,
   relabelCommand,
@@ -43,6 +46,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
     return (
       revisionStep({ namespace, to }, cluster) ??
       lostPodsStep(lost, to) ??
+      manualGatewayStep({ namespace, to }, cluster) ??
       versionStep(workloads, { from: labelled, to }, cluster) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
@@ -118,6 +122,17 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
   return lost.length === 0
     ? undefined
     : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;
+}
+
+/** A Gateway without a label first gets one, by `labelStep`. */
+function manualGatewayStep(
+  { namespace, to }: Change,
+  { manualGateways = [], fleet }: ClusterState,
+): string | undefined {
+  const own = manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
+  const names = ignoredGateways(own, ({ label }) => label === to).map(({ name }) => `Gateway/${name}`);
+  if (names.length === 0 || !ignoresOtherGateways(proxyVersions(fleet).versionOf(to))) return undefined;
+  return `${listNames(names)}: ${manualGatewayText(to).hint}`;
 }
 
 function versionStep(

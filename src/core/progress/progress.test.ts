@@ -252,6 +252,15 @@ test('the label of a namespace does not change to a revision that rejects its po
   );
 });
 
+test('the label of a namespace does not change before its Gateway has a copy for the new revision', () => {
+  const remedyWith = (...labels: readonly string[]) => {
+    const manualGateways = labels.map((label) => ({ namespace: 'shop', name: 'web', label, addresses: 'a' }));
+    return progress({ inventory: oldLabel, cluster: { manualGateways } }).stragglers[0]?.remedy ?? '';
+  };
+  assert.match(remedyWith('1-25-2'), /^Gateway\/web: before its pods move, add a copy/);
+  assert.match(remedyWith('1-25-2', to), /^kubectl label/);
+});
+
 for (const [object, label, hasCommand] of [
   ['shop/AuthorizationPolicy/deny', '1-25-2', false],
   ['cart/VirtualService/route', '1-25-2', false],

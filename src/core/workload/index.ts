@@ -51,6 +51,13 @@ export {
   withoutForeign,
 } from './lost-selection.ts';
 export {
+  ignoredGateways,
+  ignoresOtherGateways,
+  type ManualGateway,
+  manualGatewayOf,
+  manualGatewayText,
+} from './manual-gateways.ts';
+export {
   type InjectionPolicy,
   type Membership,
   type MembershipFacts,

@@ -54,7 +54,9 @@ function messageStructType(type: Type): StructType {
 function messageValue({ kind, name }: Field, data: JsonObject): Value {
   const value = data[name];
   if (kind.of === 'enum') return enumValue(kind.numbers, value);
-  if (kind.of !== 'list' && kind.of !== 'map' && kind.of !== 'struct' && kind.pointer) {
+  // Every field with a message is a pointer, so an unset one is false in a condition.
+  if (kind.of === 'struct') return messageStruct(kind.type, isObject(value) ? value : null);
+  if (kind.of !== 'list' && kind.of !== 'map' && kind.pointer) {
     return new GoStruct(wrapperType, value === undefined ? null : { value });
   }
   return valueOf(kind, value, messageStruct);

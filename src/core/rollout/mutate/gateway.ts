@@ -3,7 +3,7 @@
 import { type ManifestObject, type ParsedDocument, readValue } from '../../formats/manifest/index.ts';
 import { asObject, textAt } from '../../std/json.ts';
 import { hasVersion } from '../../std/revision-name.ts';
-import { isIstioGateway, revisionKey } from '../../workload/index.ts';
+import { isIstioGateway, manualGatewayOf, manualGatewayText, revisionKey } from '../../workload/index.ts';
 import { gatewayOutage } from '../reach/index.ts';
 import type { Remark } from './mutator.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
@@ -26,7 +26,8 @@ export function gatewayRemark(
   const assignment = isIstioGateway(value) ? revisionOf(textAt(metadata, 'namespace') || usual) : undefined;
   const label = textAt(asObject(metadata['labels']), revisionKey);
   if (assignment?.kind !== 'assigned' || assignment.revision === label) return undefined;
-  return remarkOf(label, assignment.revision);
+  const remark = remarkOf(label, assignment.revision);
+  return manualGatewayOf(value) === undefined ? remark : { ...remark, ...manualGatewayText(assignment.revision) };
 }
 
 function remarkOf(label: string | undefined, revision: string): Remark {

@@ -12,8 +12,7 @@ import {
   podFactsOf,
   unusualInjectValue,
 } from '../../workload/index.ts';
-import { istioVersionOf } from './image.ts';
-import type { InjectRequest } from './params.ts';
+import { istioVersionOf, type Versioned } from './image.ts';
 
 export type Because = Exclude<Membership, { kind: 'unknown' }>['because'];
 
@@ -23,19 +22,17 @@ export interface Decision {
   readonly warnings: readonly string[];
 }
 
-type Revision = Partial<Pick<InjectRequest, 'compat' | 'revision' | 'config'>>;
-
 /** Decides as Istio's handler of the revision's version does. Only `compat: istio` adds a proxy to a Windows pod; the API server rejects such a pod. */
 export function decide(
   injector: InjectionPolicy,
   pod: JsonObject,
   namespace: string,
-  { compat = 'fairway', revision = '', config }: Revision = {},
+  request: Versioned = {},
 ): Decision {
   const facts = podFactsOf(pod);
-  const isWindows = facts.isWindows && compat !== 'istio';
+  const isWindows = facts.isWindows && request.compat !== 'istio';
   const value = unusualInjectValue(facts);
-  const isFollowed = value !== undefined && followsUnusualValues(istioVersionOf({ revision, config }));
+  const isFollowed = value !== undefined && followsUnusualValues(istioVersionOf(request));
   const own = isFollowed ? withValue(facts, meaningOf(value)) : facts;
   const membership = membershipOf({ pod: { ...own, isWindows }, namespace: { name: namespace }, injector });
   const because = membership.because as Because;

@@ -2,6 +2,7 @@
 import { sprintOne } from '../../formats/gotemplate/index.ts';
 import { type JsonObject, type JsonValue, textAt, valueAt } from '../../std/json.ts';
 import { versionOfImage, versionOfRevision } from '../../workload/index.ts';
+import type { InjectRequest } from './params.ts';
 
 /** The proxy's image. Its type comes from the annotation, else from ProxyConfig, else from the Helm values. */
 export function proxyImage(values: JsonObject, proxyConfig: JsonObject, annotations: JsonObject): string {
@@ -12,15 +13,12 @@ export function proxyImage(values: JsonObject, proxyConfig: JsonObject, annotati
   return imageOf(values, name, type ?? '', annotations);
 }
 
-/** The version of Istio that a revision has: that of its proxy's image, or else of its name. */
-export function istioVersionOf({
-  revision,
-  config,
-}: {
-  readonly revision: string;
-  readonly config?: { readonly values: JsonObject } | undefined;
-}): string | undefined {
-  return (config && versionOfImage(proxyImage(config.values, {}, {}))) ?? versionOfRevision(revision);
+export type Versioned = Partial<Pick<InjectRequest, 'compat' | 'revision' | 'config'>>;
+
+/** The version of Istio that a revision has: that of its proxy's image, or else of its name. As for agents, `compat: istio` trusts only the image. */
+export function istioVersionOf({ compat, revision = '', config }: Versioned): string | undefined {
+  const ofImage = config && versionOfImage(proxyImage(config.values, {}, {}));
+  return ofImage ?? (compat === 'istio' ? undefined : versionOfRevision(revision));
 }
 
 /** The init container's image. */

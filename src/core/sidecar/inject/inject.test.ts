@@ -817,3 +817,15 @@ test('a template that reads ENABLE_NATIVE_SIDECARS, as before Istio 1.27, gives 
     names(specOf(run(podOf({}), { config: old, nativeSidecars }).pod).containers);
   assert.deepEqual([text.includes(line), containers(true), containers(false)], [true, ['app'], ['app', 'istio-proxy']]);
 });
+
+test('a message of the mesh configuration that is not set is false in a template', () => {
+  const text = (path: string) => `{{ if .ProxyConfig.${path} }}set{{ else }}unset{{ end }}`;
+  const template = `metadata: {annotations: {tls: ${text('GetTracing.GetTlsSettings')}, topology: ${text('GatewayTopology')}}}`;
+  const parsed = parseInjector({
+    config: JSON.stringify({ policy: 'enabled', defaultTemplates: ['own'], templates: { own: template } }),
+    values: '{}',
+    mesh: 'defaultConfig: {gatewayTopology: {}}',
+  });
+  const { tls, topology } = objectAt(objectAt(run(podOf({}), { config: parsed }).pod, 'metadata'), 'annotations');
+  assert.deepEqual([tls, topology], ['unset', 'set']);
+});
