@@ -24,7 +24,10 @@ import { notAnApiServer } from '../shared/list-objects.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
 import { readGatewayProblems } from './gateways.ts';
+import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
+
+const furtherChecks = [readTemplateProblems, readOwnTemplateProblems, readGatewayProblems];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;
@@ -40,10 +43,7 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const snapshot = await readSnapshot(options);
     const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
-    const further = await Promise.all([
-      readTemplateProblems(cluster, snapshot),
-      readGatewayProblems(cluster, snapshot),
-    ]);
+    const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot)));
     const found = [diagnosed, ...further, unused, hiddenRevision(snapshot, read)].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {

@@ -18,12 +18,14 @@ import {
   qualifiedKind,
   revisionKey,
   revisionName,
+  templatesKey,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
 import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
+import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
 
 /** It sees only the objects that the account may list. */
 export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<readonly Problem[]> {
@@ -37,6 +39,10 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...operatorProblems(pods, hold),
     ...(await readUnlabelled(cluster, all, hold)),
     ...(await readInitContainers(cluster, pods, hold)),
+    ...(await readTemplateRejections(
+      cluster,
+      pods.map((pod) => templateUserOf(pod, hold)),
+    )),
   ];
   return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
 }
@@ -103,4 +109,15 @@ async function readInitContainers(
   if (created.kind !== 'created' || created.isClassic !== true) return [];
   const owners = new Set(affected.map(({ metadata }) => controllerKey(metadata) ?? `Pod/${metadata.name}`));
   return Array.from(owners, (owner) => ({ ...initContainerProblem(revision), path: `${namespace}/${owner}` }));
+}
+
+function templateUserOf({ metadata }: Pod, { namespace, revision: to }: Hold): TemplateUser {
+  const workload = controllerKey(metadata) ?? `Pod/${metadata.name}`;
+  return {
+    workload,
+    namespace,
+    templates: metadata.annotations?.[templatesKey],
+    from: proxyRevision(metadata) ?? to,
+    to,
+  };
 }

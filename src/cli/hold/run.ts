@@ -47,7 +47,8 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     const hold = { namespace, revision, untilMs, because };
     const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep });
     const problems = await readHoldProblems(cluster, hold).catch(unchecked);
-    const isFollowed = warning === undefined && problems.every(({ code }) => code !== 'hold-ignored');
+    const isFollowed =
+      warning === undefined && problems.every(({ code }) => !['hold-ignored', 'template-rejected'].includes(code));
     writeLine(io.stdout, `The ${describeHold(hold)}.`);
     if (isFollowed) writeLine(io.stdout, `New pods get ${revision} from now on.`);
     if (warning !== undefined || problems.some(({ severity }) => severity === 'error')) io.exitCode = 1;

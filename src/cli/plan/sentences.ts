@@ -144,7 +144,7 @@ export function sidecarSentences({ nativeSidecars, classicSidecars }: Plan): rea
 
 const toNative = [
   'From Istio 1.27 on, the proxy is a native sidecar: it starts before the application and ends after it, so Jobs complete',
-  'Pods whose own istio-proxy has a preStop hook without exec may be rejected; `fairway doctor --config` with this edit lists them',
+  'Pods whose own istio-proxy has a preStop hook without exec, or whose own template changes istio-proxy, may be rejected; `fairway doctor --config` with this edit lists them',
 ];
 
 const toClassic = [

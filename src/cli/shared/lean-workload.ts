@@ -15,6 +15,7 @@ import {
   type Rejection,
   rejectionsOf,
   sidecarKindDependence,
+  templatesKey,
   textMap,
 } from '../../core/workload/index.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
@@ -125,7 +126,7 @@ function leanStatus(status: JsonObject): object {
 
 function leanTemplate(template: JsonObject): object {
   const spec = objectAt(template, 'spec');
-  const annotationKeys = [injectKey, restartedKey, ...Object.keys(nodeKeepingAnnotations)];
+  const annotationKeys = [injectKey, templatesKey, restartedKey, ...Object.keys(nodeKeepingAnnotations)];
   return {
     metadata: leanMetadata(objectAt(template, 'metadata'), annotationKeys),
     spec: {

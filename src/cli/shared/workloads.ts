@@ -17,6 +17,7 @@ import {
   podFactsOf,
   revisionKey,
   templatePath,
+  templatesKey,
   unevictable,
   unusualInjectValue,
   usualTemplate,
@@ -143,6 +144,7 @@ function newPodsOf(workload: Workload) {
     mayNeedNative,
     hasRejectedPods,
     rejections: workload.rejections,
+    templates: workload.spec?.template?.metadata?.annotations?.[templatesKey],
   };
 }
 

@@ -41,6 +41,7 @@ export {
   revisionKey,
   revisionTagKey,
   systemNamespaces,
+  templatesKey,
   textMap,
   uninjectedNamespaces,
 } from './labels.ts';

@@ -56,3 +56,6 @@ export const uninjectedNamespaces: readonly string[] = [
 
 /** The namespaces of Kubernetes and Istio. rollouts.yml assigns no revision to them, except to istio-system by its exact name. */
 export const systemNamespaces: ReadonlySet<string> = new Set([...uninjectedNamespaces, controlPlaneNamespace]);
+
+/** Annotation of a pod: the names of its injection templates, separated by commas. */
+export const templatesKey = 'inject.istio.io/templates';

@@ -1,7 +1,7 @@
 // Finds pods that work with only one kind of sidecar, native or classic, and do not name it in an annotation.
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
-import { injectionStatusKey, labelText } from './labels.ts';
+import { injectionStatusKey, labelText, templatesKey } from './labels.ts';
 import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
 import { endsProxy, findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
 
@@ -28,7 +28,7 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
   if (path === undefined) return undefined;
   if (path[1] === 'initContainers') return 'native';
   // Istio's template for gateways never uses a native sidecar.
-  const isGateway = /^gateway(?:,|$)/.test(labelText(at(['metadata', 'annotations', 'inject.istio.io/templates'])));
+  const isGateway = /^gateway(?:,|$)/.test(labelText(at(['metadata', 'annotations', templatesKey])));
   if (isGateway || !has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
   return ['sleep', 'httpGet', 'tcpSocket'].some((key) => has(...path, 'lifecycle', 'preStop', key))
