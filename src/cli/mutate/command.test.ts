@@ -122,7 +122,11 @@ for (const [top, from, argument] of [
   [{ '.git/HEAD': '' }, 'deploy', '.'],
 ] as const)
   test(`.fairwayignore of a parent folder applies to ${argument}`, async () => {
-    const files = { 'deploy/a.yaml': deployment, 'deploy/sub/b.yaml': deployment, '.fairwayignore': 'deploy/sub/\n' };
+    const files = {
+      'deploy/a.yaml': deployment,
+      'deploy/sub/b.yaml': deployment,
+      '.fairwayignore': 'deploy/sub/\nA.yaml\n',
+    };
     const cwd = join(folderWith({ ...top, ...files }), from);
     const { stdout } = await capture([...revision, '--check', argument], { cwd });
     assert.equal(stdout, `${join(argument, 'a.yaml')}\n`);

@@ -11,7 +11,9 @@ export type Ignores = readonly { readonly folder: string; readonly rules: Ignore
 
 export function ignoresOf(folder: string, parentRules: Ignores = []): Ignores {
   const text = readIfExists(join(folder, fileName));
-  return text === undefined ? parentRules : [...parentRules, { folder, rules: ignore().add(text) }];
+  return text === undefined
+    ? parentRules
+    : [...parentRules, { folder, rules: ignore({ ignorecase: false }).add(text) }];
 }
 
 /** The rules of a folder and its parents, up to the top of its Git repository. Outside of one, up to the current folder. */

@@ -9,6 +9,7 @@ export const boundKinds: readonly ObjectType[] = [
   ['networking.istio.io/v1beta1', 'WorkloadEntry', 'workloadentries'],
   ['gateway.networking.k8s.io/v1beta1', 'ReferenceGrant', 'referencegrants'],
   ['gateway.networking.k8s.io/v1', 'BackendTLSPolicy', 'backendtlspolicies'],
+  ['gateway.networking.k8s.io/v1alpha3', 'BackendTLSPolicy', 'backendtlspolicies'],
   ['gateway.networking.k8s.io/v1', 'ListenerSet', 'listenersets'],
   ['gateway.networking.x-k8s.io/v1alpha1', 'XListenerSet', 'xlistenersets'],
   ['gateway.networking.x-k8s.io/v1alpha1', 'XBackendTrafficPolicy', 'xbackendtrafficpolicies'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsOfRevision } from './istiods.ts';
+import { readSidecarKinds, settingsOfRevision } from './istiods.ts';
 
 const digest = `pilot@sha256:${'0'.repeat(64)}`;
 
@@ -14,3 +14,15 @@ for (const [revision, image, mode] of [
     const spec = { template: { spec: { containers: [{ name: 'discovery', image }] } } };
     assert.equal(settingsOfRevision([{ metadata, spec }], revision)[0]?.mode, mode);
   });
+
+test('without an istiod in the cluster, the versions of the injectors decide about the kind of sidecar', async () => {
+  const injectors = ['1-25-2', '1-27-0'].map((revision) => ({
+    metadata: { name: `istio-sidecar-injector-${revision}`, labels: { 'istio.io/rev': revision } },
+    webhooks: [
+      { name: 'rev.object.sidecar-injector.istio.io', rules: [{ operations: ['CREATE'], resources: ['pods'] }] },
+    ],
+  }));
+  const send = ({ path }: { readonly path: string }) =>
+    Promise.resolve({ status: 200, body: { items: path.includes('mutatingwebhook') ? injectors : [] } });
+  assert.deepEqual(Object.fromEntries(await readSidecarKinds({ send })), { '1-25-2': false, '1-27-0': true });
+});

@@ -1,5 +1,6 @@
 // Reads what decides which sidecars new pods get: the versions of kubelets, and the settings of each istiod.
 import {
+  assumedSettings,
   type Configuration,
   injectedByFairway,
   injectorsOf,
@@ -10,6 +11,7 @@ import {
 } from '../../core/admission/injectors/index.ts';
 import { revisionKey, versionOfImage, versionOfRevision } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { configurationsOf } from './cluster-objects.ts';
 import { ofControlPlanes } from './control-planes.ts';
 import { list, type Named, noneIfForbidden } from './list-objects.ts';
 
@@ -83,7 +85,10 @@ export function nativeSettings(
 
 /** Empty if all istiods make the same choice. The list of nodes is long, so it is not read then. */
 export async function readSidecarKinds(cluster: ApiServer): Promise<ReadonlyMap<string, boolean>> {
-  const settings = (await readIstiods(cluster).catch(noneIfForbidden)).map(settingOf);
+  const own = (await readIstiods(cluster).catch(noneIfForbidden)).map(settingOf);
+  const revisions = injectorsOf(await configurationsOf(cluster)).map(({ revision }) => revision);
+  const remote = revisions.filter((revision) => own.every((each) => each.revision !== revision));
+  const settings = [...assumedSettings(remote), ...own];
   if (new Set(settings.map(({ mode }) => mode)).size < 2) return new Map();
   return sidecarKinds(settings, await readNodes(cluster));
 }

@@ -1,18 +1,12 @@
 // All findings of `fairway doctor` about a snapshot of a cluster.
 import type { Problem } from '../../std/errors.ts';
-import { type Labels, selectableLabels, versionOfRevision } from '../../workload/index.ts';
+import { type Labels, selectableLabels } from '../../workload/index.ts';
 import { type AgingFacts, agingFindings, stuckFindings, unlabelledFindings, type WorkloadFacts } from './aging.ts';
 import { assignmentFindings } from './assignment-findings.ts';
 import { type Configuration, type Injector, injectorsOf, krisprsOf, revisionBehind } from './configuration.ts';
 import { classFindings, orderFindings, switchedOffFindings } from './findings.ts';
 import { namespaceFindings } from './namespace-findings.ts';
-import {
-  type NativeSidecarSetting,
-  type NodeFacts,
-  nativeFindings,
-  nativeSidecarMode,
-  sidecarKinds,
-} from './native.ts';
+import { assumedSettings, type NativeSidecarSetting, type NodeFacts, nativeFindings, sidecarKinds } from './native.ts';
 import { newPodFindings } from './new-pod-findings.ts';
 import { type PolicyFacts, policyFindings } from './policy-findings.ts';
 import { type Probe, probeFindings } from './probe-findings.ts';
@@ -100,12 +94,11 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
   return problems.sort((a, b) => rank(a) - rank(b));
 }
 
-/** The istiod of a revision may run in another cluster. Then its version decides, if that is known. */
 function kindsOf({ nativeSettings, nodes, rules }: Snapshot, injectors: readonly Injector[]) {
-  const assumed = injectors.flatMap(({ revision }) => {
-    const version = (rules?.versionOf ?? versionOfRevision)(revision);
-    return version === undefined ? [] : { injector: '', revision, mode: nativeSidecarMode(undefined, version) };
-  });
+  const assumed = assumedSettings(
+    injectors.map(({ revision }) => revision),
+    rules?.versionOf,
+  );
   return sidecarKinds([...assumed, ...nativeSettings], nodes);
 }
 

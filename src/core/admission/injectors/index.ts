@@ -23,6 +23,7 @@ export { lifecycleFindings } from './lifecycle-findings.ts';
 export { skipsNamespace } from './limited.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
 export {
+  assumedSettings,
   differsFromAuto,
   type NativeSidecarSetting,
   type NodeFacts,

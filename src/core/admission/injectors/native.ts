@@ -3,7 +3,12 @@
 // all new pods.
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
-import { firstNativeSidecarMinor, isNativeByDefault, stableNativeSidecarMinor } from '../../workload/index.ts';
+import {
+  firstNativeSidecarMinor,
+  isNativeByDefault,
+  stableNativeSidecarMinor,
+  versionOfRevision,
+} from '../../workload/index.ts';
 
 export interface NodeFacts {
   readonly name: string;
@@ -46,6 +51,17 @@ export function sidecarKinds(settings: readonly NativeSidecarSetting[], nodes: r
   return new Map(
     settings.flatMap((each) => (each.revision === undefined ? [] : [[each.revision, injectsNative(each, nodes)]])),
   );
+}
+
+/** The istiod of a revision may run in another cluster. Then its version decides, if that is known. Later settings replace these. */
+export function assumedSettings(
+  revisions: readonly string[],
+  versionOf = versionOfRevision,
+): readonly NativeSidecarSetting[] {
+  return revisions.flatMap((revision) => {
+    const version = versionOf(revision);
+    return version === undefined ? [] : { injector: '', revision, mode: nativeSidecarMode(undefined, version) };
+  });
 }
 
 function injectsNative({ mode }: NativeSidecarSetting, nodes: readonly NodeFacts[]): boolean {

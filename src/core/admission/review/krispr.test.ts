@@ -269,3 +269,22 @@ for (const [from, to, port, expected] of [
     );
     assert.equal(summary(result), `decided ${expected}`);
   });
+
+for (const [annotations, labels, isNative] of [
+  [{}, {}, true],
+  [{ 'inject.istio.io/templates': 'sidecar,spire' }, {}, false],
+  [{}, { 'istio.io/rev': '1-25-2' }, false],
+] as const)
+  test(`a Job's pod with ${JSON.stringify(annotations)} in a namespace with ${JSON.stringify(labels)} is native: ${isNative}`, () => {
+    const object = { metadata: { annotations }, spec: { restartPolicy: 'Never', containers: [{ name: 'app' }] } };
+    const rules = {
+      ...context.rules,
+      assignmentOf: () => assigned('shop', '1-25-2'),
+      unlabelled: () => 'label' as const,
+    };
+    const served = { revisions: new Set(['1-25-2', '1-27-0']), tags: new Set<string>() };
+    const result = reviewKrispr(review({ object }), { ...context, rules, served, namespaceLabels: () => labels }, 0);
+    assert.equal(summary(result), 'decided label unlabelled');
+    const body = JSON.stringify(result);
+    assert.equal(body.includes('nativeSidecar'), isNative, body);
+  });

@@ -4,10 +4,13 @@ import {
   breaksPods,
   defaultKindChange,
   type KindDependence,
+  type Labels,
   nativeSidecarKey,
   needsNativeSidecar,
+  overridingLabel,
   revisionKey,
   sidecarKindDependence,
+  templatesKey,
   versionOfRevision,
 } from '../../workload/index.ts';
 import type { Rules } from './decide.ts';
@@ -17,6 +20,7 @@ const path = ['metadata', 'annotations', nativeSidecarKey];
 
 interface Context {
   readonly rules: Rules;
+  readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly served: Served | undefined;
   readonly kubernetesMinor?: number | undefined;
 }
@@ -26,9 +30,18 @@ export function keepSidecarKind(pod: Subject, revision: string, context: Context
   const reason = sidecarKindDependence((at) => pod.at('template', at));
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
   if (reason === undefined || !mustKeep(reason, { label, revision }, context)) return { patch: [], warnings: [] };
+  const isGuess = reason === 'job' || reason === 'early';
+  if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
   const warnings =
     reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];
   return { patch: setMember(pod, 'template', path, String(needsNativeSidecar(reason))), warnings };
+}
+
+/** A further template may fit only the revision's own kind. And in a namespace with a label, Krispr does not change the revision of a pod without one. */
+function mayGuess(pod: Subject, label: string, { namespaceLabels }: Context): boolean {
+  const templates = textOf(pod.at('template', ['metadata', 'annotations', templatesKey])) ?? 'sidecar';
+  const isOverridden = label === '' && overridingLabel(namespaceLabels(pod.namespace ?? '') ?? {}) !== undefined;
+  return templates === 'sidecar' && !isOverridden;
 }
 
 /** Some of these pods work with the other kind, because of a setting or a script that is not known here. They must not lose that kind. */

@@ -829,3 +829,20 @@ test('a message of the mesh configuration that is not set is false in a template
   const { tls, topology } = objectAt(objectAt(run(podOf({}), { config: parsed }).pod, 'metadata'), 'annotations');
   assert.deepEqual([tls, topology], ['unset', 'set']);
 });
+
+test("a template's changes to a native proxy also apply to a classic one", () => {
+  const sidecar = 'spec: {containers: [{name: istio-proxy, image: a}]}';
+  const spire = 'spec: {initContainers: [{name: istio-proxy, workingDir: /spire}]}';
+  const text = JSON.stringify({
+    policy: 'enabled',
+    defaultTemplates: ['sidecar', 'spire'],
+    templates: { sidecar, spire },
+  });
+  const { pod } = run(podOf({}), {
+    config: parseInjector({ config: text, values: '{}', mesh: '' }),
+    nativeSidecars: false,
+  });
+  const { containers, initContainers = [] } = objectAt(pod, 'spec');
+  assert.match(JSON.stringify(containers), /"workingDir":"\/spire"/);
+  assert.deepEqual(initContainers, []);
+});

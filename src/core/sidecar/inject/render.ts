@@ -60,11 +60,14 @@ export function render(input: RenderInput): Rendered {
   return { pod, template };
 }
 
-/** If the proxy is an init container, a later template's changes to it under `containers` are applied there. */
+/** A later template's changes to the proxy are applied in the list of containers that it is in. */
 function joinProxies(template: JsonObject, patch: JsonObject): void {
-  if (findContainer(template, 'initContainers', proxyName) === undefined) return;
-  if (findContainer(patch, 'initContainers', proxyName) === undefined)
-    transfer(patch, proxyName, 'containers', 'initContainers');
+  const isNativeProxy = findContainer(template, 'initContainers', proxyName) !== undefined;
+  const [own, other] = isNativeProxy
+    ? (['initContainers', 'containers'] as const)
+    : (['containers', 'initContainers'] as const);
+  if (findContainer(template, own, proxyName) !== undefined && findContainer(patch, own, proxyName) === undefined)
+    transfer(patch, proxyName, other, own);
 }
 
 /** The names of the templates that are merged with the pod, in this order. */
