@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { injectorOf } from '../testing/mesh-objects.ts';
 import { readSidecarKinds, settingsOfRevision } from './istiods.ts';
 
 const digest = `pilot@sha256:${'0'.repeat(64)}`;
@@ -16,12 +17,7 @@ for (const [revision, image, mode] of [
   });
 
 test('without an istiod in the cluster, the versions of the injectors decide about the kind of sidecar', async () => {
-  const injectors = ['1-25-2', '1-27-0'].map((revision) => ({
-    metadata: { name: `istio-sidecar-injector-${revision}`, labels: { 'istio.io/rev': revision } },
-    webhooks: [
-      { name: 'rev.object.sidecar-injector.istio.io', rules: [{ operations: ['CREATE'], resources: ['pods'] }] },
-    ],
-  }));
+  const injectors = ['1-25-2', '1-27-0'].map(injectorOf);
   const send = ({ path }: { readonly path: string }) =>
     Promise.resolve({ status: 200, body: { items: path.includes('mutatingwebhook') ? injectors : [] } });
   assert.deepEqual(Object.fromEntries(await readSidecarKinds({ send })), { '1-25-2': false, '1-27-0': true });
