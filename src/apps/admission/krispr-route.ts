@@ -55,8 +55,9 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
   };
 }
 
-function report({ verdict, summary }: Extract<Outcome, { kind: 'decided' }>, { metrics, log, events }: Options): void {
-  const { note } = verdict;
+function report(outcome: Extract<Outcome, { kind: 'decided' }>, { metrics, log, events }: Options): void {
+  const { verdict, summary, answer } = outcome;
+  const note = answer.warnings.map((text) => text.replace(/^krispr: /, '')).join('; ') || undefined;
   if (summary.guarded && !summary.dryRun) metrics.guarded.inc();
   const fields = {
     ...summary,

@@ -481,3 +481,11 @@ test('a client that sends each review right after the last answer keeps its conn
     JSON.stringify(review({ labels: { 'istio.io/rev': 'b-2' } })),
   ]);
 });
+
+test("the warnings about a pod's own values are in the Event too", async () => {
+  const { cluster, post } = await start();
+  cluster.sync();
+  await post('/krispr', review({ ...labelled('a-0', 'unknown'), annotations: { 'sidecar.istio.io/inject': 'yes' } }));
+  const event = cluster.sent.find(({ method }) => method === 'POST');
+  assert.match(JSON.stringify(event?.body), /using b-2; sidecar.istio.io\/inject is /);
+});

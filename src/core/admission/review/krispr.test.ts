@@ -288,3 +288,18 @@ for (const [annotations, labels, isNative] of [
     const body = JSON.stringify(result);
     assert.equal(body.includes('nativeSidecar'), isNative, body);
   });
+
+for (const [label, spec, revisions, expected] of [
+  ['', { containers: [app, sleeping] }, ['1-27-0'], undefined],
+  ['', { containers: [app, sleeping] }, ['1-27-0', '1-25-2'], 'false'],
+  ['prod', { restartPolicy: 'Never', containers: [{ name: 'app' }] }, ['1-25-2', '1-27-0'], 'true'],
+] as const)
+  test(`a pod with the label "${label}" that is held on ${revisions.join(' beside ')} gets the annotation ${expected}`, () => {
+    const object = { metadata: { labels: { 'istio.io/rev': label }, annotations: {} }, spec };
+    const rules = { ...context.rules, unlabelled: () => 'label' as const };
+    const served = { revisions: new Set<string>(revisions), tags: new Set(['prod']) };
+    const holds = new Map([['shop', { namespace: 'shop', revision: revisions[0], untilMs: 9, because: '' }]]);
+    const result = reviewKrispr(review({ object }), { ...context, rules, served, holds }, 0);
+    assert.equal(summary(result), 'decided label held');
+    assert.equal(/nativeSidecar","value":"(\w+)"/.exec(JSON.stringify(result))?.[1], expected);
+  });

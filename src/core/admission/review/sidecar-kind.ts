@@ -54,9 +54,9 @@ function mustKeep(
     defaultKindChange({ from: versionOf(old), to: versionOf(revision) }, kubernetesMinor);
   // Fairway's injector accepts such a hook with both kinds.
   const isOwn = (each: string): boolean => served?.own?.includes(each) === true;
-  if (reason === 'hook') return !changeFrom(label).wasNative || (isOwn(label) && !isOwn(revision));
+  // Without a label, or with a tag, the pod before this one may have had any revision.
+  const before = served !== undefined && (label === '' || served.tags.has(label)) ? [...served.revisions] : [label];
+  if (reason === 'hook') return before.some((old) => !changeFrom(old).wasNative || (isOwn(old) && !isOwn(revision)));
   if (reason === 'native' || reason === 'injected') return true;
-  // Without a label, the pod before this one may have had any revision.
-  const before = label === '' ? [...(served?.revisions ?? [])] : [label];
   return before.some((old) => breaksPods(reason, changeFrom(old)));
 }
