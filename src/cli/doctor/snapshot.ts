@@ -63,8 +63,8 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     probesOf(options, configurations, namespaces, rules),
   ]);
   const looked = { configurations, namespaces, nodes, ...services, policy, stuck, ...lost, probes };
-  const ofPods = { ...podFacts({ pods, replicaSets, kinds, workloads }), ...istiodFacts(istiods, configurations) };
-  return { ...looked, ...ofPods, workloads: described, rules, held, bundleExpiry, nowMs };
+  const [ofPods, ofIstiods] = [podFacts({ pods, replicaSets, kinds, workloads }), istiodFacts(istiods, looked, rules)];
+  return { ...looked, ...ofPods, ...ofIstiods, workloads: described, rules, held, bundleExpiry, nowMs };
 }
 
 async function withHolds({ cluster, read, nowMs }: DoctorOptions, known: Omit<ClusterFacts, 'rules'>) {
@@ -94,9 +94,13 @@ function versionsOf(read: ReadRules | undefined, istiods: Awaited<ReturnType<typ
 
 function istiodFacts(
   istiods: Awaited<ReturnType<typeof readIstiods>>,
-  configurations: readonly Configuration[],
+  { configurations }: Pick<Snapshot, 'configurations'>,
+  rules: Snapshot['rules'],
 ): Pick<Snapshot, 'nativeSettings' | 'istiods'> {
-  return { nativeSettings: nativeSettings(istiods, configurations), istiods: istiodRevisions(istiods) };
+  return {
+    nativeSettings: nativeSettings(istiods, configurations, rules?.versionOf),
+    istiods: istiodRevisions(istiods),
+  };
 }
 
 function clusterFacts(

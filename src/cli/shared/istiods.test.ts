@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectorOf } from '../testing/mesh-objects.ts';
-import { readSidecarKinds, settingsOfRevision } from './istiods.ts';
+import { nativeSettings, readSidecarKinds, settingsOfRevision } from './istiods.ts';
 
 const digest = `pilot@sha256:${'0'.repeat(64)}`;
 
@@ -21,4 +21,11 @@ test('without an istiod in the cluster, the versions of the injectors decide abo
   const send = ({ path }: { readonly path: string }) =>
     Promise.resolve({ status: 200, body: { items: path.includes('mutatingwebhook') ? injectors : [] } });
   assert.deepEqual(Object.fromEntries(await readSidecarKinds({ send })), { '1-25-2': false, '1-27-0': true });
+});
+
+test('fairway.yml gives the version of an istiod whose image and name show none', () => {
+  const metadata = { name: 'istiod', labels: { 'istio.io/rev': 'stable' } };
+  const istiods = [{ metadata, spec: { template: { spec: { containers: [{ name: 'discovery', image: digest }] } } } }];
+  const modes = [undefined, '1.25.2'].map((version) => nativeSettings(istiods, [], () => version)[0]?.mode);
+  assert.deepEqual(modes, ['auto', 'never']);
 });

@@ -75,27 +75,31 @@ function imageOf({ spec }: Istiod): string | undefined {
 export function nativeSettings(
   istiods: readonly Istiod[],
   configurations: readonly Configuration[],
+  versionOf = versionOfRevision,
 ): readonly NativeSidecarSetting[] {
   const fairwaySettings =
     injectedByFairway(injectorsOf(configurations)).length > 0
       ? [{ injector: 'fairway-admission', mode: 'auto' } as const]
       : [];
-  return [...istiods.map(settingOf), ...fairwaySettings];
+  return [...istiods.map((each) => settingOf(each, versionOf)), ...fairwaySettings];
 }
 
 /** Empty if all istiods make the same choice. The list of nodes is long, so it is not read then. */
-export async function readSidecarKinds(cluster: ApiServer): Promise<ReadonlyMap<string, boolean>> {
-  const own = (await readIstiods(cluster).catch(noneIfForbidden)).map(settingOf);
+export async function readSidecarKinds(
+  cluster: ApiServer,
+  versionOf = versionOfRevision,
+): Promise<ReadonlyMap<string, boolean>> {
+  const own = (await readIstiods(cluster).catch(noneIfForbidden)).map((each) => settingOf(each, versionOf));
   const revisions = injectorsOf(await configurationsOf(cluster)).map(({ revision }) => revision);
   const remote = revisions.filter((revision) => own.every((each) => each.revision !== revision));
-  const settings = [...assumedSettings(remote), ...own];
+  const settings = [...assumedSettings(remote, versionOf), ...own];
   if (new Set(settings.map(({ mode }) => mode)).size < 2) return new Map();
   return sidecarKinds(settings, await readNodes(cluster));
 }
 
 /** The choices of the istiods of a revision. */
 export function settingsOfRevision(istiods: readonly Istiod[], revision: string): readonly NativeSidecarSetting[] {
-  return istiods.filter((each) => revisionOf(each) === revision).map(settingOf);
+  return istiods.filter((each) => revisionOf(each) === revision).map((each) => settingOf(each, versionOfRevision));
 }
 
 /** Whether an istiod of the revision has the variable, with a value or a reference to one. */
@@ -110,13 +114,14 @@ function variablesOf({ spec }: Istiod): readonly Variable[] {
   return (spec?.template?.spec?.containers ?? []).flatMap(({ env = [] }) => env);
 }
 
-function settingOf(istiod: Istiod): NativeSidecarSetting {
+/** @param versionOf for an istiod whose image shows no version */
+function settingOf(istiod: Istiod, versionOf: typeof versionOfRevision): NativeSidecarSetting {
   const { metadata } = istiod;
   const value = variablesOf(istiod).find(({ name }) => name === 'ENABLE_NATIVE_SIDECARS')?.value;
   return {
     injector: `${metadata.namespace}/Deployment/${metadata.name}`,
     revision: revisionOf(istiod),
-    mode: nativeSidecarMode(value, versionOfImage(imageOf(istiod) ?? '') ?? versionOfRevision(revisionOf(istiod))),
+    mode: nativeSidecarMode(value, versionOfImage(imageOf(istiod) ?? '') ?? versionOf(revisionOf(istiod))),
     isExplicit: value !== undefined,
   };
 }

@@ -30,7 +30,7 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
   const [selecting, silent, sidecarKinds] = await Promise.all([
     readSelecting(cluster),
     readSilentRevisions(cluster),
-    readSidecarKinds(cluster),
+    readSidecarKinds(cluster, facts.rules?.versionOf),
   ]);
   return adopt({
     ...facts,

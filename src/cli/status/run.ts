@@ -12,6 +12,7 @@ import {
   progressOf,
   uncountedProblems,
 } from '../../core/progress/index.ts';
+import { type Fleet, proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { shellFlag } from '../../core/std/shell-flag.ts';
@@ -81,7 +82,7 @@ async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const states = await readClusterStates(flags, io, {
-    readMore: (cluster) => readSelections(cluster, flags),
+    readMore: (cluster, fleet) => readSelections(cluster, fleet, flags),
     findsLost: true,
   });
   const { clusters, unreachable } = states;
@@ -138,7 +139,7 @@ function parseTime(text: string): number {
   });
 }
 
-async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
+async function readSelections(cluster: ApiServer, fleet: Fleet, { manifests }: StatusFlags) {
   const namespaces = await namespacesOf(cluster);
   const users = await readLabelUsers(cluster, namespaces);
   // Files have no endpoints.
@@ -147,7 +148,7 @@ async function readSelections(cluster: ApiServer, { manifests }: StatusFlags) {
   return {
     ...users,
     silent,
-    sidecarKinds: await readSidecarKinds(cluster),
+    sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf),
     ownInjectors: injectedByFairway(injectorsOf(await configurationsOf(cluster))),
     namespaceLabels,
     lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)),

@@ -68,6 +68,12 @@ const builtInTable = kindTable();
 
 /** `StatefulSet.apps.kruise.io`, as kubectl writes it, for a custom kind with the name of a built-in one. Otherwise undefined. */
 export function qualifiedKind({ apiVersion, kind = '' }: Partial<Type>): string | undefined {
-  if (!apiVersion || !builtInTable.has(kind) || ruleFor(builtInTable, { apiVersion, kind })) return undefined;
+  if (
+    typeof apiVersion !== 'string' ||
+    apiVersion === '' ||
+    !builtInTable.has(kind) ||
+    ruleFor(builtInTable, { apiVersion, kind })
+  )
+    return undefined;
   return `${kind}.${apiVersion.split('/')[0]}`;
 }

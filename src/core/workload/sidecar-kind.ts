@@ -131,7 +131,10 @@ export function sidecarKindProblems(
 /** Whether the pod has an init container and does not name its kind of sidecar. Only its owner knows whether that container uses the mesh. */
 export function mayNeedNativeSidecar(at: Reader): boolean {
   if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return false;
-  return findContainerPath(at, (name) => !String(name).startsWith('istio-'), ['initContainers']) !== undefined;
+  return (
+    findContainerPath(at, (name) => !/^istio-(?:init|validation|proxy)$/.test(String(name)), ['initContainers']) !==
+    undefined
+  );
 }
 
 /** The warning for such a pod, if it had a native sidecar and gets a classic one with `revision`. */
