@@ -129,29 +129,28 @@ test('plan: manifests are an inventory, with owners and the kinds of fairway.yml
   ]);
 });
 
-test('plan: the pods of a custom kind with the name of a built-in one do not move by themselves', async () => {
+/** The workloads that do not move to the revision, for a manifest with one object. */
+async function stuckWith(object: object, revision: string): Promise<unknown> {
   const cwd = repository();
+  writeFileSync(join(cwd, 'a.json'), JSON.stringify(object));
+  writeFileSync(join(cwd, 'rollouts.yml'), `production: {${revision}: 100}\n`);
+  const { stdout } = await capture(['plan', '--manifests', 'a.json', '-o', 'json'], { cwd });
+  return JSON.parse(stdout).stuck;
+}
+
+test('plan: the pods of a custom kind with the name of a built-in one do not move by themselves', async () => {
   const ownerReferences = [{ apiVersion: 'apps.kruise.io/v1beta1', kind: 'StatefulSet', name: 'db', controller: true }];
   const metadata = { name: 'db-0', namespace: 'shop-1', ownerReferences };
-  writeFileSync(join(cwd, 'pod.json'), JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec: {} }));
-  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-26-0: 100}\n');
-  const { stdout } = await capture(['plan', '--manifests', 'pod.json', '-o', 'json'], { cwd });
-  assert.deepEqual(JSON.parse(stdout).stuck, [
+  assert.deepEqual(await stuckWith({ apiVersion: 'v1', kind: 'Pod', metadata, spec: {} }, '1-26-0'), [
     { workload: 'shop-1/StatefulSet/db', pods: 1, because: 'unwatched-owner' },
   ]);
 });
 
-test('plan: a workload whose metrics port the new revision rejects does not move', async () => {
-  const cwd = repository();
+test('plan: a workload does not move to a revision that rejects its metrics port', async () => {
   const template = { metadata: { annotations: { 'prometheus.io/port': 'http-metrics' } } };
   const metadata = { name: 'loki', namespace: 'shop-1' };
-  writeFileSync(
-    join(cwd, 'a.json'),
-    JSON.stringify({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { template } }),
-  );
-  writeFileSync(join(cwd, 'rollouts.yml'), 'production: {1-31-0: 100}\n');
-  const { stdout } = await capture(['plan', '--manifests', 'a.json', '-o', 'json'], { cwd });
-  assert.deepEqual(JSON.parse(stdout).stuck, [
+  const object = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { template } };
+  assert.deepEqual(await stuckWith(object, '1-31-0'), [
     { workload: 'shop-1/StatefulSet/loki', pods: 1, because: 'annotation-rejected' },
   ]);
 });

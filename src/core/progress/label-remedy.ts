@@ -58,7 +58,7 @@ type Change = Pick<Remaining, 'namespace' | 'to'>;
 
 /** Warns of the objects that do not stop the command of a rollback, but lose the namespace by it. */
 export function lostNamespaceWarnings(stragglers: readonly Straggler[], cluster: ClusterState): readonly Problem[] {
-  const changes = stragglers.filter((each) => isLabelCommand(each) && (each.cluster ?? '') === cluster.name);
+  const changes = labelChangesIn(cluster, stragglers);
   const lost = [...new Map(changes.map((each) => [each.namespace, each])).values()].flatMap((change) =>
     losingAfterChange(change, cluster).map((object) => ({ object, namespace: change.namespace })),
   );
@@ -76,7 +76,7 @@ export function lostNamespaceWarnings(stragglers: readonly Straggler[], cluster:
 /** Init containers do not stop the command of a rollback, because most of them do not call the mesh. */
 export function initContainerWarnings(stragglers: readonly Straggler[], cluster: ClusterState): readonly Problem[] {
   const isNative = (revision: string) => cluster.sidecarKinds?.get(revision);
-  const changes = stragglers.filter((each) => isLabelCommand(each) && (each.cluster ?? '') === cluster.name);
+  const changes = labelChangesIn(cluster, stragglers);
   const classic = new Map(
     changes.filter(({ to }) => isNative(to) === false).map(({ namespace, to }) => [namespace, to]),
   );
@@ -85,6 +85,10 @@ export function initContainerWarnings(stragglers: readonly Straggler[], cluster:
     const isAffected = to !== undefined && each.mayNeedNative === true && isNative(each.injected ?? '') === true;
     return isAffected ? { ...initContainerProblem(to), path: workloadKey(each) } : [];
   });
+}
+
+function labelChangesIn({ name }: ClusterState, stragglers: readonly Straggler[]): readonly Straggler[] {
+  return stragglers.filter((each) => isLabelCommand(each) && (each.cluster ?? '') === name);
 }
 
 /** A shell may run such a remedy, because it is built from quoted names. All other texts of a straggler can contain what a tenant has written. */

@@ -18,7 +18,7 @@ export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
 export { followsUnusualValues, injectValueProblem, meaningOf, unusualInjectValue } from './inject-value.ts';
-export { isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
+export { isAtLeast, isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { isNetworkPolicy, istiodLimitText } from './istiod-limits.ts';
 export {
   type KindRule,
@@ -116,7 +116,6 @@ export {
   firstChecking,
   interfaceKeys,
   interfaceName,
-  isAtLeast,
   isRejectedPort,
   metricsPortOf,
   type Rejection,

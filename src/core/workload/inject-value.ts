@@ -1,6 +1,6 @@
 // Values of `sidecar.istio.io/inject` other than "true" and "false". Istio 1.27 changed what they mean (istio/istio#56737).
 import type { Problem } from '../std/errors.ts';
-import { minorOf } from './istio-version.ts';
+import { isAtLeast } from './istio-version.ts';
 import { injectKey } from './labels.ts';
 import type { PodFacts } from './pod-facts.ts';
 
@@ -16,7 +16,7 @@ export function unusualInjectValue({ labels = {}, annotations = {} }: Metadata):
 
 /** Whether an injector of this version follows such a value. Later ones, and those of an unknown version, ignore it. */
 export function followsUnusualValues(istioVersion: string | undefined): boolean {
-  return istioVersion !== undefined && minorOf(istioVersion) < firstStrictMinor;
+  return istioVersion !== undefined && !isAtLeast(istioVersion, firstStrictMinor);
 }
 
 /** What such a value means before Istio 1.27. */

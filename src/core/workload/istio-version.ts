@@ -20,6 +20,11 @@ export function minorOf(version: string): number {
   return Number(version.split('.')[1]);
 }
 
+/** False for an unknown version. */
+export function isAtLeast(istioVersion: string | undefined, minor: number): boolean {
+  return istioVersion !== undefined && minorOf(istioVersion) >= minor;
+}
+
 /** Whether the image is known to have this version, or a later patch of it. */
 export function isImageOf(image: string, version: string | undefined): boolean {
   const own = versionOfImage(image);

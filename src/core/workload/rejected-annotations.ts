@@ -1,7 +1,7 @@
 // Values of pod annotations that older injectors accept, and newer ones reject.
 import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
-import { minorOf } from './istio-version.ts';
+import { isAtLeast } from './istio-version.ts';
 import { labelText } from './labels.ts';
 import type { Reader } from './own-proxy.ts';
 
@@ -38,12 +38,7 @@ export interface Rejection {
   readonly minor: number;
 }
 
-/** False for an unknown version. */
-export function isAtLeast(istioVersion: string | undefined, minor: number): boolean {
-  return istioVersion !== undefined && minorOf(istioVersion) >= minor;
-}
-
-/** Whether only `to` rejects one of them. A pod that runs with `from` despite a rejection is in a mesh that does not merge metrics. */
+/** Whether the version `to` rejects an annotation that `from` accepts. */
 export function startsRejecting(
   rejections: readonly Pick<Rejection, 'minor'>[] | undefined,
   { from, to }: Readonly<Record<'from' | 'to', string | undefined>>,

@@ -50,7 +50,7 @@ export interface ClusterFacts {
   readonly kinds?: readonly string[];
 }
 
-/** After a namespace in `unlabelled`: only for pods that request a proxy by a label, such as the gateways of istio-system. */
+/** A key of `unlabelled` with this suffix applies only to pods that request a proxy by a label, such as the gateways of istio-system. */
 export const requestingSuffix = '/requesting';
 
 export function policyTable(facts: ClusterFacts): PolicyTable {

@@ -37,7 +37,10 @@ export function keepSidecarKind(pod: Subject, revision: string, context: Context
   return { patch: setMember(pod, 'template', path, String(needsNativeSidecar(reason))), warnings };
 }
 
-/** A further template may fit only the revision's own kind. And in a namespace with a label, Krispr does not change the revision of a pod without one. */
+/**
+ * False for a pod that names other templates, because these may work with only one kind of sidecar.
+ * Also false for an unlabelled pod in a labelled namespace, because Krispr does not change its revision.
+ */
 function mayGuess(pod: Subject, label: string, { namespaceLabels }: Context): boolean {
   const templates = textOf(pod.at('template', ['metadata', 'annotations', templatesKey])) ?? 'sidecar';
   const isOverridden = label === '' && overridingLabel(namespaceLabels(pod.namespace ?? '') ?? {}) !== undefined;

@@ -15,7 +15,7 @@ export function proxyImage(values: JsonObject, proxyConfig: JsonObject, annotati
 
 export type Versioned = Partial<Pick<InjectRequest, 'compat' | 'revision' | 'config'>>;
 
-/** The version of Istio that a revision has: that of its proxy's image, or else of its name. As for agents, `compat: istio` trusts only the image. */
+/** The version of Istio that a revision has: that of its proxy's image, or else of its name. `compat: istio` ignores the name. */
 export function istioVersionOf({ compat, revision = '', config }: Versioned): string | undefined {
   const ofImage = config && versionOfImage(proxyImage(config.values, {}, {}));
   return ofImage ?? (compat === 'istio' ? undefined : versionOfRevision(revision));

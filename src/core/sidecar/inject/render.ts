@@ -9,7 +9,7 @@ import {
 import { messageStruct, podStruct } from '../../formats/gotypes/index.ts';
 import { type KnownText, readSimilar, YamlError } from '../../formats/yaml/index.ts';
 import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { nativeSidecarKey } from '../../workload/index.ts';
+import { nativeSidecarKey, templatesKey } from '../../workload/index.ts';
 import { meshType } from '../mesh/index.ts';
 import { findContainer, proxyName, transfer } from './container.ts';
 import { hasDirectives } from './directives.ts';
@@ -72,7 +72,7 @@ function joinProxies(template: JsonObject, patch: JsonObject): void {
 
 /** The names of the templates that are merged with the pod, in this order. */
 export function chosenTemplates({ config, defaultTemplates }: InjectRequest, pod: JsonObject): readonly string[] {
-  const annotation = textAt(objectAt(objectAt(pod, 'metadata'), 'annotations'), 'inject.istio.io/templates');
+  const annotation = textAt(objectAt(objectAt(pod, 'metadata'), 'annotations'), templatesKey);
   const names = annotation?.split(',').map((name) => name.trim()) ?? defaultTemplates ?? config.defaultTemplates;
   return names.flatMap((name) => config.aliases.get(name) ?? [name]);
 }
