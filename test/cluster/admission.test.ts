@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Connection, connect } from '../../src/adapters/kube/connect.ts';
 import { residentMegabytes, sendUnfinishedBodies } from './attack.ts';
-import { type FakeInjector, injectedBy } from './fake-injector.ts';
+import { breaksWithKey, type FakeInjector, injectedBy } from './fake-injector.ts';
 import { applyInjectorConfigMaps, install, isKind } from './install.ts';
 import {
   apply,
@@ -293,6 +293,22 @@ test('pods of real owners get the new revision when their last deploy is more th
     assert.deepEqual(pods.map(revisionOf), expected, offset);
     assert.deepEqual(pods.map(injectedBy), expected, offset);
   }
+});
+
+test('workloads whose pods are rejected with the new revision get pods with their own label', async () => {
+  const kinds = { stuck: 'Deployment', 'stuck-db': 'StatefulSet' };
+  await serveAlone();
+  for (const [name, kind] of Object.entries(kinds)) {
+    const workload = { ...deployment(name), kind } as { kind: string; spec: { template: { metadata: object } } };
+    Object.assign(workload.spec.template.metadata, { annotations: { [breaksWithKey]: 'b-2' } });
+    apply(workload);
+    await until('a pod', () => kubectl(['-n', 'ages', 'get', 'pods', '-l', `app=${name}`, '-o', 'name']) !== '');
+  }
+  const replica = await serveAlone('--now-offset', '337h');
+  for (const name of Object.keys(kinds))
+    assert.deepEqual(labelAndInjected(await replacePod(`app=${name}`)), ['a-1', 'a-1']);
+  assert.ok((await replica.metric('fairway_admission_reviews_total', 'because="rejected"')) >= 2);
+  await until('an Event', () => kubectl(['-n', 'ages', 'get', 'events']).includes('KrisprRejected'));
 });
 
 test('an owner of an unwatched kind ages from the first review, also across a restart of the server', async () => {

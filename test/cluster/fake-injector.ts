@@ -6,6 +6,8 @@ import { issue, newAuthority } from '../../src/apps/admission/authority.ts';
 import { apply, type Pod } from './kube.ts';
 
 const statusAnnotation = 'sidecar.istio.io/status';
+/** Names a revision that makes the pod invalid, as a template for the other kind of sidecar does. */
+export const breaksWithKey = 'example.test/breaks-with';
 
 export interface FakeInjector {
   readonly server: Server;
@@ -42,11 +44,13 @@ export async function startFakeInjector(): Promise<FakeInjector> {
 
 interface Review {
   readonly uid: string;
-  readonly object: { readonly metadata: { readonly annotations?: object } };
+  readonly object: { readonly metadata: { readonly annotations?: Readonly<Record<string, string>> } };
 }
 
 function mark({ object }: Review, revision: string): object[] {
   const value = JSON.stringify({ revision });
+  if (object.metadata.annotations?.[breaksWithKey] === revision)
+    return [{ op: 'add', path: '/spec/containers/-', value: { name: 'istio-proxy' } }];
   if (object.metadata.annotations === undefined)
     return [{ op: 'add', path: '/metadata/annotations', value: { [statusAnnotation]: value } }];
   return [{ op: 'add', path: `/metadata/annotations/${statusAnnotation.replace('/', '~1')}`, value }];

@@ -1,10 +1,12 @@
 // Copies of the cluster's owners, namespaces, Services, holds and webhook configurations, kept current by watches. Reviews read them
 // from memory and never wait.
-import { matching } from '../../core/admission/injectors/index.ts';
+import { matching, revisionBehind } from '../../core/admission/injectors/index.ts';
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import {
+  failedCreations,
   type OwnerReference,
   ownerIndex,
+  Rejections,
   type ReviewContext,
   type Selectors,
   type Served,
@@ -17,15 +19,17 @@ import type { Labels } from '../../core/workload/index.ts';
 import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
+import { followGateways } from './follow-gateways.ts';
 import { followHolds } from './follow-holds.ts';
 import { followKinds } from './follow-kinds.ts';
-import { followConfigurations, followLabels } from './follow-mesh.ts';
+import { type Follow, type FollowedInjectors, followConfigurations, followLabels } from './follow-mesh.ts';
 import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
-export interface Caches {
+export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind'> {
+  readonly rejections?: Rejections;
   /**
    * The revisions and tags that injectors serve. Undefined until the copies are complete, or a missing injector would
    * make its revision look unserved.
@@ -87,7 +91,7 @@ export function startCaches(options: Options): Caches {
   const mesh = followConfigurations(follow, meshChanged);
   const services = followServices(follow, meshChanged);
   const holds = followHolds(follow, changed, options.nowMs);
-  // Without the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
+  // Without Events, Gateways and the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
   const customTypes = new Map<string, WatchedType>();
@@ -106,7 +110,8 @@ export function startCaches(options: Options): Caches {
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
   measure(metrics, followings, () => index.size);
   return {
-    served: () => (synced() ? mesh.served() : undefined),
+    ...(owners === 'all' && followHarms(follow, options.nowMs)),
+    ...meshLookups(labels, mesh, synced),
     ownersOf: (controller, { namespace, dryRun }) => {
       const isReal = !dryRun && labels.get(namespace) !== undefined;
       return synced()
@@ -115,12 +120,6 @@ export function startCaches(options: Options): Caches {
     },
     holds,
     selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: syncedKinds },
-    namespaceLabels: (namespace) => labels.get(namespace),
-    injects: (namespace, pod) => {
-      const of = labels.get(namespace);
-      return of !== undefined && synced() && matching(mesh.injectors(), of, pod).length > 0;
-    },
-    injectorNames: () => mesh.injectors().map(({ configuration }) => configuration),
     followKinds: kinds.set,
     tableFacts: () => (synced() ? { ...meshFacts(), holds, ...selections() } : undefined),
     version: () =>
@@ -134,6 +133,32 @@ export function startCaches(options: Options): Caches {
       await firstSeen.stop();
     },
   };
+}
+
+function meshLookups(
+  labels: ReadonlyMap<string, Labels>,
+  mesh: FollowedInjectors,
+  synced: () => boolean,
+): Pick<Caches, 'served' | 'namespaceLabels' | 'injects' | 'injectorNames' | 'revisionBehind'> {
+  return {
+    served: () => (synced() ? mesh.served() : undefined),
+    namespaceLabels: (namespace) => labels.get(namespace),
+    injects: (namespace, pod) => {
+      const of = labels.get(namespace);
+      return of !== undefined && synced() && matching(mesh.injectors(), of, pod).length > 0;
+    },
+    injectorNames: () => mesh.injectors().map(({ configuration }) => configuration),
+    revisionBehind: (label) => revisionBehind(mesh.injectors(), label),
+  };
+}
+
+function followHarms(follow: Follow, nowMs: () => number) {
+  const rejections = new Rejections();
+  follow({ group: '', version: 'v1', plural: 'events', fields: failedCreations }, 'objects', {
+    put: (event) => rejections.failed(event, nowMs()),
+    remove: () => {},
+  });
+  return { rejections, gatewaysIn: followGateways(follow) };
 }
 
 /** The caches of a server without a cluster. */
@@ -165,6 +190,8 @@ function measure(metrics: Metrics, followings: ReadonlyMap<string, Follower>, si
     metrics.owners.set(size());
     metrics.cacheMissed.reset();
     for (const [resource, following] of followings) {
+      // Many clusters have no Gateway API.
+      if (following.absent() && !following.synced()) continue;
       metrics.cacheMissed.inc({ resource }, following.missed());
       metrics.cacheSynced.set({ resource }, following.synced() ? 1 : 0);
       metrics.cacheSilence.set({ resource }, following.silentMs() / 1000);

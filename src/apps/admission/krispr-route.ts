@@ -11,7 +11,7 @@ import type { Route } from './routes.ts';
 
 interface Options {
   readonly rules: Pick<FollowedRules, 'current'>;
-  readonly caches: Pick<Caches, 'served' | 'holds' | 'selectors' | 'ownersOf' | 'namespaceLabels' | 'injects'>;
+  readonly caches: Caches;
   readonly version: Pick<ClusterVersion, 'minor'>;
   readonly events: Pick<Events, 'warn'>;
   readonly metrics: Pick<Metrics, 'guarded' | 'labels'>;
@@ -25,7 +25,9 @@ export function krisprRoute(options: Options): Route {
     if (outcome.kind === 'malformed') return outcome;
     if (outcome.kind === 'pass')
       return { kind: 'answered', answer: outcome.answer, verdict: 'pass', because: outcome.because, dryRun: false };
-    const { answer, verdict, summary } = outcome;
+    const { answer, verdict, summary, controller } = outcome;
+    if (verdict.kind === 'label' && verdict.because !== 'rejected' && controller !== undefined && !summary.dryRun)
+      options.caches.rejections?.labelled(controller.uid, verdict.revision, options.nowMs());
     return {
       kind: 'answered',
       answer,
@@ -51,6 +53,9 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     ownersOf: caches.ownersOf,
     namespaceLabels: caches.namespaceLabels,
     injects: caches.injects,
+    rejections: caches.rejections,
+    gatewaysIn: caches.gatewaysIn,
+    revisionBehind: caches.revisionBehind,
     guard: settings,
   };
 }

@@ -27,7 +27,8 @@ import { readGatewayProblems } from './gateways.ts';
 import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
 
-const furtherChecks = [readTemplateProblems, readOwnTemplateProblems, readGatewayProblems];
+type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
+const furtherChecks: readonly Check[] = [readTemplateProblems, readOwnTemplateProblems, readGatewayProblems];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;
@@ -43,7 +44,7 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const snapshot = await readSnapshot(options);
     const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
-    const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot)));
+    const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot, flags.namespace)));
     const found = [diagnosed, ...further, unused, hiddenRevision(snapshot, read)].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {

@@ -3,13 +3,10 @@ import { type Injector, injectorsOf, revisionBehind, type Snapshot } from '../..
 import type { Problem } from '../../core/std/errors.ts';
 import type { JsonObject } from '../../core/std/json.ts';
 import {
-  defaultRevision,
-  ignoredGateways,
-  ignoresOtherGateways,
+  gatewaysWithoutRoutes,
   type ManualGateway,
   manualGatewayOf,
   manualGatewayText,
-  revisionKey,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { gatewaysPath } from '../shared/label-users.ts';
@@ -37,16 +34,15 @@ function problemsIn(
   injectors: readonly Injector[],
 ) {
   const desired = rules?.revisionOf(namespace);
-  if (desired === undefined) return [];
-  const revision = revisionBehind(injectors, desired);
-  if (!ignoresOtherGateways(rules?.versionOf(revision))) return [];
-  const usual = namespaces.find(({ name }) => name === namespace)?.labels[revisionKey] ?? defaultRevision;
-  return ignoredGateways(gateways, ({ label = usual }) => revisionBehind(injectors, label) === revision).map(
+  if (rules === undefined || desired === undefined) return [];
+  const { labels } = namespaces.find(({ name }) => name === namespace) ?? {};
+  const behind = (label: string): string => revisionBehind(injectors, label);
+  return gatewaysWithoutRoutes(gateways, desired, { labels, revisionBehind: behind, versionOf: rules.versionOf }).map(
     ({ name }): Problem => ({
       code: 'gateway-revision',
       severity: 'warning',
       path: `${namespace}/Gateway/${name}`,
-      ...manualGatewayText(revision),
+      ...manualGatewayText(behind(desired)),
     }),
   );
 }

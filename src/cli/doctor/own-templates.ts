@@ -1,27 +1,24 @@
 // Tries the injection templates that workloads name with the revisions of rollouts.yml.
 import { injectorsOf, revisionBehind, type Snapshot } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { membershipOf, overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { readTemplateRejections } from '../shared/template-rejections.ts';
+import { freeNamespaces, readTemplateRejections } from '../shared/template-rejections.ts';
 
-export async function readOwnTemplateProblems(cluster: ApiServer, snapshot: Snapshot): Promise<readonly Problem[]> {
-  const { configurations, namespaces, workloads, proxies, rules } = snapshot;
+/** @param preferred the namespace for dry runs that the user has named */
+export async function readOwnTemplateProblems(
+  cluster: ApiServer,
+  { configurations, namespaces, workloads, rules }: Snapshot,
+  preferred?: string,
+): Promise<readonly Problem[]> {
   const injectors = injectorsOf(configurations);
-  const running = Map.groupBy(proxies, ({ workload }) => workload);
-  const free = namespaces
-    .filter(
-      (each) =>
-        overridingLabel(each.labels) === undefined &&
-        membershipOf({ namespace: each, pod: { labels: {} } }).kind !== 'out',
-    )
-    .map(({ name }) => name);
-  const users = workloads.flatMap(({ key, namespace: own, templates }) => {
-    const desired = templates === undefined ? undefined : rules?.revisionOf(own);
-    const namespace = desired === undefined || free.includes(own) ? own : free[0];
-    if (desired === undefined || namespace === undefined) return [];
-    const to = revisionBehind(injectors, desired);
-    return (running.get(key) ?? []).map(({ revision: from }) => ({ workload: key, namespace, templates, from, to }));
+  const users = workloads.flatMap(({ key, namespace, customInjection, isOutside }) => {
+    const desired = customInjection === undefined || isOutside === true ? undefined : rules?.revisionOf(namespace);
+    const to = desired === undefined ? undefined : revisionBehind(injectors, desired);
+    // Another finding reports a revision that is not installed.
+    return to !== undefined && injectors.some(({ revision }) => revision === to)
+      ? { workload: key, namespace, customInjection, to }
+      : [];
   });
-  return await readTemplateRejections(cluster, users);
+  const spare = [...(preferred === undefined ? [] : [preferred]), ...freeNamespaces(namespaces)];
+  return (await readTemplateRejections(cluster, users, spare)).problems;
 }

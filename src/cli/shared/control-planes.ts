@@ -23,12 +23,21 @@ interface ControlPlanes {
 /** What the account may not read is left out. */
 export async function readControlPlanes(cluster: ApiServer): Promise<ControlPlanes> {
   const own = await readOwnNamespaces(cluster);
-  const configMaps = (await Promise.all(own.map((namespace) => readConfigMaps(cluster, namespace)))).flat();
+  const configMaps = await readMeshConfigMaps(cluster, own);
   const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
   return {
     roots: [...new Set([...own, ...configMaps.flatMap((each) => rootNamespaceOf(each) ?? [])])],
     discovery: isLimited ? undiscovered(configMaps, await namespacesOf(cluster).catch(noneIfForbidden)) : [],
   };
+}
+
+/** The ConfigMaps with a revision label in the namespaces of control planes. */
+export async function readMeshConfigMaps(
+  cluster: ApiServer,
+  known?: readonly string[],
+): Promise<readonly JsonObject[]> {
+  const namespaces = known ?? (await readOwnNamespaces(cluster));
+  return (await Promise.all(namespaces.map((namespace) => readConfigMaps(cluster, namespace)))).flat();
 }
 
 /** Webhooks show the namespaces of control planes, and tenants cannot create webhooks. */

@@ -4,12 +4,15 @@ import { nodeKeepingAnnotations } from '../../core/rollout/reach/index.ts';
 import { detachText } from '../../core/std/detach.ts';
 import { asObject, type JsonObject, type JsonValue, objectAt, valueAt } from '../../core/std/json.ts';
 import {
+  customInjectionOf,
   hasOutdatedAgent,
   injectedRevision,
   injectKey,
   type KindDependence,
+  type Labels,
   limitName,
   mayNeedNativeSidecar,
+  mergeMetricsKey,
   pinnedImageOf,
   proxyRevision,
   type Rejection,
@@ -34,6 +37,7 @@ export interface Workload extends Named {
   readonly kindDependence?: KindDependence | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   readonly mayNeedNative?: true | undefined;
+  readonly customInjection?: Labels | undefined;
   readonly spec?: {
     readonly replicas?: number;
     /** Of a Rollout whose template is in another workload. */
@@ -87,6 +91,7 @@ function risksOf(at: (path: readonly string[]) => unknown) {
     kindDependence: sidecarKindDependence(at),
     mayNeedNative: mayNeedNativeSidecar(at) || undefined,
     rejections: rejectionsOf(at),
+    customInjection: customInjectionOf(at),
   };
 }
 
@@ -126,7 +131,13 @@ function leanStatus(status: JsonObject): object {
 
 function leanTemplate(template: JsonObject): object {
   const spec = objectAt(template, 'spec');
-  const annotationKeys = [injectKey, templatesKey, restartedKey, ...Object.keys(nodeKeepingAnnotations)];
+  const annotationKeys = [
+    injectKey,
+    templatesKey,
+    mergeMetricsKey,
+    restartedKey,
+    ...Object.keys(nodeKeepingAnnotations),
+  ];
   return {
     metadata: leanMetadata(objectAt(template, 'metadata'), annotationKeys),
     spec: {

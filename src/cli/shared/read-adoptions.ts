@@ -8,13 +8,21 @@ import {
   needsDryRun,
   type PodTemplate,
 } from '../../core/admission/adoption/index.ts';
-import { injectedByFairway, injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
-import { dataplaneModeKey, isConfiguration } from '../../core/workload/index.ts';
+import {
+  injectedByFairway,
+  injectorsOf,
+  krisprsOf,
+  revisionBehind,
+  type Snapshot,
+} from '../../core/admission/injectors/index.ts';
+import { dataplaneModeKey, isConfiguration, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { namespacesOf } from './cluster-objects.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
 import { readSelecting } from './selecting-objects.ts';
 import { readSilentRevisions } from './silent-revisions.ts';
+import { freeNamespaces, readTemplateRejections } from './template-rejections.ts';
 
 /** A dry run can take two seconds while Krispr is down. */
 const atOnce = 16;
@@ -39,7 +47,19 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
     sidecarKinds,
     ownInjectors: injectedByFairway(facts.injectors),
     configuration: selecting.filter(isConfiguration),
+    rejectedTemplates: await readRejectedTemplates(cluster, tried, facts),
   });
+}
+
+async function readRejectedTemplates(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
+  const changing = new Set(adoptions.filter(needsConfiguration).map(({ namespace }) => namespace));
+  const users = facts.templates
+    .filter(({ namespace }) => changing.has(namespace))
+    .map((each) => ({ ...each, to: revisionBehind(facts.injectors, each.labels[revisionKey] ?? '') }));
+  const spare = users.some((each) => each.customInjection !== undefined)
+    ? freeNamespaces(await namespacesOf(cluster))
+    : [];
+  return (await readTemplateRejections(cluster, users, spare)).workloads;
 }
 
 /** The facts before any dry run. */
@@ -65,6 +85,6 @@ export function adoptionFacts(
 }
 
 function templateOf(workload: Snapshot['workloads'][number]): PodTemplate {
-  const { key, namespace, podLabels = {}, hasOutdatedAgent, kindDependence } = workload;
-  return { workload: key, namespace, labels: podLabels, hasOutdatedAgent, kindDependence };
+  const { key, namespace, podLabels = {}, hasOutdatedAgent, kindDependence, rejections, customInjection } = workload;
+  return { workload: key, namespace, labels: podLabels, hasOutdatedAgent, kindDependence, rejections, customInjection };
 }

@@ -3,17 +3,30 @@ import { test } from 'node:test';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readTemplateRejections } from './template-rejections.ts';
 
-for (const [templates, rejecting, count] of [
-  ['sidecar,spire', /"b-2"/, 1],
-  ['sidecar,spire', /spire/, 0],
-  ['sidecar,spire', /^$/, 0],
-  ['gateway', /"b-2"/, 0],
+const customInjection = { 'inject.istio.io/templates': 'sidecar,spire' };
+const injected = (revision: string) => ({
+  metadata: { annotations: { 'sidecar.istio.io/status': JSON.stringify({ revision }) } },
+});
+
+for (const [what, rejecting, labelled, severities] of [
+  ['accepts the templates', /^$/, '', []],
+  ['rejects the templates', /spire/, '', ['error']],
+  ['rejects them, in a namespace with the old label', /spare.*spire/, 'shop', ['error']],
+  ['rejects them, in a namespace that rejects every pod', /shop|spire/, '', ['error']],
+  ['gets no pod in any namespace', /./, '', ['warning']],
 ] as const)
-  test(`the templates ${templates} have ${count} problems if pods with ${rejecting.source} are rejected`, async () => {
-    const send: ApiServer['send'] = ({ body }) =>
+  test(`a revision that ${what} gives [${severities.join()}]`, async () => {
+    const send: ApiServer['send'] = ({ path, body }) =>
       Promise.resolve(
-        rejecting.test(JSON.stringify(body)) ? { status: 422, body: { message: 'no' } } : { status: 201, body },
+        rejecting.test(path + JSON.stringify(body))
+          ? { status: 422, body: { message: 'no' } }
+          : { status: 201, body: injected(path.includes(`/${labelled}/`) ? 'a-1' : 'b-2') },
       );
-    const users = ['a', 'b'].map((workload) => ({ workload, namespace: 'shop', templates, from: 'a-1', to: 'b-2' }));
-    assert.equal((await readTemplateRejections({ send }, users)).length, count);
+    const users = ['a', 'b'].map((workload) => ({ workload, namespace: 'shop', customInjection, to: 'b-2' }));
+    const { problems, workloads } = await readTemplateRejections({ send }, users, ['spare']);
+    assert.deepEqual(
+      problems.map(({ severity }) => severity),
+      severities,
+    );
+    assert.deepEqual(workloads, severities[0] === 'error' ? ['a', 'b'] : []);
   });

@@ -1,46 +1,85 @@
-// Finds the workloads whose own injection templates work with their present revision, but not with the next one. A template that changes
-// istio-proxy names the list of containers that it is in, and that differs between classic and native sidecars.
+// Tries by dry run whether a revision accepts the injection templates that workloads name. A template that changes istio-proxy
+// names the list of containers that it is in, and that differs between classic and native sidecars.
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import { revisionKey, templatesKey } from '../../core/workload/index.ts';
+import {
+  type Labels,
+  mayHaveSidecars,
+  overridingLabel,
+  revisionKey,
+  revisionName,
+  templatesKey,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 
 export interface TemplateUser {
   readonly workload: string;
-  /** For the dry runs. It must let the pod's label choose the injector. */
   readonly namespace: string;
-  /** The value of `inject.istio.io/templates`. */
-  readonly templates: string | undefined;
-  readonly from: string;
+  /** See `customInjectionOf`. */
+  readonly customInjection?: Labels | undefined;
+  /** Its next revision; not a tag. */
   readonly to: string;
 }
 
-const stockTemplates: readonly (string | undefined)[] = [undefined, 'sidecar', 'gateway', 'grpc-agent', 'grpc-simple'];
+export interface TemplateRejections {
+  readonly workloads: readonly string[];
+  /** Errors for these workloads, and warnings for those that could not be tried. */
+  readonly problems: readonly Problem[];
+}
 
-/** Two dry runs for each combination of namespace, templates and revisions. */
+const mostNamespaces = 4;
+
+/** In these namespaces the label of a pod chooses its injector. */
+export function freeNamespaces(namespaces: readonly { readonly name: string; readonly labels: Labels }[]) {
+  return namespaces
+    .filter((each) => mayHaveSidecars(each) && overridingLabel(each.labels) === undefined)
+    .map(({ name }) => name);
+}
+
+/** @param spare namespaces for the dry runs, if that of a workload rejects them or gives them another revision */
 export async function readTemplateRejections(
   cluster: ApiServer,
   users: readonly TemplateUser[],
-): Promise<readonly Problem[]> {
-  const moving = users.filter(({ templates, from, to }) => from !== to && !stockTemplates.includes(templates));
-  const groups = Map.groupBy(moving, ({ namespace, templates, from, to }) =>
-    [namespace, templates, from, to].join(' '),
-  );
-  return (await inBatches([...groups.values()], (group) => tryGroup(cluster, group))).flat();
+  spare: readonly string[] = [],
+): Promise<TemplateRejections> {
+  const custom = users.filter(({ customInjection }) => customInjection !== undefined);
+  const groups = Map.groupBy(custom, ({ customInjection, to }) => JSON.stringify([customInjection, to]));
+  const results = await inBatches([...groups.values()], async (group) => {
+    const workloads = [...new Set(group.map(({ workload }) => workload))];
+    const namespaces = [...new Set([...group.slice(0, 1).map(({ namespace }) => namespace), ...spare])];
+    const user = group[0] as TemplateUser;
+    const found = await tryTemplates(cluster, user, namespaces.slice(0, mostNamespaces));
+    const problems = found.kind === 'created' ? [] : [problemOf(found, user, listNames(workloads))];
+    return { workloads: found.kind === 'rejected' ? workloads : [], problems };
+  });
+  return { workloads: results.flatMap((each) => each.workloads), problems: results.flatMap((each) => each.problems) };
 }
 
-async function tryGroup(cluster: ApiServer, group: readonly TemplateUser[]): Promise<readonly Problem[]> {
-  const { namespace, templates = '', from, to } = group[0] as TemplateUser;
-  // Krispr skips a pod with the second annotation, so its label reaches the injectors.
-  const annotations = { [templatesKey]: templates, [localConfigKey]: 'true' };
-  const create = (revision: string) => dryRunPod(cluster, namespace, { [revisionKey]: revision }, annotations);
-  const next = await create(to);
-  if (next.kind !== 'rejected' || (await create(from)).kind === 'rejected') return [];
-  const names = listNames([...new Set(group.map(({ workload }) => workload))]);
-  const message = `${to} rejects the new pods of ${names}, which have the templates ${templates}: ${next.message}`;
+type Found = Awaited<ReturnType<typeof dryRunPod>> | { readonly kind: 'untried' };
+
+/** Uses the first namespace in which the revision injects a pod without these templates. */
+async function tryTemplates(cluster: ApiServer, user: TemplateUser, namespaces: readonly string[]): Promise<Found> {
+  // Krispr skips a pod with this annotation, so its label reaches the injectors.
+  const [labels, unchanged] = [{ [revisionKey]: user.to }, { [localConfigKey]: 'true' }];
+  for (const namespace of namespaces) {
+    const plain = await dryRunPod(cluster, namespace, labels, unchanged);
+    if (plain.kind === 'created' && plain.injected !== undefined && revisionName(plain.injected) === user.to)
+      return await dryRunPod(cluster, namespace, labels, { ...unchanged, ...user.customInjection });
+  }
+  return { kind: 'untried' };
+}
+
+function problemOf(found: Found, { customInjection, to }: TemplateUser, names: string): Problem {
+  const [code, templates] = ['template-rejected', customInjection?.[templatesKey]] as const;
+  if (found.kind !== 'rejected') {
+    const message = `it is not known whether ${to} accepts the templates ${templates} of ${names}, because no dry-run pod got that revision`;
+    const hint = `run \`fairway doctor --namespace\` with a namespace that has no revision label, and in which you may create pods`;
+    return { code, severity: 'warning', message, hint };
+  }
+  const message = `${to} rejects the new pods of ${names}, which have the templates ${templates}: ${found.message}`;
   const hint = `first correct the templates of ${to}. They must change istio-proxy in \`initContainers\` for native sidecars, else in \`containers\``;
-  return [{ code: 'template-rejected', severity: 'error', message, hint }];
+  return { code, severity: 'error', message, hint };
 }

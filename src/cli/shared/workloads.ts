@@ -17,7 +17,6 @@ import {
   podFactsOf,
   revisionKey,
   templatePath,
-  templatesKey,
   unevictable,
   unusualInjectValue,
   usualTemplate,
@@ -29,6 +28,7 @@ import { inBatches } from './in-batches.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
 import { leanWorkload, restartedKey, type Workload } from './lean-workload.ts';
 import { list, type Named } from './list-objects.ts';
+import { withMeshSettings } from './with-mesh-settings.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
 export const usualKinds: readonly FleetKind[] = [
@@ -60,9 +60,10 @@ export async function readWorkloads(
     ).then((sets) => sets.flat()),
   ]);
   const unique = new Map(found.flat().map((each) => [keyOf(each), each]));
-  return [...unique.values()].filter(
+  const current = [...unique.values()].filter(
     (each) => !isFinished(each.kind, each.status) && !(copies.includes(each.kind) && ownerOf(each) !== undefined),
   );
+  return await withMeshSettings(cluster, current);
 }
 
 async function objectsOf(
@@ -144,7 +145,7 @@ function newPodsOf(workload: Workload) {
     mayNeedNative,
     hasRejectedPods,
     rejections: workload.rejections,
-    templates: workload.spec?.template?.metadata?.annotations?.[templatesKey],
+    customInjection: workload.customInjection,
   };
 }
 

@@ -160,8 +160,8 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   };
 }
 
-function versionLimits({ pinnedImage, hasOutdatedAgent, rejections, mayNeedNative }: Workload) {
-  return { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative };
+function versionLimits({ pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection }: Workload) {
+  return { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection };
 }
 
 function controllerKindOf(workload: Workload): string | undefined {

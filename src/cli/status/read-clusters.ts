@@ -30,7 +30,7 @@ export interface ClusterStates {
 type StateWithPaths = ClusterState & Pick<RolloutFiles, 'paths'>;
 
 interface Extras {
-  readonly readMore?: (cluster: ApiServer, fleet: ClusterState['fleet']) => Promise<Partial<ClusterState>>;
+  readonly readMore?: (cluster: ApiServer, state: ClusterState) => Promise<Partial<ClusterState>>;
   /** Whether workloads get `lostWith`, for which all Services and policies are read. */
   readonly findsLost?: boolean;
 }
@@ -47,7 +47,8 @@ export async function readClusterStates(flags: StatesFlags, io: Io, extras: Extr
     const findLost = extras.findsLost === true ? await readFinder(cluster, rules, name, io) : undefined;
     const inventory = await readInventory(cluster, { ...rules.fleet, findLost });
     const moving = await readHoldsAndMover(cluster, io.nowMs(), (message) => warn(name, message, io));
-    return { ...rules, name, inventory, ...moving, ...(await extras.readMore?.(cluster, rules.fleet)) };
+    const state = { ...rules, name, inventory, ...moving };
+    return { ...state, ...(await extras.readMore?.(cluster, state)) };
   };
   const states = await readClusters(flags, io, readState, (name, { message }) => {
     unreachable.push(name);

@@ -29,6 +29,7 @@ import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
+import { readTemplates } from './read-templates.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -82,7 +83,7 @@ async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
 
 async function readProgress(flags: StatusFlags, io: Io): Promise<Progress> {
   const states = await readClusterStates(flags, io, {
-    readMore: (cluster, fleet) => readSelections(cluster, fleet, flags),
+    readMore: (cluster, state) => readMore(cluster, state, flags, io),
     findsLost: true,
   });
   const { clusters, unreachable } = states;
@@ -137,6 +138,14 @@ function parseTime(text: string): number {
   throw new UsageError(`--edited ${text} is not a time of RFC 3339`, {
     hint: 'write for example 2026-11-30T08:00:00Z',
   });
+}
+
+async function readMore(cluster: ApiServer, state: ClusterState, flags: StatusFlags, io: Io) {
+  const more = await readSelections(cluster, state.fleet, flags);
+  if (flags.manifests !== undefined) return more;
+  const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
+  writeProblems(problems, io);
+  return { ...more, rejectedTemplates: workloads };
 }
 
 async function readSelections(cluster: ApiServer, fleet: Fleet, { manifests }: StatusFlags) {

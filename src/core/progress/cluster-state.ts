@@ -46,6 +46,8 @@ export interface ClusterState extends InjectedKinds {
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];
   readonly manualGateways?: readonly ManualGateway[];
+  /** The workloads whose injection templates their next revision rejects: namespace/Kind/name. */
+  readonly rejectedTemplates?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
   /** Neither the webhook nor the policy of Krispr is installed. */

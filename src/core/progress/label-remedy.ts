@@ -11,8 +11,7 @@ import {
   controlPlaneNamespace,
   defaultRevision,
   discoveryKind,
-  ignoredGateways,
-  ignoresOtherGateways,
+  gatewaysWithoutRoutes,
   initContainerProblem,
   kindAnnotationHint,
   labelGatewaysArguments,
@@ -48,6 +47,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
       lostPodsStep(lost, to) ??
       manualGatewayStep({ namespace, to }, cluster) ??
       versionStep(workloads, { from: labelled, to }, cluster) ??
+      templateStep({ namespace, to }, cluster) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
     );
@@ -134,9 +134,9 @@ function manualGatewayStep(
   { manualGateways = [], fleet }: ClusterState,
 ): string | undefined {
   const own = manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
-  const names = ignoredGateways(own, ({ label }) => label === to).map(({ name }) => `Gateway/${name}`);
-  if (names.length === 0 || !ignoresOtherGateways(proxyVersions(fleet).versionOf(to))) return undefined;
-  return `${listNames(names)}: ${manualGatewayText(to).hint}`;
+  const mesh = { labels: {}, revisionBehind: (label: string) => label, versionOf: proxyVersions(fleet).versionOf };
+  const names = gatewaysWithoutRoutes(own, to, mesh).map(({ name }) => `Gateway/${name}`);
+  return names.length === 0 ? undefined : `${listNames(names)}: ${manualGatewayText(to).hint}`;
 }
 
 function versionStep(
@@ -152,6 +152,11 @@ function versionStep(
   return rejected.length === 0
     ? undefined
     : `first correct the annotations of ${listNames(rejected.map(workloadKey))} that ${to} rejects; \`fairway doctor\` names them`;
+}
+
+function templateStep({ namespace, to }: Change, { rejectedTemplates = [] }: ClusterState): string | undefined {
+  const names = rejectedTemplates.filter((key) => key.startsWith(`${namespace}/`));
+  return names.length === 0 ? undefined : `first let ${to} accept the injection templates of ${listNames(names)}`;
 }
 
 function kindStep(

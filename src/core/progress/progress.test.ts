@@ -252,9 +252,14 @@ test('the label of a namespace does not change to a revision that rejects its po
   );
 });
 
+test('the label of a namespace does not change while the new revision rejects a template', () => {
+  const { stragglers } = progress({ inventory: oldLabel, cluster: { rejectedTemplates: ['shop/Deployment/web'] } });
+  assert.match(stragglers[0]?.remedy ?? '', /^first let \S+ accept the injection templates of shop\/Deployment\/web/);
+});
+
 test('the label of a namespace does not change before its Gateway has a copy for the new revision', () => {
   const remedyWith = (...labels: readonly string[]) => {
-    const manualGateways = labels.map((label) => ({ namespace: 'shop', name: 'web', label, addresses: 'a' }));
+    const manualGateways = labels.map((label) => ({ namespace: 'shop', name: 'web', label, listeners: ['a 80'] }));
     return progress({ inventory: oldLabel, cluster: { manualGateways } }).stragglers[0]?.remedy ?? '';
   };
   assert.match(remedyWith('1-25-2'), /^Gateway\/web: before its pods move, add a copy/);

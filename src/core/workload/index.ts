@@ -12,6 +12,7 @@ export {
 } from './agent-version.ts';
 export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
 export { selectorsByRevision } from './by-revision.ts';
+export { customInjectionOf } from './custom-injection.ts';
 export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
@@ -52,7 +53,7 @@ export {
   withoutForeign,
 } from './lost-selection.ts';
 export {
-  ignoredGateways,
+  gatewaysWithoutRoutes,
   ignoresOtherGateways,
   type ManualGateway,
   manualGatewayOf,
@@ -67,7 +68,7 @@ export {
   type NamespaceFacts,
   type OutReason,
 } from './membership.ts';
-export { rootNamespaceOf } from './mesh-config.ts';
+export { mergesMetrics, rootNamespaceOf } from './mesh-config.ts';
 export {
   adoptHint,
   type OverridingLabel,
@@ -90,7 +91,7 @@ export {
   nativeSidecarKey,
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
-export { endsProxy } from './own-proxy.ts';
+export { endsProxy, namesGatewayTemplate } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export {
   breaksAgent,
@@ -117,12 +118,14 @@ export {
   interfaceKeys,
   interfaceName,
   isRejectedPort,
+  mergeMetricsKey,
   metricsPortOf,
   type Rejection,
   rejectionProblems,
   rejectionsOf,
   reservedPorts,
   startsRejecting,
+  withoutMetricsPort,
 } from './rejected-annotations.ts';
 export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';

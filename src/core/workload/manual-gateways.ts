@@ -2,14 +2,14 @@
 // (istio/istio pilot/pkg/config/kube/gateway, IsManaged). Some istiods ignore those of other revisions (istio/istio#56321).
 import { asObject, type JsonObject, objectsAt, textAt } from '../std/json.ts';
 import { isIstioGateway } from './gateway-api.ts';
-import { revisionKey } from './labels.ts';
+import { defaultRevision, type Labels, revisionKey } from './labels.ts';
 
 export interface ManualGateway {
   readonly namespace: string;
   readonly name: string;
   readonly label: string | undefined;
-  /** Equal for the Gateways of one Deployment. */
-  readonly addresses: string;
+  /** Each with the addresses, so that they are equal only for a copy of the Gateway. */
+  readonly listeners: readonly string[];
 }
 
 /** Undefined for every other object. */
@@ -17,11 +17,13 @@ export function manualGatewayOf(object: JsonObject): ManualGateway | undefined {
   const [metadata, addresses] = [asObject(object['metadata']), objectsAt(asObject(object['spec']), 'addresses')];
   const isManual = addresses.length > 1 || addresses.some((each) => (each['type'] ?? 'IPAddress') !== 'IPAddress');
   if (!isManual || !isIstioGateway(object)) return undefined;
+  const where = addresses.map((each) => textAt(each, 'value')).join();
+  const listeners = objectsAt(asObject(object['spec']), 'listeners');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     name: textAt(metadata, 'name') ?? '',
     label: textAt(asObject(metadata['labels']), revisionKey),
-    addresses: addresses.map((each) => textAt(each, 'value')).join(),
+    listeners: listeners.map((each) => [where, each['port'], textAt(each, 'hostname')].join(' ')),
   };
 }
 
@@ -32,13 +34,25 @@ export function ignoresOtherGateways(version: string | undefined): boolean {
   return minor >= 24 && (minor < 29 || (minor === 29 && patch < 5) || (minor === 30 && patch < 2));
 }
 
-/** The Gateways of one namespace for whose pods a revision has no Gateway. */
-export function ignoredGateways(
+interface Mesh {
+  /** Those of the namespace. */
+  readonly labels: Labels | undefined;
+  /** The revision for which a label stands. */
+  readonly revisionBehind: (label: string) => string;
+  readonly versionOf: (revision: string) => string | undefined;
+}
+
+/** The Gateways of one namespace whose pods get no routes if they have this label. */
+export function gatewaysWithoutRoutes(
   gateways: readonly ManualGateway[],
-  isOfRevision: (gateway: ManualGateway) => boolean,
+  podLabel: string,
+  { labels, revisionBehind, versionOf }: Mesh,
 ): readonly ManualGateway[] {
-  const served = new Set(gateways.filter(isOfRevision).map(({ addresses }) => addresses));
-  return gateways.filter(({ addresses }) => !served.has(addresses));
+  const [revision, usual] = [revisionBehind(podLabel), labels?.[revisionKey] ?? defaultRevision];
+  if (!ignoresOtherGateways(versionOf(revision))) return [];
+  const own = gateways.filter(({ label = usual }) => revisionBehind(label) === revision);
+  const served = new Set(own.flatMap(({ listeners }) => listeners));
+  return gateways.filter(({ listeners }) => listeners.some((each) => !served.has(each)));
 }
 
 export function manualGatewayText(revision: string): { readonly message: string; readonly hint: string } {

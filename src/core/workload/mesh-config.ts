@@ -18,3 +18,9 @@ export function rootNamespaceOf(configMap: JsonObject): string | undefined {
   const name = textAt(meshConfigOf(configMap) ?? {}, 'rootNamespace') ?? '';
   return isNamespaceName(name) ? name : undefined;
 }
+
+/** Whether the injector merges the metrics of applications by default. Undefined for other ConfigMaps. */
+export function mergesMetrics(configMap: JsonObject): boolean | undefined {
+  if (textAt(objectAt(configMap, 'data'), 'mesh') === undefined) return undefined;
+  return meshConfigOf(configMap)?.['enablePrometheusMerge'] !== false;
+}

@@ -1,6 +1,6 @@
 // The container istio-proxy that a pod has before its injection.
 import { parseGoBool } from '../std/go-bool.ts';
-import { labelText } from './labels.ts';
+import { labelText, templatesKey } from './labels.ts';
 
 /** Reads the values of a pod by their path. */
 export type Reader = (path: readonly string[]) => unknown;
@@ -39,4 +39,8 @@ export function endsProxy(text: string): boolean {
 /** False if the pod asks the injector not to send its probes and hooks through the agent. */
 export function rewritesHandlers(at: Reader): boolean {
   return parseGoBool(labelText(at(['metadata', 'annotations', 'sidecar.istio.io/rewriteAppHTTPProbers']))) !== false;
+}
+
+export function namesGatewayTemplate(at: Reader): boolean {
+  return /^gateway(?:,|$)/.test(labelText(at(['metadata', 'annotations', templatesKey])));
 }

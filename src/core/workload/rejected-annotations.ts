@@ -2,7 +2,7 @@
 import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import { isAtLeast } from './istio-version.ts';
-import { labelText } from './labels.ts';
+import { type Labels, labelText } from './labels.ts';
 import type { Reader } from './own-proxy.ts';
 
 /** The ports of the proxy, with their use. */
@@ -29,7 +29,8 @@ export const interfaceKeys: readonly string[] = [
 /** The names that those versions accept. iptables also has a wildcard: `cali+`. */
 export const interfaceName = /^[a-zA-Z][\w.-]{0,14}$/;
 
-const [portKey, mergeKey] = ['prometheus.io/port', 'prometheus.istio.io/merge-metrics'];
+const portKey = 'prometheus.io/port';
+export const mergeMetricsKey = 'prometheus.istio.io/merge-metrics';
 const agentPort = 15020;
 
 export interface Rejection {
@@ -65,10 +66,17 @@ export function rejectionsOf(at: Reader): readonly Rejection[] | undefined {
   const found = interfaceKeys
     .filter((key) => hasBadName(read(key)))
     .map((key) => ({ key, minor: firstChecking.interfaces }));
-  const isMerged = () => ['prometheus.io/scrape', mergeKey].every((key) => parseGoBool(read(key)) !== false);
+  const isMerged = () => ['prometheus.io/scrape', mergeMetricsKey].every((key) => parseGoBool(read(key)) !== false);
   if (isRejectedPort(read(portKey)) && isMerged())
     return [...found, { key: portKey, minor: firstChecking.metricsPort }];
   return found.length === 0 ? undefined : found;
+}
+
+/** Those that remain in a mesh that does not merge metrics, for a pod with these annotations. */
+export function withoutMetricsPort(rejections: readonly Rejection[] | undefined, annotations: Labels = {}) {
+  const isMerged = parseGoBool(annotations[mergeMetricsKey] ?? '') === true;
+  const rest = rejections?.filter(({ key }) => key !== portKey || isMerged);
+  return rest?.length === 0 ? undefined : rest;
 }
 
 /** A warning for each annotation that one of the versions rejects. */
@@ -81,10 +89,10 @@ export function rejectionProblems(
     .map(({ key, minor }) => ({
       code: 'annotation-rejected',
       severity: 'warning',
-      message: `Istio 1.${minor} and later reject its pods because of the value of ${key}`,
+      message: `Istio 1.${minor} and later reject its pods because of the value of ${key}${key === portKey ? ', unless the mesh does not merge metrics' : ''}`,
       hint:
         key === portKey
-          ? `write the number of one of the application's ports, or annotate the pods with ${mergeKey}: "false"`
+          ? `write the number of one of the application's ports, or annotate the pods with ${mergeMetricsKey}: "false"`
           : 'list each interface by its whole name, without a wildcard',
     }));
 }

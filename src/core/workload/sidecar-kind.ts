@@ -1,9 +1,16 @@
 // Finds pods that work with only one kind of sidecar, native or classic, and do not name it in an annotation.
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
-import { injectionStatusKey, labelText, templatesKey } from './labels.ts';
+import { injectionStatusKey } from './labels.ts';
 import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
-import { endsProxy, findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
+import {
+  endsProxy,
+  findContainerPath,
+  namesGatewayTemplate,
+  ownProxyPath,
+  type Reader,
+  rewritesHandlers,
+} from './own-proxy.ts';
 
 /** By reason: whether pods need a native sidecar, what the template has, and what happens with the other kind. */
 const dependences = {
@@ -28,8 +35,7 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
   if (path === undefined) return undefined;
   if (path[1] === 'initContainers') return 'native';
   // Istio's template for gateways never uses a native sidecar.
-  const isGateway = /^gateway(?:,|$)/.test(labelText(at(['metadata', 'annotations', templatesKey])));
-  if (isGateway || !has('spec', 'containers', '1', 'name')) return undefined;
+  if (namesGatewayTemplate(at) || !has('spec', 'containers', '1', 'name')) return undefined;
   if (has('metadata', 'annotations', injectionStatusKey)) return 'injected';
   return ['sleep', 'httpGet', 'tcpSocket'].some((key) => has(...path, 'lifecycle', 'preStop', key))
     ? 'hook'

@@ -122,7 +122,9 @@ interface Wiring<T extends Connection | undefined> {
 /** Failed watches keep the server from becoming ready, so they are logged as warnings. */
 async function connectTo(flags: ServeFlags, io: Io, log: Log): Promise<Connection> {
   return connectCluster(flags, io, (message, fields) =>
-    message === 'failed' ? log.warn(fields, 'a request to the API server failed') : log.debug(fields, message),
+    message === 'failed' && !lacksGatewayApi(fields)
+      ? log.warn(fields, 'a request to the API server failed')
+      : log.debug(fields, message),
   );
 }
 
@@ -288,4 +290,9 @@ function duration(text: string, flag: string): number {
   if (ms === undefined)
     throw new UsageError(`${flag} ${text} is not a duration`, { hint: 'write for example 5s or 1h30m' });
   return ms;
+}
+
+/** That is usual, so it needs no warning. */
+function lacksGatewayApi({ resource, status }: Readonly<Record<string, unknown>>): boolean {
+  return resource === 'gateways' && status === 404;
 }

@@ -152,6 +152,30 @@ const rows: readonly (readonly [
     { templates: [{ ...labelled, hasOutdatedAgent: true }] },
     'remove',
   ],
+  [
+    'a template that the next revision rejects',
+    enabled,
+    { templates: [labelled], rejectedTemplates: [labelled.workload] },
+    'repair',
+  ],
+  [
+    'an annotation that the next revision rejects',
+    enabled,
+    {
+      templates: [{ ...labelled, rejections: [{ key: 'prometheus.io/port', minor: 26 }] }],
+      rules: { ...rules(true), versionOf: (name) => (name === '1-26-0' ? '1.26.0' : '1.25.2') },
+    },
+    'repair',
+  ],
+  [
+    'a Gateway that the next revision ignores',
+    enabled,
+    {
+      templates: [labelled],
+      manualGateways: [{ namespace: 'shop', name: 'web', label: '1-25-2', listeners: ['a 80'] }],
+    },
+    'copy',
+  ],
   ['a sleep hook before native sidecars', enabled, withKind('hook', false), 'keep-classic'],
   ['a sleep hook before classic sidecars', enabled, withKind('hook', true), 'remove'],
   [

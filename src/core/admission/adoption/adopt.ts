@@ -22,6 +22,7 @@ import {
   unique,
   withConfiguration,
   withPinnedAgents,
+  withRejections,
   withSidecarKinds,
 } from './next-step.ts';
 
@@ -74,12 +75,8 @@ function adoptionOf(
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
   const newPods = [...templates, ...ofKrispr];
-  const first = withSidecarKinds(
-    withPinnedAgents(nextStep(progress), newPods, change, facts),
-    templates,
-    change,
-    facts,
-  );
+  const unpinned = withPinnedAgents(nextStep(progress), newPods, change, facts);
+  const first = withRejections(withSidecarKinds(unpinned, templates, change, facts), templates, change, facts);
   const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;

@@ -1,5 +1,13 @@
 // What decides about the next step of a namespace, and that step.
-import type { InjectedKinds, KindDependence, Labels, NamespaceSelection, Selecting } from '../../workload/index.ts';
+import type {
+  InjectedKinds,
+  KindDependence,
+  Labels,
+  ManualGateway,
+  NamespaceSelection,
+  Rejection,
+  Selecting,
+} from '../../workload/index.ts';
 import type { Coverage, CoverageFacts } from './coverage.ts';
 
 /** The pod template of a workload, also of one without pods. */
@@ -10,6 +18,8 @@ export interface PodTemplate {
   readonly labels: Labels;
   readonly hasOutdatedAgent?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  readonly rejections?: readonly Rejection[] | undefined;
+  readonly customInjection?: Labels | undefined;
 }
 
 export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
@@ -29,12 +39,16 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly selections?: readonly NamespaceSelection[];
   /** Gateways of an istiod without a revision label: namespace/Gateway/name. */
   readonly unlabelledGateways?: readonly string[];
+  readonly manualGateways?: readonly ManualGateway[];
+  /** The workloads whose injection templates their next revision rejects. */
+  readonly rejectedTemplates?: readonly string[];
 }
 
 /**
  * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
  * `configure`: change Istio's objects that the next revision would ignore. `unpin`: change proxy images that would not start with it.
+ * `copy`: add copies of the Gateways that it would ignore. `repair`: correct the annotations or templates that it rejects.
  * `keep-classic`, `keep-native`: annotate workloads that do not work with its kind of sidecar.
  * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
  */
@@ -46,7 +60,9 @@ export type Step =
   | 'select'
   | 'cover'
   | 'configure'
+  | 'copy'
   | 'unpin'
+  | 'repair'
   | 'keep-classic'
   | 'keep-native'
   | 'remove'

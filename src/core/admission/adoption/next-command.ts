@@ -7,6 +7,7 @@ import {
   injectKey,
   kindAnnotationHint,
   labelGatewaysArguments,
+  manualGatewayText,
   reselectHint,
   revisionKey,
 } from '../../workload/index.ts';
@@ -18,18 +19,16 @@ export function nextCommand(adoption: Adoption): string {
   const names = adoption.affected.map((key) => key.slice(namespace.length + 1));
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
-  const ambientChoice =
-    names.length === 0
-      ? `, or ${namespaceLabels.join(' and ')}`
-      : ` of ${listNames(names)}, or label their pods ${injectKey}=false`;
   const texts: Readonly<Record<Step, string>> = {
-    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}${ambientChoice}`,
+    ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}${ambientChoice(names, namespaceLabels)}`,
     label: `deploy with their own label: ${listNames(names)}`,
     serve: `deploy with a revision that an injector serves: ${listNames(names)}`,
     gateway: `kubectl ${labelGatewaysArguments(namespace, adoption.affected, revision)}`,
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
     configure: `first make these objects apply to ${adoption.after.join(', ')} too: ${listNames(adoption.affected)}`,
+    copy: `${listNames(names)}: ${manualGatewayText(adoption.after.find((each) => !adoption.now.includes(each)) ?? '').hint}`,
+    repair: `first correct the annotations or injection templates of ${listNames(names)}; \`fairway doctor\` shows why their pods would be rejected`,
     unpin: unpinHint(names),
     'keep-classic': kindAnnotationHint(names, false),
     'keep-native': kindAnnotationHint(names, true),
@@ -37,4 +36,10 @@ export function nextCommand(adoption: Adoption): string {
     done: 'done',
   };
   return texts[step];
+}
+
+function ambientChoice(names: readonly string[], namespaceLabels: readonly string[]): string {
+  return names.length === 0
+    ? `, or ${namespaceLabels.join(' and ')}`
+    : ` of ${listNames(names)}, or label their pods ${injectKey}=false`;
 }

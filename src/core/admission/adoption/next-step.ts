@@ -2,13 +2,16 @@
 import { proxyVersions } from '../../rollout/fleet/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import {
+  gatewaysWithoutRoutes,
   type Labels,
   lostSelections,
   membershipOf,
   needsKindAnnotation,
   revisionKey,
   startsForwardingHooks,
+  startsRejecting,
 } from '../../workload/index.ts';
+import { revisionBehind } from '../injectors/index.ts';
 import type { Adoption, AdoptionFacts, PodTemplate } from './adoption.ts';
 import type { Coverage } from './coverage.ts';
 
@@ -79,6 +82,30 @@ export function withPinnedAgents(
     );
   });
   return next.step === 'remove' && failing.length > 0 ? { step: 'unpin', affected: workloadsOf(failing) } : next;
+}
+
+/** Krispr does not help a pod whose own label names the revision that rejects it, or that ignores its Gateway. */
+export function withRejections(
+  next: NextStep,
+  templates: readonly PodTemplate[],
+  { name, labels, revisionsNow, revisionsThen }: Change,
+  { rules, injectors, manualGateways = [], rejectedTemplates = [] }: AdoptionFacts,
+): NextStep {
+  if (next.step !== 'remove') return next;
+  const { versionOf } = rules ?? proxyVersions(undefined);
+  const changes = templates
+    .map((each) => ({ ...each, from: revisionsNow(each)[0] ?? '', to: revisionsThen(each)[0] ?? '' }))
+    .filter(({ from, to }) => from !== to);
+  const own = manualGateways.filter(({ namespace }) => namespace === name);
+  const mesh = { labels, versionOf, revisionBehind: (label: string) => revisionBehind(injectors, label) };
+  const ignored = unique(changes.map(({ to }) => to)).flatMap((to) => gatewaysWithoutRoutes(own, to, mesh));
+  if (ignored.length > 0)
+    return { step: 'copy', affected: unique(ignored.map((each) => `${name}/Gateway/${each.name}`)) };
+  const rejected = changes.filter(
+    ({ workload, rejections, from, to }) =>
+      rejectedTemplates.includes(workload) || startsRejecting(rejections, { from: versionOf(from), to: versionOf(to) }),
+  );
+  return rejected.length === 0 ? next : { step: 'repair', affected: workloadsOf(rejected) };
 }
 
 /** Krispr keeps the kind of sidecar only for pods whose label it changes. */

@@ -46,8 +46,8 @@ export interface WorkloadFacts {
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
-  /** The value of `inject.istio.io/templates`. */
-  readonly templates?: string | undefined;
+  /** See `customInjectionOf`. */
+  readonly customInjection?: Labels | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   /** See `mayNeedNativeSidecar`. */
   readonly mayNeedNative?: true | undefined;

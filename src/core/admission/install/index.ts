@@ -1,4 +1,6 @@
 // Public API of install: the Kubernetes objects of the admission server.
+
+export { type Account, accountWithRoles, type Role } from './account.ts';
 export { awaitsSuccessor, declaredWebhooksKey, isRolledOut, missingWebhooks } from './declared-webhooks.ts';
 export { injectorConfigMaps } from './injector-config-maps.ts';
 export { affectsPods, installManifests } from './manifests.ts';
@@ -15,15 +17,7 @@ export {
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
 export { groupResourceOf, resourceOf } from './resource.ts';
-export {
-  type Account,
-  accountWithRoles,
-  configRole,
-  holdsRole,
-  leaseRules,
-  type Role,
-  rulesByGroup,
-} from './rights.ts';
+export { configRole, holdsRole, leaseRules, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';
 export { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 export { admissionOptions, memoryOptions, priorityClass } from './workload.ts';

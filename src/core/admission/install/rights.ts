@@ -4,6 +4,7 @@
 import { holdName } from '../../rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../rollout/reach/index.ts';
 import { controlPlaneNamespace } from '../../workload/index.ts';
+import { accountWithRoles, type Role, type Rule } from './account.ts';
 import { caBundlePolicy } from './ca-bundle-policy.ts';
 import { injectorConfigMaps } from './injector-config-maps.ts';
 import {
@@ -19,30 +20,6 @@ import {
 import { tableResource } from './policy.ts';
 import { injectConfigurationName, krisprConfigurationName } from './webhooks.ts';
 
-/** A service account. Its name is also the beginning of the names of its roles. */
-export interface Account {
-  readonly name: string;
-  readonly namespace: string;
-  /** Labels of all its objects. */
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations?: Readonly<Record<string, string>>;
-}
-
-export interface Role {
-  /** Absent: the role is valid in the whole cluster. */
-  readonly namespace?: string;
-  /** The end of the role's name. */
-  readonly purpose: string;
-  readonly rules: readonly Rule[];
-}
-
-interface Rule {
-  readonly apiGroups: readonly string[];
-  readonly resources: readonly string[];
-  readonly resourceNames?: readonly string[];
-  readonly verbs: readonly string[];
-}
-
 /** Watches list first. A list or watch of one object by its name needs the same rights. */
 const watchVerbs = ['list', 'watch'];
 
@@ -52,12 +29,6 @@ export function rights(options: InstallOptions): readonly KubeObject[] {
   return [...caBundlePolicy(options), ...accountWithRoles(account, roles(options))];
 }
 
-/** A service account, its roles and their bindings. */
-export function accountWithRoles(account: Account, accountRoles: readonly Role[]): readonly KubeObject[] {
-  const object = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { ...account } };
-  return [object, ...accountRoles.flatMap((role) => [roleObject(role, account), binding(role, account)])];
-}
-
 function roles(options: InstallOptions): readonly Role[] {
   const { namespace, inject } = options;
   if (options.mode === 'policy') return policyRoles(options);
@@ -65,7 +36,8 @@ function roles(options: InstallOptions): readonly Role[] {
     { purpose: 'owners', rules: ownerRules(options, watchedTypes) },
     { purpose: 'webhooks', rules: webhookRules(options) },
     holdsRole,
-    { purpose: 'events', rules: [{ apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] }] },
+    { purpose: 'events', rules: eventRules },
+    { purpose: 'gateways', rules: rulesByGroup([{ group: 'gateway.networking.k8s.io', resource: 'gateways' }]) },
     ...(inject.length > 0 ? [nodesRole, proxyConfigsRole, injectorRole(inject.map(({ name }) => name))] : []),
     configRole(namespace),
     { namespace, purpose: 'sights', rules: firstSeenRules },
@@ -126,6 +98,12 @@ const configurationRules = {
   resources: ['mutatingwebhookconfigurations'],
 };
 
+/** The server writes its warnings, and reads which pods were rejected. */
+const eventRules: readonly Rule[] = [
+  { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] },
+  { apiGroups: [''], resources: ['events'], verbs: watchVerbs },
+];
+
 export const holdsRole: Role = {
   purpose: 'holds',
   rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [holdName], verbs: watchVerbs }],
@@ -174,26 +152,3 @@ const certificateRules: readonly Rule[] = [
   { apiGroups: [''], resources: ['secrets'], resourceNames: [caSecretName], verbs: ['get', 'update'] },
   ...leaseRules(leaseName),
 ];
-
-function roleObject(role: Role, account: Account): KubeObject {
-  return { ...rbac(role.namespace === undefined ? 'ClusterRole' : 'Role', role, account), rules: role.rules };
-}
-
-function binding(role: Role, account: Account): KubeObject {
-  const { name, namespace } = account;
-  const kind = role.namespace === undefined ? 'ClusterRole' : 'Role';
-  return {
-    ...rbac(`${kind}Binding`, role, account),
-    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind, name: `${name}-${role.purpose}` },
-    subjects: [{ kind: 'ServiceAccount', name, namespace }],
-  };
-}
-
-function rbac(kind: string, { namespace, purpose }: Role, { name, labels }: Account): KubeObject {
-  const place = namespace === undefined ? {} : { namespace };
-  return {
-    apiVersion: 'rbac.authorization.k8s.io/v1',
-    kind,
-    metadata: { name: `${name}-${purpose}`, ...place, labels },
-  };
-}

@@ -12,8 +12,8 @@
 //   an owner or a Service selects by the label        keep, with a warning, although a rule below would change it
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
+//   the new label would harm it (`harm.ts`)           keep, with a warning, or set another revision. This overrides every "set"
 //   its pinned proxy would not start                  keep, with a warning
-//   the revision would reject an annotation           keep, with a warning
 //   remutateAfter is 0                                set
 //   the last deploy is unknown                        keep, with a warning
 //   the last deploy was more than remutateAfter ago   set
@@ -39,19 +39,20 @@ export interface Rules {
   readonly versionOf?: (revision: string) => string | undefined;
 }
 
-const breakages = {
-  'pinned-image': brokenAgentText,
-  'annotation-rejected': 'the new revision would reject the pod because of an annotation; `fairway doctor` names it',
-} as const;
-
 /** What the decision depends on. */
 export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
-  /** Why it works with its label, but not with this revision. */
-  readonly breaksWith?: (revision: string) => keyof typeof breakages | undefined;
-  /** Whether an injector selects it now, but none would with this revision. */
-  readonly losesInjectorWith?: (revision: string) => boolean;
+  /** Whether the agent in its pinned image starts with its label, but not with this revision. */
+  readonly breaksWith?: (revision: string) => boolean;
+  /** Whether an injector selects it with its own labels, or with this revision. */
+  readonly isInjected?: (revision?: string) => boolean;
+  readonly harmOf?: (revision: string) => Harm | undefined;
+}
+
+export interface Harm {
+  readonly because: 'rejected' | 'gateway-revision';
+  readonly why: string;
 }
 
 export type Verdict =
@@ -74,9 +75,10 @@ export type LeaveReason =
   | 'tag'
   | 'selector'
   | 'owner-unknown'
-  | keyof typeof breakages
+  | 'pinned-image'
+  | Harm['because']
   | 'young';
-export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age';
+export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age' | 'rejected';
 
 interface Context {
   readonly rules: Rules;
@@ -128,8 +130,7 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
       because: 'unserved',
       note: `no injector serves revision ${label}: using ${revision}`,
     });
-  const breakage = pod.breaksWith?.(revision);
-  if (breakage !== undefined) return leave(breakage, `label not changed: ${breakages[breakage]}`);
+  if (pod.breaksWith?.(revision) === true) return leave('pinned-image', `label not changed: ${brokenAgentText}`);
   const limitMs = rules.remutateAfterMs(bucket, label);
   if (limitMs === 0) return setLabel(pod, context, revision, { because: 'forced' });
   const deploy = lastDeploy(pod.owners(), nowMs);
@@ -150,15 +151,10 @@ function leave(because: LeaveReason, note?: string): Verdict {
   return note === undefined ? { kind: 'leave', because } : { kind: 'leave', because, note };
 }
 
-function setLabel(
-  pod: NewPod,
-  { rules, selectors }: Context,
-  revision: string,
-  why: { because: LabelReason; note?: string },
-): Verdict {
-  if (pod.losesInjectorWith?.(revision) === true)
+function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Verdict {
+  if (pod.isInjected?.() === true && !pod.isInjected(revision))
     return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
-  const selection = selectionOf(pod, selectors);
+  const selection = selectionOf(pod, context.selectors);
   if (selection !== undefined) {
     const by = `${selection.by.kind}/${selection.by.name}`;
     if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);
@@ -167,6 +163,27 @@ function setLabel(
     if (selection.kind === 'unread' || !needsSidecar)
       return leave('owner-unknown', `label not changed: the selector of ${by} is not known, and may contain it`);
   }
-  const from = pod.label;
+  return avoidHarm(pod, context, revision) ?? labelVerdict(pod, context, revision, why);
+}
+
+type Why = { readonly because: LabelReason; readonly note?: string };
+
+function labelVerdict({ label: from }: NewPod, { rules }: Context, revision: string, why: Why): Verdict {
   return { kind: 'label', ...why, revision, from, movesBack: from !== undefined && rules.isNewer(from, revision) };
+}
+
+/** A pod must not start without a sidecar. So if it cannot keep its label, it gets the nearest older revision, or else a newer one. */
+function avoidHarm(pod: NewPod, context: Context, revision: string): Verdict | undefined {
+  const { rules, served } = context;
+  const harm = pod.harmOf?.(revision);
+  if (harm === undefined) return undefined;
+  const canStay = pod.isInjected?.() === true && (pod.label === undefined || !rules.isRetired(pod.label));
+  if (canStay) return leave(harm.because, `label not changed: ${harm.why}`);
+  if (harm.because !== 'rejected') return undefined;
+  const others = [...(served?.revisions ?? [])]
+    .filter((each) => each !== revision && !rules.isRetired(each) && pod.isInjected?.(each) === true)
+    .sort((a, b) => (rules.isNewer(a, b) ? 1 : -1));
+  const other = others.findLast((each) => rules.isNewer(revision, each)) ?? others[0];
+  if (other === undefined) return undefined;
+  return labelVerdict(pod, context, other, { because: 'rejected', note: `using ${other}: ${harm.why}` });
 }

@@ -253,23 +253,6 @@ for (const [label, image, lifecycle, expected] of [
     assert.equal(summary(reviewKrispr(review({ object }), { ...context, rules }, 0)), `decided ${expected}`);
   });
 
-for (const [from, to, port, expected] of [
-  ['1-30-0', '1-31-0', 'http-metrics', 'leave annotation-rejected'],
-  ['1-30-0', '1-31-0', '9090', 'label forced'],
-  ['1-29-0', '1-30-0', 'http-metrics', 'label forced'],
-  ['1-31-0', '1-32-0', 'http-metrics', 'label forced'],
-] as const)
-  test(`a pod with the metrics port ${port}, from ${from} to ${to}: ${expected}`, () => {
-    const metadata = { labels: { 'istio.io/rev': from }, annotations: { 'prometheus.io/port': port } };
-    const rules = { ...context.rules, assignmentOf: () => assigned('shop', to), remutateAfterMs: () => 0 };
-    const result = reviewKrispr(
-      review({ object: { metadata, spec: {} } }),
-      { ...context, rules, served: undefined },
-      0,
-    );
-    assert.equal(summary(result), `decided ${expected}`);
-  });
-
 for (const [annotations, labels, isNative] of [
   [{}, {}, true],
   [{ 'inject.istio.io/templates': 'sidecar,spire' }, {}, false],

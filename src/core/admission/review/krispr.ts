@@ -10,18 +10,12 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import {
-  breaksAgent,
-  rejectionsOf,
-  revisionKey,
-  startsRejecting,
-  textMap,
-  versionOfRevision,
-} from '../../workload/index.ts';
+import { breaksAgent, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide, type Verdict } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
 import { type GuardContext, guardPod } from './guard.ts';
+import { type HarmContext, harmTest } from './harm.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
 import { podSubject } from './pod-subject.ts';
 import type { Selectors } from './selection.ts';
@@ -29,7 +23,7 @@ import type { Served } from './served.ts';
 import { keepSidecarKind } from './sidecar-kind.ts';
 
 /** What the server has read before the review. All lookups are in memory. */
-export interface ReviewContext extends GuardContext {
+export interface ReviewContext extends GuardContext, HarmContext {
   readonly served: Served | undefined;
   readonly holds?: Holds;
   readonly selectors?: Selectors | undefined;
@@ -43,7 +37,13 @@ export interface ReviewContext extends GuardContext {
 export type Outcome =
   | { readonly kind: 'malformed'; readonly message: string }
   | { readonly kind: 'pass'; readonly because: PassReason; readonly answer: Answer }
-  | { readonly kind: 'decided'; readonly verdict: Verdict; readonly answer: Answer; readonly summary: ReviewSummary };
+  | {
+      readonly kind: 'decided';
+      readonly verdict: Verdict;
+      readonly answer: Answer;
+      readonly summary: ReviewSummary;
+      readonly controller: OwnerReference | undefined;
+    };
 
 /** For logs and Events. */
 export interface ReviewSummary {
@@ -87,7 +87,8 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       isOutside,
       owners,
       breaksWith: breakTest(subject, label, rules),
-      losesInjectorWith: (to) => injects(namespace, labels) && !injects(namespace, { ...labels, [revisionKey]: to }),
+      isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
+      harmOf: harmTest(subject, controller, context, nowMs),
     },
     { rules, served, holds, selectors, nowMs },
   );
@@ -103,17 +104,14 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     kind: 'decided',
     verdict,
     answer,
+    controller,
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
 }
 
 function breakTest(pod: Subject, label: string | undefined, { versionOf = versionOfRevision }: ReviewContext['rules']) {
   const at = (path: readonly string[]) => pod.at('template', path);
-  return (revision: string) => {
-    const versions = { from: versionOf(label ?? ''), to: versionOf(revision) };
-    if (breaksAgent(at, versions)) return 'pinned-image';
-    return startsRejecting(rejectionsOf(at), versions) ? 'annotation-rejected' : undefined;
-  };
+  return (revision: string) => breaksAgent(at, { from: versionOf(label ?? ''), to: versionOf(revision) });
 }
 
 const unchanged = { patch: [], remarks: [] };

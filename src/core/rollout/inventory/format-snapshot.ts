@@ -34,6 +34,7 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
     hasOutdatedAgent: _agent,
     kindDependence: _kind,
     mayNeedNative: _native,
+    customInjection: _injection,
     ...rest
   } = lasting;
   return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };

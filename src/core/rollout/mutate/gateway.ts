@@ -3,7 +3,14 @@
 import { type ManifestObject, type ParsedDocument, readValue } from '../../formats/manifest/index.ts';
 import { asObject, textAt } from '../../std/json.ts';
 import { hasVersion } from '../../std/revision-name.ts';
-import { isIstioGateway, manualGatewayOf, manualGatewayText, revisionKey } from '../../workload/index.ts';
+import {
+  ignoresOtherGateways,
+  isIstioGateway,
+  manualGatewayOf,
+  manualGatewayText,
+  revisionKey,
+  versionOfRevision,
+} from '../../workload/index.ts';
 import { gatewayOutage } from '../reach/index.ts';
 import type { Remark } from './mutator.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
@@ -27,7 +34,9 @@ export function gatewayRemark(
   const label = textAt(asObject(metadata['labels']), revisionKey);
   if (assignment?.kind !== 'assigned' || assignment.revision === label) return undefined;
   const remark = remarkOf(label, assignment.revision);
-  return manualGatewayOf(value) === undefined ? remark : { ...remark, ...manualGatewayText(assignment.revision) };
+  if (manualGatewayOf(value) === undefined) return remark;
+  const needsCopy = ignoresOtherGateways(versionOfRevision(assignment.revision));
+  return needsCopy ? { ...remark, ...manualGatewayText(assignment.revision) } : undefined;
 }
 
 function remarkOf(label: string | undefined, revision: string): Remark {

@@ -146,7 +146,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
   ],
   'annotation-rejected': [
-    'the new revision rejects an annotation of the pods, so Krispr keeps their label',
+    'the new revision rejects an annotation of the pods, so Krispr leaves them on an older revision while one is installed',
     'correct the annotation that `fairway doctor` or `fairway mutate` names, and deploy',
   ],
   'bare-pod': [

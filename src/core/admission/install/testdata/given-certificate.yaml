@@ -156,6 +156,13 @@ rules:
       - events
     verbs:
       - create
+  - apiGroups:
+      - ""
+    resources:
+      - events
+    verbs:
+      - list
+      - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -168,6 +175,38 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: fairway-admission-events
+subjects:
+  - kind: ServiceAccount
+    name: fairway-admission
+    namespace: fairway-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: fairway-admission-gateways
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+rules:
+  - apiGroups:
+      - gateway.networking.k8s.io
+    resources:
+      - gateways
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: fairway-admission-gateways
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: fairway-admission-gateways
 subjects:
   - kind: ServiceAccount
     name: fairway-admission

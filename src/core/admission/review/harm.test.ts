@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { assigned } from '../../rollout/spec/testing/assigned.ts';
+import { type ReviewContext, reviewKrispr } from './krispr.ts';
+
+const rules: ReviewContext['rules'] = {
+  assignmentOf: (namespace) => assigned(namespace, '1-26-0'),
+  remutateAfterMs: () => 0,
+  isRetired: () => false,
+  unlabelled: () => 'label',
+  isNewer: (a, b) => a > b,
+};
+const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-1', uid: 'u', controller: true };
+
+function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway'): string {
+  const annotations = { 'inject.istio.io/templates': templates };
+  const metadata = { name: 'p', labels: { 'istio.io/rev': '1-25-2' }, annotations, ownerReferences: [owner] };
+  const resource = { group: '', version: 'v1', resource: 'pods' };
+  const request = { uid: 'r', operation: 'CREATE', resource, namespace: 'shop', object: { metadata, spec: {} } };
+  const context: ReviewContext = {
+    rules,
+    served: undefined,
+    ownersOf: () => ({ chain: [], end: { kind: 'top' } }),
+    namespaceLabels: () => ({}),
+    injects: () => true,
+    revisionBehind: (label) => (label === 'default' ? '1-25-2' : label),
+    ...changes,
+  };
+  const outcome = reviewKrispr({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }, context, 0);
+  assert.equal(outcome.kind, 'decided');
+  const { verdict } = outcome;
+  return verdict.kind === 'leave' ? `leave ${verdict.because}` : `label ${verdict.because} ${verdict.revision}`;
+}
+
+const rejections = { has: (uid: string, revision: string) => uid === 'u' && revision === '1-26-0' };
+const unserved = (...others: readonly string[]): Partial<ReviewContext> => ({
+  rejections,
+  served: { revisions: new Set(['1-26-0', ...others]), tags: new Set() },
+  injects: (_, labels) => labels['istio.io/rev'] !== '1-25-2',
+});
+const gateways = (...labels: readonly (string | undefined)[]) => ({
+  gatewaysIn: (namespace: string) => labels.map((label) => ({ namespace, name: 'web', label, listeners: ['igw 80'] })),
+});
+
+const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, verdict: string, templates?: string])[] =
+  [
+    ['a pod was rejected', { rejections }, 'leave rejected'],
+    [
+      'a pod was rejected, and no other revision has an injector',
+      { rejections, injects: () => false },
+      'label forced 1-26-0',
+    ],
+    [
+      'a pod was rejected, and its own label has no injector',
+      unserved('1-23-0', '1-24-5', '1-27-0'),
+      'label rejected 1-24-5',
+    ],
+    ['a pod was rejected, and only newer revisions are left', unserved('1-28-0', '1-27-0'), 'label rejected 1-27-0'],
+    [
+      'a pod was rejected, but its own revision is retired',
+      { rejections, rules: { ...rules, isRetired: (revision) => revision === '1-25-2' } },
+      'label retired 1-26-0',
+    ],
+    ['the Gateway has the old label', gateways('1-25-2'), 'leave gateway-revision'],
+    ['the Gateway belongs to the tag default', gateways(undefined), 'leave gateway-revision'],
+    ['the Gateway has a copy for the new revision', gateways('1-25-2', '1-26-0'), 'label forced 1-26-0'],
+    ['the old revision ignores the Gateway too', gateways('1-24-5'), 'label forced 1-26-0'],
+    ['the pod beside a Gateway is not a gateway', gateways('1-25-2'), 'label forced 1-26-0', 'sidecar'],
+    [
+      'the new istiod serves all Gateways',
+      { ...gateways('1-25-2'), rules: { ...rules, versionOf: () => '1.30.2' } },
+      'label forced 1-26-0',
+    ],
+  ];
+for (const [name, changes, verdict, templates] of rows)
+  test(`harm of a new label: ${name}`, () => assert.equal(verdictOf(changes, templates), verdict));

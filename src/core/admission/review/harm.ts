@@ -1,0 +1,48 @@
+// What the cluster shows of a new label that would harm a pod's workload. Unlike the rules of age, this also overrides a hold.
+import { type Subject, textOf } from '../../rollout/mutate/index.ts';
+import {
+  defaultRevision,
+  gatewaysWithoutRoutes,
+  type Labels,
+  type ManualGateway,
+  namesGatewayTemplate,
+  revisionKey,
+  versionOfRevision,
+} from '../../workload/index.ts';
+import type { Harm, Rules } from './decide.ts';
+import type { OwnerReference } from './owner.ts';
+import type { Rejections } from './rejections.ts';
+
+export interface HarmContext {
+  readonly rules: Rules;
+  readonly namespaceLabels: (namespace: string) => Labels | undefined;
+  readonly rejections?: Pick<Rejections, 'has'> | undefined;
+  readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
+  /** The revision for which a label stands. */
+  readonly revisionBehind?: ((label: string) => string) | undefined;
+}
+
+export function harmTest(pod: Subject, controller: OwnerReference | undefined, context: HarmContext, nowMs: number) {
+  return (revision: string): Harm | undefined => {
+    if (controller !== undefined && context.rejections?.has(controller.uid, revision, nowMs) === true) {
+      const events = `the Events of ${controller.kind}/${controller.name}`;
+      return { because: 'rejected', why: `a pod with revision ${revision} was rejected; ${events} show why` };
+    }
+    const lost = lostGateway(pod, revision, context);
+    if (lost === undefined) return undefined;
+    const why = `the istiod of ${revision} ignores Gateway/${lost.name}; \`fairway doctor\` shows the way out`;
+    return { because: 'gateway-revision', why };
+  };
+}
+
+/** Krispr does not know which gateway of the namespace is behind the addresses of a Gateway, so it counts for all of them. */
+function lostGateway(pod: Subject, to: string, context: HarmContext): ManualGateway | undefined {
+  const { rules, namespaceLabels, gatewaysIn, revisionBehind = (label) => label } = context;
+  const [at, namespace] = [(path: readonly string[]) => pod.at('template', path), pod.namespace ?? ''];
+  if (gatewaysIn === undefined || !namesGatewayTemplate(at)) return undefined;
+  const facts = { labels: namespaceLabels(namespace), revisionBehind, versionOf: rules.versionOf ?? versionOfRevision };
+  const gateways = gatewaysIn(namespace);
+  const ignoredBy = (label: string) => gatewaysWithoutRoutes(gateways, label, facts);
+  const before = ignoredBy(textOf(at(['metadata', 'labels', revisionKey])) || defaultRevision);
+  return ignoredBy(to).find((each) => !before.includes(each));
+}
