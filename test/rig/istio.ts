@@ -128,6 +128,7 @@ function startIstiod({ revision, environment }: Mesh, address: string): void {
     ISTIOD_ADDR: `${objectName('istiod', revision)}.${namespace}.svc:15012`,
     INJECTION_WEBHOOK_CONFIG_NAME: objectName('istio-sidecar-injector', revision),
     VALIDATION_WEBHOOK_CONFIG_NAME: '',
+    PILOT_AUTO_SEND_UNHEALTHY_ENDPOINTS: 'false', // as up to Istio 1.30, which removes the endpoints of unready pods
     ...forUpstreamEnvoy.environment,
     ...Object.fromEntries(environment.map((pair) => pair.split(/=(.*)/s).slice(0, 2))),
   };

@@ -25,3 +25,29 @@ for (const [what, config, expected] of [
     for (; nowMs <= 4000; nowMs += 1000) counts.push((await watch.read('istio-proxy', true)).active);
     assert.deepEqual(counts, [1, 1, 1, 1, expected]);
   });
+
+const host = (active: number, total: number) =>
+  `${cluster}::10.0.0.1:8080::rq_active::${active}\n${cluster}::10.0.0.1:8080::rq_total::${total}\n`;
+const connected = 'server.total_connections: 1\n';
+const counted = (name: string, active: number) => `${connected}http.${name}.downstream_rq_active: ${active}\n`;
+
+for (const [what, lists, stats, expected] of [
+  ['a long request to a removed endpoint', [host(1, 5), host(1, 5), '', host(0, 0)], connected, 1],
+  ['a long request to an endpoint that counts from zero', [host(1, 5), host(1, 5), host(0, 1)], connected, 1],
+  ['a request that has ended before the removal', [host(1, 5), host(1, 5), host(0, 5), ''], connected, 0],
+  ['short requests before the removal', [host(1, 5), host(1, 9), ''], connected, 0],
+  ['such a request, without connections', [host(1, 5), host(1, 5), ''], 'server.total_connections: 0\n', 0],
+  ['such a request, whose end the proxy has counted', [host(1, 5), host(1, 5), ''], counted('outbound_80', 0), 0],
+  ['a request that only its client shows', [''], counted('outbound_80', 1), 1],
+  ['a tunnel of HBONE', [''], counted('connect_terminate', 1), 0],
+] as const)
+  test(`${what} counts as ${expected}`, async () => {
+    let list = '';
+    const watch = new TrafficWatch(
+      (_, path) => Promise.resolve(path.startsWith('/clusters') ? list : stats),
+      () => 0,
+    );
+    let last: number | undefined;
+    for (list of lists) last = (await watch.read('istio-proxy', true)).active;
+    assert.equal(last, expected);
+  });

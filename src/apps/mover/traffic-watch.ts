@@ -14,7 +14,9 @@ import {
   readConnections,
   readTraffic,
   trackHandshakes,
+  trackUnlisted,
   trafficQuery,
+  type Unlisted,
   withoutCollectors,
   withPendingRequests,
 } from '../../core/sidecar/handover/index.ts';
@@ -46,6 +48,7 @@ export class TrafficWatch {
   readonly #handshakes = new Map<string, Handshakes>();
   /** When the traffic of closed proxies may be read again. */
   readonly #againMs = new Map<string, number>();
+  readonly #unlisted = new Map<string, Unlisted>();
   readonly #collectors = new Map<string, Collectors>();
 
   constructor(get: Get, nowMs: () => number) {
@@ -73,6 +76,7 @@ export class TrafficWatch {
     const traffic = withoutCollectors(all, this.#collectors.get(name) ?? noCollectors);
     const handshakes = trackHandshakes(traffic, this.#handshakes.get(name), this.#nowMs());
     this.#handshakes.set(name, handshakes);
+    this.#unlisted.set(name, trackUnlisted(traffic, this.#unlisted.get(name)));
     const { active: listed, total } = withPendingRequests(traffic, handshakes);
     const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
     const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
@@ -98,7 +102,7 @@ export class TrafficWatch {
     const text = await this.#get(name, buffersQuery);
     const buffers = readBuffers(text, requests, this.#buffers.get(name));
     this.#buffers.set(name, buffers);
-    return { active: readClientRequests(text), isSending: buffers.isSending };
+    return { active: readClientRequests(text, this.#unlisted.get(name)?.count), isSending: buffers.isSending };
   }
 
   /** Adds up a long answer while it arrives. */

@@ -1,5 +1,5 @@
 // The bridge: an ephemeral container with the proxy of the new revision. It serves the pod while the pod's own proxy restarts. Apart from its
-// image, ports, drain and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
+// image, ports, drain, statistics and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
 // that moves pods cannot run other programs in them.
 import { parseDurationMs } from '../../std/duration.ts';
 import { textAt } from '../../std/json.ts';
@@ -47,10 +47,14 @@ export const startVariable = {
 } as const;
 export const startReference = `$(${startVariable.name})`;
 
+/** Lets Envoy count its clients' requests. Agents read this like an annotation, unless the pod has the same one. */
+const countingMetadata = '{"ANNOTATIONS":{"sidecar.istio.io/statsInclusionSuffixes":"downstream_rq_active"}}';
+
 /** The variables that a bridge has with its own values, and a regular expression for each value. */
 export const addedVariables = {
   DNS_PROXY_ADDR: 'localhost:[0-9]+',
   EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
+  ISTIO_METAJSON_FAIRWAY: countingMetadata.replace(/[{}.]/g, '[$&]'),
   MINIMUM_DRAIN_DURATION: '[0-9]+s',
 } as const;
 
@@ -96,6 +100,7 @@ function addedValues(pod: Pod, own: Container, ports: BridgePorts): Record<keyof
   return {
     DNS_PROXY_ADDR: `localhost:${ports.dns}`, // the pod's own agent already uses the usual port
     EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
+    ISTIO_METAJSON_FAIRWAY: countingMetadata,
     MINIMUM_DRAIN_DURATION: `${Math.ceil(Math.min(terminationGracePeriodSeconds, longest))}s`,
   };
 }

@@ -64,9 +64,16 @@ function compareMemory(before: Buffers, bytes: number, requests: number): { byte
   return { bytes: before.bytes, updatesLeft: before.updatesLeft - 1 };
 }
 
-/** The clients' requests that have not ended, from the answer to `buffersQuery`; 0 unless `proxyStatsMatcher` includes their statistic. */
-export function readClientRequests(text: string): number {
-  const reading = countActive(text, 'requests', { by: 'name', ports: [] });
+/**
+ * The clients' requests that have not ended, from the answer to `buffersQuery`. Tunnels of HBONE do not count, because they can be idle.
+ * @param unlisted the result for a proxy that has connections, but does not count these requests
+ */
+export function readClientRequests(text: string, unlisted = 0): number {
+  if (!text.includes('downstream_rq_active')) return /^server\.total_connections: 0$/m.test(text) ? 0 : unlisted;
+  const reading = countActive(text.replace(/^http\.connect_terminate.*\n?/gm, ''), 'requests', {
+    by: 'name',
+    ports: [],
+  });
   return reading.kind === 'active' ? reading.count : 0;
 }
 
@@ -82,7 +89,7 @@ export function uncountedRequests(pod: Pod, namespace: string): readonly Problem
       severity: 'warning',
       path: namespace,
       message:
-        "proxies do not count their clients' requests, so a move can cut a very slow or paused download or upload",
+        "proxies do not count their clients' requests, so a move can cut a long request to a pod that has just moved, or a very slow download or upload",
       hint: 'add downstream_rq_active to meshConfig.defaultConfig.proxyStatsMatcher.inclusionSuffixes; it applies to new pods',
     },
   ];

@@ -103,3 +103,4 @@ export { retireRequests } from './retire-requests.ts';
 export { stayingSettings } from './settings.ts';
 export { type Began, type Step, stepKey } from './step.ts';
 export { trialMarks } from './trial.ts';
+export { trackUnlisted, type Unlisted } from './unlisted.ts';
