@@ -15,6 +15,7 @@ import {
 import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
 import { readCluster } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
+import { readIstiodImages } from '../shared/istiods.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { podFacts, readPods } from '../shared/pods.ts';
@@ -69,7 +70,8 @@ async function readFacts(
   const objects = await readWorkloads(cluster, kinds, replicaSets);
   const workloads = objects.map((each) => workloadFacts(each));
   const holds = activeHolds(await holdConfigMapsOf(cluster).catch(noneIfForbidden), nowMs);
-  const rules = ruleFacts(read, { holds, served: servedByAll(configurations.map(servedBy)) });
+  const served = servedByAll(configurations.map(servedBy));
+  const rules = ruleFacts(read, { holds, served }, await readIstiodImages(cluster));
   return adoptionFacts(
     { ...podFacts({ pods, replicaSets, kinds }), configurations, namespaces, workloads, rules },
     hasPolicy,

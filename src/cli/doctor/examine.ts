@@ -23,6 +23,7 @@ import { readLabelUsers } from '../shared/label-users.ts';
 import { notAnApiServer } from '../shared/list-objects.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
+import { afterHolds } from './after-holds.ts';
 import { readGatewayProblems } from './gateways.ts';
 import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
@@ -42,16 +43,23 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const options = { cluster, namespace: flags.namespace, read, nowMs: io.nowMs() };
     const skipped = missing === undefined ? [] : [withoutRules(missing)];
     const snapshot = await readSnapshot(options);
-    const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
+    const now = await readFindings(cluster, snapshot, flags);
+    const unheld = snapshot.held?.length ? await readSnapshot({ ...options, ignoresHolds: true }) : undefined;
+    const later = unheld === undefined ? [] : afterHolds(now, await readFindings(cluster, unheld, flags));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
-    const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot, flags.namespace)));
-    const found = [diagnosed, ...further, unused, hiddenRevision(snapshot, read)].flat();
+    const found = [now, later, unused, hiddenRevision(snapshot, read)].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
   } finally {
     cluster.close();
   }
+}
+
+async function readFindings(cluster: ApiServer, snapshot: Snapshot, { namespace }: ExamineFlags) {
+  const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
+  const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot, namespace)));
+  return [diagnosed, ...further].flat();
 }
 
 /** What `fairway adopt` prints for the namespaces with a label. */

@@ -8,6 +8,7 @@ import {
 import { UsageError } from '../../core/std/errors.ts';
 import { membershipOf, overridingLabel } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { enforcesPodSecurity } from '../shared/dry-run-pod.ts';
 import { tryPods, withUntested } from './probes.ts';
 
 export async function probesOf(
@@ -36,10 +37,8 @@ export async function probesOf(
   );
 }
 
-/** Pod Security rejects the sidecars of a revision that is installed without Istio's CNI plugin. */
 function isStrict({ labels }: Snapshot['namespaces'][number]): boolean {
-  const level = labels['pod-security.kubernetes.io/enforce'] ?? 'privileged';
-  return level !== 'privileged' && overridingLabel(labels) === undefined;
+  return enforcesPodSecurity(labels) && overridingLabel(labels) === undefined;
 }
 
 /** A namespace that rejects all sidecars shows nothing about a revision. */

@@ -21,7 +21,14 @@ import {
   replicaSetsOf,
   validatingConfigurationsOf,
 } from '../shared/cluster-objects.ts';
-import { istiodImages, istiodRevisions, nativeSettings, readIstiods, readNodes } from '../shared/istiods.ts';
+import {
+  type Istiod,
+  istiodImages,
+  istiodRevisions,
+  nativeSettings,
+  readIstiods,
+  readNodes,
+} from '../shared/istiods.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
@@ -39,6 +46,7 @@ export interface DoctorOptions {
   /** Undefined without rollouts.yml. */
   readonly read: ReadRules | undefined;
   readonly nowMs: number;
+  readonly ignoresHolds?: boolean;
 }
 
 export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
@@ -52,7 +60,7 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     readIstiods(cluster),
   ]);
   const workloads = await readWorkloads(cluster, kinds, replicaSets);
-  const { facts, rules, held } = await withHolds(options, clusterFacts(configurations, namespaces, workloads));
+  const { facts, rules, held } = await withHolds(options, clusterFacts(configurations, namespaces, workloads), istiods);
   const [nodes, services, policy, stuck, lost, described, probes] = await Promise.all([
     readNodes(cluster),
     readServices(options, configurations),
@@ -67,11 +75,15 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
   return { ...looked, ...ofPods, ...ofIstiods, workloads: described, rules, held, bundleExpiry, nowMs };
 }
 
-async function withHolds({ cluster, read, nowMs }: DoctorOptions, known: Omit<ClusterFacts, 'rules'>) {
-  const configMaps = await holdConfigMapsOf(cluster);
+async function withHolds(
+  { cluster, read, nowMs, ignoresHolds = false }: DoctorOptions,
+  known: Omit<ClusterFacts, 'rules'>,
+  istiods: readonly Istiod[],
+) {
+  const configMaps = ignoresHolds ? [] : await holdConfigMapsOf(cluster);
   const facts = { ...known, holds: activeHolds(configMaps, nowMs) };
   const held = holdFindings(configMaps, { rules: read?.rules, served: known.served.revisions }, nowMs);
-  return { facts, rules: ruleFacts(read, facts), held };
+  return { facts, rules: ruleFacts(read, facts, istiodImages(istiods)), held };
 }
 
 /** Those of webhooks, and those that moves have changed. */
@@ -88,12 +100,12 @@ async function readServices(
   return { trust, validators, services: await readForgottenServices(cluster, nowMs) };
 }
 
-function versionsOf(read: ReadRules | undefined, istiods: Awaited<ReturnType<typeof readIstiods>>): ProxyVersions {
+function versionsOf(read: ReadRules | undefined, istiods: readonly Istiod[]): ProxyVersions {
   return proxyVersions(read?.fleet, istiodImages(istiods));
 }
 
 function istiodFacts(
-  istiods: Awaited<ReturnType<typeof readIstiods>>,
+  istiods: readonly Istiod[],
   { configurations }: Pick<Snapshot, 'configurations'>,
   rules: Snapshot['rules'],
 ): Pick<Snapshot, 'nativeSettings' | 'istiods'> {

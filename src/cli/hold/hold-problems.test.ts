@@ -120,3 +120,22 @@ for (const [sidecar, count] of [
     const problems = await readHoldProblems({ send: answer } as Cluster, held);
     assert.equal(problems.filter(({ code }) => code === 'sidecar-kind').length, count);
   });
+
+test('a hold reports an unlabelled workload whose own native proxy the classic revision rejects', async () => {
+  const { metadata, ...rest } = injectedPod('b-2');
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'own', controller: true }];
+  const items = [{ ...rest, metadata: { ...metadata, labels: {}, ownerReferences } }];
+  const set = { spec: { template: { spec: { initContainers: [{ name: 'istio-proxy' }] } } } };
+  const answer: Cluster['send'] = ({ method, path }) =>
+    Promise.resolve(
+      method === 'POST'
+        ? { status: 201, body: { metadata: {}, spec: { containers: [{}, {}] } } }
+        : { status: 200, body: path.endsWith('/own') ? set : { items: path.includes('/pods') ? items : [] } },
+    );
+  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+  const problems = await readHoldProblems({ send: answer } as Cluster, held);
+  assert.deepEqual(
+    problems.map(({ code, severity }) => `${severity} ${code}`),
+    ['error sidecar-kind'],
+  );
+});

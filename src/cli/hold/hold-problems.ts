@@ -3,7 +3,7 @@ import { lostObjects } from '../../apps/mover/lost-objects.ts';
 import { injectorsOf, revisionBehind } from '../../core/admission/injectors/index.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
-import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';
+import { type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, type JsonObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
@@ -12,12 +12,10 @@ import {
   customInjectionOf,
   gatewayNameKey,
   gatewaysWithoutRoutes,
-  initContainerProblem,
   labelGatewaysArguments,
   managedGatewayKey,
   manualGatewayOf,
   manualGatewayText,
-  mayNeedNativeSidecar,
   namesGatewayTemplate,
   ownerOf,
   proxyRevision,
@@ -35,6 +33,7 @@ import { gatewaysPath } from '../shared/label-users.ts';
 import { listIfServed, noneIfForbidden } from '../shared/list-objects.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
+import { readSidecarKindProblems } from './sidecar-kinds.ts';
 
 /** It sees only the objects that the account may list. */
 export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<readonly Problem[]> {
@@ -47,7 +46,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...gatewayProblems(pods, hold),
     ...operatorProblems(pods, hold),
     ...(await readUnlabelled(cluster, all, hold)),
-    ...(await readInitContainers(cluster, pods, hold)),
+    ...(await readSidecarKindProblems(cluster, pods, hold)),
     ...(await readManualGateways(cluster, pods, hold)),
     ...(
       await readTemplateRejections(
@@ -106,19 +105,6 @@ async function readUnlabelled(
   const message = `new pods of ${listNames(found.flat())} do not follow the hold, because they lack the label ${revisionKey}`;
   const hint = `deploy them with the label ${revisionKey}=${revision}`;
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
-}
-
-async function readInitContainers(
-  cluster: Cluster,
-  pods: readonly Pod[],
-  { namespace, revision }: Hold,
-): Promise<readonly Problem[]> {
-  const affected = pods.filter((pod) => proxyListOf(pod) === 'initContainers' && mayNeedNativeSidecar(readerOf(pod)));
-  if (affected.length === 0) return [];
-  const created = await dryRunPod(cluster, namespace, { [revisionKey]: revision });
-  if (created.kind !== 'created' || created.isClassic !== true) return [];
-  const owners = new Set(affected.map(({ metadata }) => controllerKey(metadata) ?? `Pod/${metadata.name}`));
-  return Array.from(owners, (owner) => ({ ...initContainerProblem(revision), path: `${namespace}/${owner}` }));
 }
 
 function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {

@@ -47,8 +47,7 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     const hold = { namespace, revision, untilMs, because };
     const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep });
     const problems = await readHoldProblems(cluster, hold).catch(unchecked);
-    const isFollowed =
-      warning === undefined && problems.every(({ code }) => !['hold-ignored', 'template-rejected'].includes(code));
+    const isFollowed = warning === undefined && !problems.some(stopsNewPods);
     writeLine(io.stdout, `The ${describeHold(hold)}.`);
     if (isFollowed) writeLine(io.stdout, `New pods get ${revision} from now on.`);
     if (warning !== undefined || problems.some(({ severity }) => severity === 'error')) io.exitCode = 1;
@@ -59,6 +58,11 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
     writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
+}
+
+function stopsNewPods({ code, severity }: Problem): boolean {
+  const isRisk = ['template-rejected', 'gateway-revision', 'sidecar-kind'].includes(code);
+  return code === 'hold-ignored' || (isRisk && severity === 'error');
 }
 
 /** The hold is stored, so an error here must not look like its failure. */

@@ -148,7 +148,7 @@ const toNative = [
 ];
 
 const toClassic = [
-  'Before Istio 1.27, the proxy is a classic sidecar: Jobs do not complete, init containers cannot use the mesh, and pods whose own istio-proxy is an init container are rejected',
+  'If the new revision is older than Istio 1.27, the proxy is a classic sidecar: Jobs do not complete, init containers cannot use the mesh, and pods whose own istio-proxy is an init container are rejected',
   '`fairway doctor --config` with this edit lists the workloads that may have to keep native sidecars',
 ];
 

@@ -49,3 +49,8 @@ function labelsOf(pod: unknown, path: string) {
 function reasonOf({ status, body }: ClusterResponse): string {
   return textAt(asObject(body), 'message') ?? `HTTP ${status}`;
 }
+
+/** Pod Security rejects the sidecars of a revision that is installed without Istio's CNI plugin. */
+export function enforcesPodSecurity(namespaceLabels: Labels): boolean {
+  return (namespaceLabels['pod-security.kubernetes.io/enforce'] ?? 'privileged') !== 'privileged';
+}

@@ -63,6 +63,11 @@ export function istiodImages(istiods: readonly Istiod[]): ReadonlyMap<string, st
   return new Map(istiods.map((istiod) => [revisionOf(istiod), imageOf(istiod) ?? '']));
 }
 
+/** Empty if the account may not list them. */
+export async function readIstiodImages(cluster: ApiServer): Promise<ReadonlyMap<string, string>> {
+  return istiodImages(await readIstiods(cluster).catch(noneIfForbidden));
+}
+
 function revisionOf({ metadata: { labels = {} } }: Istiod): string {
   return labels[revisionKey] ?? 'default';
 }

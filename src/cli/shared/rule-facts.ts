@@ -7,15 +7,16 @@ import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { wantedRevision } from '../../core/rollout/hold/index.ts';
 import { isUnassigned } from '../../core/rollout/reach/index.ts';
 
-/** The part of the rules that findings need. */
+/** The part of the rules that findings need. `images` are those of the control planes, by revision. */
 export function ruleFacts(
   read: ReadRules | undefined,
   cluster?: Pick<ClusterFacts, 'holds' | 'served'>,
+  images?: ReadonlyMap<string, string>,
 ): RuleFacts | undefined {
   if (read === undefined) return undefined;
   const { rules } = read;
   return {
-    versionOf: proxyVersions(read.fleet).versionOf,
+    versionOf: proxyVersions(read.fleet, images).versionOf,
     isRetired: rules.isRetired,
     revisionOf: (namespace) =>
       wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,

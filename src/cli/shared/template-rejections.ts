@@ -12,7 +12,7 @@ import {
   templatesKey,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunPod } from './dry-run-pod.ts';
+import { dryRunPod, enforcesPodSecurity } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 
 export interface TemplateUser {
@@ -32,10 +32,11 @@ export interface TemplateRejections {
 
 const mostNamespaces = 4;
 
-/** In these namespaces the label of a pod chooses its injector. */
+/** In these namespaces the label of a pod chooses its injector. Those with Pod Security come last, because they may reject all sidecars. */
 export function freeNamespaces(namespaces: readonly { readonly name: string; readonly labels: Labels }[]) {
   return namespaces
     .filter((each) => mayHaveSidecars(each) && overridingLabel(each.labels) === undefined)
+    .toSorted((a, b) => Number(enforcesPodSecurity(a.labels)) - Number(enforcesPodSecurity(b.labels)))
     .map(({ name }) => name);
 }
 
@@ -80,6 +81,6 @@ function problemOf(found: Found, { customInjection, to }: TemplateUser, names: s
     return { code, severity: 'warning', message, hint };
   }
   const message = `${to} rejects the new pods of ${names}, which have the templates ${templates}: ${found.message}`;
-  const hint = `first correct the templates of ${to}. They must change istio-proxy in \`initContainers\` for native sidecars, else in \`containers\``;
+  const hint = `first correct the templates of ${to}. They must change istio-proxy in \`initContainers\` for native sidecars, else in \`containers\`. Pods can choose the kind by an annotation`;
   return { code, severity: 'error', message, hint };
 }

@@ -20,7 +20,7 @@ import { selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
-import { readSidecarKinds } from '../shared/istiods.ts';
+import { readIstiodImages, readSidecarKinds } from '../shared/istiods.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { isForbidden } from '../shared/list-objects.ts';
@@ -157,6 +157,7 @@ async function readSelections(cluster: ApiServer, fleet: Fleet, { manifests }: S
   return {
     ...users,
     silent,
+    images: await readIstiodImages(cluster),
     sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf),
     ownInjectors: injectedByFairway(injectorsOf(await configurationsOf(cluster))),
     namespaceLabels,

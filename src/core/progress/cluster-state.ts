@@ -1,5 +1,5 @@
 // What is known of one cluster, and whether its mover works.
-import type { Fleet } from '../rollout/fleet/index.ts';
+import { type Fleet, unlabelledAction } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { hiddenDefault, lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
@@ -14,6 +14,7 @@ import {
   type ManualGateway,
   mayHaveSidecars,
   type NamespaceSelection,
+  revisionKey,
 } from '../workload/index.ts';
 import type { MoverState } from './mover-state.ts';
 import type { Progress } from './schema.ts';
@@ -52,6 +53,8 @@ export interface ClusterState extends InjectedKinds {
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
   /** Neither the webhook nor the policy of Krispr is installed. */
   readonly lacksKrispr?: boolean;
+  /** The image of each revision's control plane. */
+  readonly images?: ReadonlyMap<string, string>;
   /** Installed revisions whose control plane is down. */
   readonly silent?: readonly string[];
   /** The active holds, by namespace. Absent: unknown. */
@@ -106,15 +109,20 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
 const lastingKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet'];
 
 /** A warning of workloads that are not counted: their pods are rejected, or have started without a proxy. */
-export function uncountedProblems({ name, inventory }: ClusterState): readonly Problem[] {
+export function uncountedProblems(cluster: ClusterState): readonly Problem[] {
+  const { name, inventory } = cluster;
+  const [resolve, unlabelled] = [resolverOf(cluster), unlabelledAction(cluster.fleet)];
   const labels = new Map(inventory.namespaces.map((each) => [each.name, Object.fromEntries(each.labels)]));
+  const getsLabel = (namespace: string): boolean =>
+    labels.get(namespace)?.[revisionKey] !== undefined ||
+    (unlabelled(namespace) === 'label' && resolve(namespace).kind === 'assigned');
   const lost = inventory.workloads.filter(
     ({ namespace, kind, outsideMesh, revision, injected, running, pods }) =>
       lastingKinds.includes(kind) &&
       !outsideMesh &&
       mayHaveSidecars({ name: namespace, labels: labels.get(namespace) }) &&
       pods > 0 &&
-      (revision ?? injected) !== undefined &&
+      ((revision ?? injected) !== undefined || getsLabel(namespace)) &&
       running === undefined,
   );
   if (lost.length === 0) return [];

@@ -131,10 +131,14 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
 /** A Gateway without a label first gets one, by `labelStep`. */
 function manualGatewayStep(
   { namespace, to }: Change,
-  { manualGateways = [], fleet }: ClusterState,
+  { manualGateways = [], fleet, images }: ClusterState,
 ): string | undefined {
   const own = manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
-  const mesh = { labels: {}, revisionBehind: (label: string) => label, versionOf: proxyVersions(fleet).versionOf };
+  const mesh = {
+    labels: {},
+    revisionBehind: (label: string) => label,
+    versionOf: proxyVersions(fleet, images).versionOf,
+  };
   const names = gatewaysWithoutRoutes(own, to, mesh).map(({ name }) => `Gateway/${name}`);
   return names.length === 0 ? undefined : `${listNames(names)}: ${manualGatewayText(to).hint}`;
 }
@@ -142,9 +146,9 @@ function manualGatewayStep(
 function versionStep(
   workloads: readonly InventoryWorkload[],
   { from, to }: Readonly<Record<'from' | 'to', string>>,
-  { fleet }: ClusterState,
+  { fleet, images }: ClusterState,
 ): string | undefined {
-  const { versionOf } = proxyVersions(fleet);
+  const { versionOf } = proxyVersions(fleet, images);
   const outdated = workloads.filter(({ hasOutdatedAgent }) => hasOutdatedAgent === true).map(workloadKey);
   const versions = { from: versionOf(from), to: versionOf(to) };
   if (outdated.length > 0 && startsForwardingHooks(versions)) return unpinHint(outdated);

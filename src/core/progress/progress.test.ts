@@ -1,11 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultFleet, defaultMover, type FleetMover } from '../rollout/fleet/index.ts';
+import { parseFleet } from '../rollout/fleet-file/index.ts';
 import type { Activity, ClusterInventory, InventoryWorkload } from '../rollout/inventory/index.ts';
 import { parseRollouts } from '../rollout/spec/index.ts';
 import { dayMs } from '../std/duration.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
-import { type ClusterState, initContainerWarnings, type Progress, progressOf, type Stop } from './index.ts';
+import {
+  type ClusterState,
+  initContainerWarnings,
+  type Progress,
+  progressOf,
+  type Stop,
+  uncountedProblems,
+} from './index.ts';
 
 interface Case {
   readonly assigned?: string;
@@ -300,4 +308,24 @@ test('init containers do not stop the label command to classic sidecars, but get
     initContainerWarnings(stragglers, clusterOf(scene)).map(({ path }) => path),
     ['shop/StatefulSet/db'],
   );
+});
+
+test('a workload without a label and without proxies is reported if its namespace or Krispr should give it one', () => {
+  const state = clusterOf({ inventory: { workloads: [{ ...db, pods: 3, outsideMesh: false }] } });
+  const parsed = parseFleet('admission: {unlabelled: label}');
+  assert.ok(parsed.kind === 'valid');
+  const optedIn = parsed.value;
+  const states = [state, { ...state, fleet: optedIn }, { ...state, inventory: { ...state.inventory, ...oldLabel } }];
+  assert.deepEqual(
+    states.map((each) => uncountedProblems(each).length),
+    [0, 1, 1],
+  );
+});
+
+test("the image of its istiod shows that a revision such as canary rejects a workload's annotation", () => {
+  const workload = { rejections: [{ key: 'prometheus.io/port', minor: 31 }] };
+  const inventory = { ...oldLabel, revisions: new Map([['canary', {}]]) };
+  const cluster = { images: new Map([['canary', 'pilot:1.31.0']]) };
+  const { stragglers } = progress({ assigned: 'canary', workload, inventory, cluster });
+  assert.match(stragglers[0]?.remedy ?? '', /^first correct the annotations/);
 });

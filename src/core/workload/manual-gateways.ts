@@ -16,14 +16,16 @@ export interface ManualGateway {
 export function manualGatewayOf(object: JsonObject): ManualGateway | undefined {
   const [metadata, addresses] = [asObject(object['metadata']), objectsAt(asObject(object['spec']), 'addresses')];
   const isManual = addresses.length > 1 || addresses.some((each) => (each['type'] ?? 'IPAddress') !== 'IPAddress');
-  if (!isManual || !isIstioGateway(object)) return undefined;
+  // Such a Gateway describes the gateway of another network.
+  const isRemote = textAt(asObject(object['spec']), 'gatewayClassName') === 'istio-remote';
+  if (!isManual || isRemote || !isIstioGateway(object)) return undefined;
   const where = addresses.map((each) => textAt(each, 'value')).join();
   const listeners = objectsAt(asObject(object['spec']), 'listeners');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     name: textAt(metadata, 'name') ?? '',
     label: textAt(asObject(metadata['labels']), revisionKey),
-    listeners: listeners.map((each) => [where, each['port'], textAt(each, 'hostname')].join(' ')),
+    listeners: listeners.map((each) => [where, Number(each['port']), textAt(each, 'hostname')].join(' ')),
   };
 }
 

@@ -19,7 +19,7 @@ export const reservedPorts: Readonly<Record<string, string>> = {
 };
 
 /** Istio's first minor version (1.N) that checks them: istio/istio#59924 and #58781. */
-export const firstChecking = { metricsPort: 31, interfaces: 29 } as const;
+export const firstChecking = { metricsPort: 31, interfaces: 30 } as const;
 
 export const interfaceKeys: readonly string[] = [
   'traffic.sidecar.istio.io/excludeInterfaces',

@@ -136,7 +136,7 @@ export function sidecarKindProblems(
 
 /** Whether the pod has an init container and does not name its kind of sidecar. Only its owner knows whether that container uses the mesh. */
 export function mayNeedNativeSidecar(at: Reader): boolean {
-  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return false;
+  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined || namesGatewayTemplate(at)) return false;
   return (
     findContainerPath(at, (name) => !/^istio-(?:init|validation|proxy)$/.test(String(name)), ['initContainers']) !==
     undefined

@@ -117,4 +117,8 @@ function warnOfOwn(all: readonly Configuration[], revision: string, flags: Clust
   const access = shellFlag('kubeconfig', flags.kubeconfig) + shellFlag('context', flags.context);
   writeLine(io.stderr, `warning: ${name} still injects pods of ${revision}, and rejects them while its server is down`);
   writeLine(io.stderr, `  hint: kubectl delete mutatingwebhookconfiguration ${name}${access}`);
+  writeLine(
+    io.stderr,
+    "note: istiod rejects some pods that Fairway's injector accepts; after the deletion, `fairway doctor` lists them",
+  );
 }

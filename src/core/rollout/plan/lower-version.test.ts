@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFleet } from '../fleet-file/index.ts';
-import { isLowerVersion } from './index.ts';
+import { isLowerVersion, isOlder } from './lower-version.ts';
 
 const parsed = parseFleet(
   'revisions: {default: {proxyImage: "p:1.25.2"}, stable: {proxyImage: "p:1.25.3"}, canary: {proxyImage: "p:1.26.0"}}',
@@ -22,3 +22,16 @@ const rows: readonly (readonly [from: string, to: string, isRollback: boolean])[
 for (const [from, to, isRollback] of rows)
   test(`${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback`, () =>
     assert.equal(isLowerVersion(to, from, fleet), isRollback));
+
+test('a name without a number is neither older nor newer in a report', () => {
+  const changes = [
+    ['canary', '1-27-0'],
+    ['canary', 'stable'],
+    ['1-25-2', 'canary'],
+    ['a-1', 'a-2'],
+  ] as const;
+  assert.deepEqual(
+    changes.map(([to, from]) => isOlder(to, from, {})),
+    [false, false, false, true],
+  );
+});

@@ -13,10 +13,16 @@ export function isLowerVersion(revision: string, than: string, fleet: Pick<Fleet
   return (orderOf(versions) || orderOf(names.map((name) => /(?<!\d)\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
 }
 
-/** The direction in reports: by the versions, or else by the order of the names. */
+/** By the versions, or else by the order of the names. */
 export function isNewer(revision: string, than: string, fleet: Pick<Fleet, 'revisions'>): boolean {
   if (isLowerVersion(than, revision, fleet)) return true;
   return compareRevisions(revision, than) > 0 && !isLowerVersion(revision, than, fleet);
+}
+
+/** Whether a report calls the change a step back. A name without a number, such as `canary`, says nothing about its age. */
+export function isOlder(revision: string, than: string, fleet: Pick<Fleet, 'revisions'>): boolean {
+  const hasNumbers = [revision, than].every((name) => /\d/.test(name));
+  return hasNumbers ? isNewer(than, revision, fleet) : isLowerVersion(revision, than, fleet);
 }
 
 /** 0 if one is unknown. */

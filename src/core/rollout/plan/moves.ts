@@ -2,7 +2,7 @@
 // the old revision did not shrink or that of the new one did not grow.
 import type { Inventory } from '../inventory/index.ts';
 import { type Assignment, type Bucket, type Resolver, type Rollouts } from '../spec/index.ts';
-import { isNewer } from './lower-version.ts';
+import { isOlder } from './lower-version.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
 import type { Side } from './side.ts';
 
@@ -94,9 +94,9 @@ function moveOf(
         ? 'entering'
         : to === undefined
           ? 'leaving'
-          : isNewer(to, from, sides.fleet)
-            ? 'forward'
-            : 'backward',
+          : isOlder(to, from, sides.fleet)
+            ? 'backward'
+            : 'forward',
     because: reasonOf(before, after, sides),
     bucket,
     ...(after.kind === 'assigned' ? { slot: after.slot } : {}),

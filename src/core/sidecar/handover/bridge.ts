@@ -16,12 +16,10 @@ import {
   variableOf,
 } from './pod.ts';
 
+/** A bridge lacks this mount. In a folder shared with its SDS socket, Istio's agent would test that socket, and delete it if it is slow. */
+const credentialPath = '/var/run/secrets/credential-uds';
 /** The files that the bridge writes must not replace those of the pod's own proxy. */
-export const writtenPaths = [
-  '/etc/istio/proxy',
-  '/var/run/secrets/workload-spiffe-uds',
-  '/var/run/secrets/credential-uds',
-];
+export const writtenPaths = ['/etc/istio/proxy', '/var/run/secrets/workload-spiffe-uds', credentialPath];
 /** A bridge writes its files to the volume of one of these mounts, because the pod's own proxy has no sockets there. */
 export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
 /** The token for the API server, which a proxy does not need. */
@@ -84,7 +82,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
     // The same user, because Envoy shares its ports only with processes of that user.
     securityContext: { ...own.securityContext, readOnlyRootFilesystem: false },
     volumeMounts: (own.volumeMounts ?? [])
-      .filter(({ subPath, mountPath }) => subPath === undefined && mountPath !== apiTokenPath)
+      .filter(({ subPath, mountPath }) => subPath === undefined && ![apiTokenPath, credentialPath].includes(mountPath))
       .map((mount) => (writtenPaths.includes(mount.mountPath) && spare ? { ...mount, name: spare } : mount)),
   };
 }

@@ -5,6 +5,7 @@ import {
   brokenAgentText,
   controlPlaneNamespace,
   decidingPodFacts,
+  defaultRevision,
   injectionKey,
   injectKey,
   injectValueProblem,
@@ -289,6 +290,7 @@ function shadowed({ namespace }: Subject, revision: string, labelsOf: NamespaceL
   if (labels === undefined) return [];
   const injection = labels[injectionKey];
   const found = labels[revisionKey];
+  if (injection === 'enabled' && revision === defaultRevision) return [];
   if (injection !== undefined) {
     const effective = injection === 'enabled' ? 'the default revision' : 'none';
     return [

@@ -34,6 +34,7 @@ function proxy(revision: string): Container {
     securityContext: { runAsUser: 1337, readOnlyRootFilesystem: true },
     volumeMounts: [
       { name: 'istio-envoy', mountPath: '/etc/istio/proxy' },
+      { name: 'credential-socket', mountPath: '/var/run/secrets/credential-uds' },
       { name: 'istio-data', mountPath: '/var/lib/istio/data' },
       { name: 'istio-token', mountPath: '/var/run/secrets/tokens' },
     ],

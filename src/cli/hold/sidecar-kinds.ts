@@ -1,0 +1,49 @@
+// Finds the workloads that a hold gives a kind of sidecar with which they may not work.
+import type { Hold } from '../../core/rollout/hold/index.ts';
+import { watchedTypes } from '../../core/rollout/reach/index.ts';
+import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
+import { asObject, valueAt } from '../../core/std/json.ts';
+import {
+  controllerKey,
+  initContainerProblem,
+  mayNeedNativeSidecar,
+  ownerOf,
+  revisionKey,
+  sidecarKindDependence,
+  sidecarKindProblems,
+} from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { dryRunPod } from '../shared/dry-run-pod.ts';
+import { inBatches } from '../shared/in-batches.ts';
+
+/** @param pods those that have another revision */
+export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly Pod[], hold: Hold) {
+  const { namespace, revision } = hold;
+  if (pods.length === 0) return [];
+  const created = await dryRunPod(cluster, namespace, { [revisionKey]: revision });
+  if (created.kind !== 'created') return [];
+  const isNative = created.isClassic !== true;
+  const changing = pods.filter((pod) => (proxyListOf(pod) === 'initContainers') !== isNative);
+  const byOwner = new Map(changing.map((pod) => [controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`, pod]));
+  const found = await inBatches([...byOwner], async ([owner, pod]) => {
+    const needsEarly = !isNative && mayNeedNativeSidecar((path) => valueAt(asObject(pod), path));
+    const certain = await readDependence(cluster, pod, hold, isNative);
+    const problems = certain.length === 0 && needsEarly ? [initContainerProblem(revision)] : certain;
+    return problems.map((each) => ({ ...each, path: `${namespace}/${owner}` }));
+  });
+  return found.flat();
+}
+
+/** Krispr keeps the kind of sidecar only for pods that it labels. A running pod does not show what its template had. */
+async function readDependence(cluster: ApiServer, pod: Pod, { namespace, revision }: Hold, isNative: boolean) {
+  const owner = ownerOf(pod);
+  const type = watchedTypes.find(({ kind }) => kind === owner?.kind);
+  if (type === undefined || pod.metadata.labels?.[revisionKey] !== undefined) return [];
+  const root = type.group === '' ? '/api' : `/apis/${type.group}`;
+  const path = `${root}/${type.version}/namespaces/${namespace}/${type.plural}/${encodeURIComponent(owner?.name ?? '')}`;
+  const { body } = await cluster.send({ method: 'GET', path });
+  const dependence = sidecarKindDependence((at) => valueAt(asObject(body), ['spec', 'template', ...at]));
+  const problems = sidecarKindProblems(dependence, { wasNative: !isNative, isNative }, revision);
+  return problems.map((each): Problem => ({ ...each, severity: 'error' }));
+}
