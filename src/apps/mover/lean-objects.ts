@@ -16,7 +16,7 @@ export function leanPod(pod: JsonObject): Pod {
     },
     status: {
       phase: status['phase'],
-      conditions: pickEach(status['conditions'], ['type', 'status']),
+      conditions: pickEach(status['conditions'], ['type', 'status', 'lastTransitionTime']),
       ephemeralContainerStatuses: asList(status['ephemeralContainerStatuses']).map(leanStatus),
     },
   } as unknown as Pod;

@@ -1,6 +1,13 @@
 // Warnings about a pod that can move: what will undo the move, what stays, and requests that the move cannot see.
 import { pinnedProblems } from '../../core/rollout/reach/index.ts';
-import { type Pod, stayingBridge, stayingSettings, uncountedRequests } from '../../core/sidecar/handover/index.ts';
+import {
+  type Pod,
+  type StuckPods,
+  stayingBridge,
+  stayingSettings,
+  stuckObstacle,
+  uncountedRequests,
+} from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { pinnedImageOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -12,13 +19,14 @@ interface Request {
   /** Undefined: what a new pod would get. */
   readonly revision: string | undefined;
   readonly nowMs?: number;
+  readonly stuck?: StuckPods | undefined;
 }
 
-export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, { revision, nowMs }: Request) {
+export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, { revision, nowMs, stuck }: Request) {
   const { namespace, name, destination, injected } = move;
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
-  const obstacle = await readEntryObstacle(cluster, namespace, pod);
+  const obstacle = (stuck && stuckObstacle(pod, stuck)) ?? (await readEntryObstacle(cluster, namespace, pod));
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   return [...undone, ...pinned, ...staying, ...settings];

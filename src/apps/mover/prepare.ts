@@ -18,6 +18,7 @@ import {
   proxyOf,
   type Refusal,
   recordOf,
+  type StuckPods,
   selectorRefusal,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
@@ -73,6 +74,8 @@ export interface Wanted {
   readonly selecting: readonly Selecting[];
   /** What pods use, by name; empty if the cluster does not measure it. */
   readonly metrics: ReadonlyMap<string, PodMetrics>;
+  /** Undefined if no pod of the namespace is stuck. */
+  readonly stuck?: StuckPods | undefined;
   /** To ask a proxy for its memory and its listeners. */
   readonly podHttp: PodHttp;
   /** For a warning of the kubelet's back-off. The mover needs none, because it continues such a move by itself. */

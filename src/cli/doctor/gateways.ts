@@ -1,4 +1,4 @@
-// Finds the Gateways whose Deployment loses its routes with the revision of rollouts.yml.
+// Finds the Gateways whose Deployment has no routes with the revision of its pods, or with that of rollouts.yml.
 import { type Injector, injectorsOf, revisionBehind, type Snapshot } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { JsonObject } from '../../core/std/json.ts';
@@ -12,7 +12,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { gatewaysPath } from '../shared/label-users.ts';
 import { listIfServed } from '../shared/list-objects.ts';
 
-type Facts = Pick<Snapshot, 'configurations' | 'namespaces' | 'rules'>;
+type Facts = Pick<Snapshot, 'configurations' | 'namespaces' | 'rules' | 'workloads' | 'proxies'>;
 
 export async function readGatewayProblems(cluster: ApiServer, facts: Facts): Promise<readonly Problem[]> {
   if (facts.rules === undefined) return [];
@@ -30,19 +30,33 @@ export async function readGatewayProblems(cluster: ApiServer, facts: Facts): Pro
 function problemsIn(
   namespace: string,
   gateways: readonly ManualGateway[],
-  { namespaces, rules }: Facts,
+  facts: Facts,
   injectors: readonly Injector[],
 ) {
-  const desired = rules?.revisionOf(namespace);
-  if (rules === undefined || desired === undefined) return [];
-  const { labels } = namespaces.find(({ name }) => name === namespace) ?? {};
-  const behind = (label: string): string => revisionBehind(injectors, label);
-  return gatewaysWithoutRoutes(gateways, desired, { labels, revisionBehind: behind, versionOf: rules.versionOf }).map(
-    ({ name }): Problem => ({
-      code: 'gateway-revision',
-      severity: 'warning',
-      path: `${namespace}/Gateway/${name}`,
-      ...manualGatewayText(behind(desired)),
-    }),
+  const desired = facts.rules?.revisionOf(namespace);
+  if (facts.rules === undefined || desired === undefined) return [];
+  const { labels } = facts.namespaces.find(({ name }) => name === namespace) ?? {};
+  const mesh = {
+    labels,
+    revisionBehind: (label: string) => revisionBehind(injectors, label),
+    versionOf: facts.rules.versionOf,
+  };
+  return [...new Set([mesh.revisionBehind(desired), ...runningIn(namespace, facts)])].flatMap((revision) =>
+    gatewaysWithoutRoutes(gateways, revision, mesh).map(
+      ({ name }): Problem => ({
+        code: 'gateway-revision',
+        severity: 'warning',
+        path: `${namespace}/Gateway/${name}`,
+        ...manualGatewayText(revision),
+      }),
+    ),
   );
+}
+
+/** The revisions of the running pods of the namespace's gateways. */
+function runningIn(namespace: string, { workloads, proxies }: Facts): readonly string[] {
+  const keys = new Set(
+    workloads.filter((each) => each.isGateway && each.namespace === namespace).map(({ key }) => key),
+  );
+  return proxies.filter(({ workload }) => keys.has(workload)).map(({ revision }) => revision);
 }

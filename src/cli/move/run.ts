@@ -9,6 +9,7 @@ import { type Prepared, preparePod } from '../../apps/mover/prepare.ts';
 import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
+import { readStuckPods } from '../../apps/mover/stuck-pods.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { activeHolds, describeHold, wantedRevision } from '../../core/rollout/hold/index.ts';
@@ -108,8 +109,11 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   if (flags.dryRun !== true) await gate.restoreAll();
   const pods = await selectPods(connection, { ...flags, namespace, workloads, selector: flags.selector });
   const selecting = await call.readSelectors(namespace);
-  const metrics = await readMetrics(connection, namespace);
-  const wanted = { namespace, revision, hold, isBack, selecting, metrics, isRetired: read?.rules.isRetired };
+  const [metrics, stuck] = [
+    await readMetrics(connection, namespace),
+    await readStuckPods(connection, namespace, io.nowMs()),
+  ];
+  const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, async (pod) => ({
     pod,
     prepared: await preparePod(connection, pod, { ...wanted, podHttp: connection.podHttp, nowMs: io.nowMs() }),

@@ -6,6 +6,7 @@ import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
+import { readStuckPods } from '../../apps/mover/stuck-pods.ts';
 import { progressOf, type Straggler } from '../../core/progress/index.ts';
 import { pendingPods, withoutTag } from '../../core/progress/moves/index.ts';
 import { labelledRevision } from '../../core/rollout/inventory/index.ts';
@@ -32,7 +33,7 @@ export interface Inputs {
 
 type PodSources = Pick<
   LeadContext,
-  'isServed' | 'readSelecting' | 'readMetrics' | 'readPending' | 'readProgress' | 'cleanUp'
+  'isServed' | 'readSelecting' | 'readMetrics' | 'readStuck' | 'readPending' | 'readProgress' | 'cleanUp'
 >;
 
 export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
@@ -47,6 +48,7 @@ export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSo
     },
     readSelecting: revisionSelectors(cluster, nowMs),
     readMetrics: (namespace) => readMetrics(cluster, namespace),
+    readStuck: (namespace) => readStuckPods(cluster, namespace, nowMs()),
     readProgress: async (mover) => {
       const { files } = readRules();
       const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());

@@ -89,16 +89,17 @@ export function nativeSettings(
   return [...istiods.map((each) => settingOf(each, versionOf)), ...fairwaySettings];
 }
 
-/** Empty if all istiods make the same choice. The list of nodes is long, so it is not read then. */
+/** Empty if all istiods make the same choice, unless `isNeeded`. The list of nodes is long, so it is not read then. */
 export async function readSidecarKinds(
   cluster: ApiServer,
   versionOf = versionOfRevision,
+  isNeeded = false,
 ): Promise<ReadonlyMap<string, boolean>> {
   const own = (await readIstiods(cluster).catch(noneIfForbidden)).map((each) => settingOf(each, versionOf));
   const revisions = injectorsOf(await configurationsOf(cluster)).map(({ revision }) => revision);
   const remote = revisions.filter((revision) => own.every((each) => each.revision !== revision));
   const settings = [...assumedSettings(remote, versionOf), ...own];
-  if (new Set(settings.map(({ mode }) => mode)).size < 2) return new Map();
+  if (!isNeeded && new Set(settings.map(({ mode }) => mode)).size < 2) return new Map();
   return sidecarKinds(settings, await readNodes(cluster));
 }
 

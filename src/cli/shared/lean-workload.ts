@@ -13,6 +13,7 @@ import {
   limitName,
   mayNeedNativeSidecar,
   mergeMetricsKey,
+  namesGatewayTemplate,
   pinnedImageOf,
   proxyRevision,
   type Rejection,
@@ -38,6 +39,7 @@ export interface Workload extends Named {
   readonly rejections?: readonly Rejection[] | undefined;
   readonly mayNeedNative?: true | undefined;
   readonly customInjection?: Labels | undefined;
+  readonly isGateway?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
     /** Of a Rollout whose template is in another workload. */
@@ -92,6 +94,7 @@ function risksOf(at: (path: readonly string[]) => unknown) {
     mayNeedNative: mayNeedNativeSidecar(at) || undefined,
     rejections: rejectionsOf(at),
     customInjection: customInjectionOf(at),
+    isGateway: namesGatewayTemplate(at) || undefined,
   };
 }
 

@@ -146,6 +146,7 @@ function newPodsOf(workload: Workload) {
     hasRejectedPods,
     rejections: workload.rejections,
     customInjection: workload.customInjection,
+    isGateway: workload.isGateway,
   };
 }
 

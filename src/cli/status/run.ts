@@ -12,7 +12,7 @@ import {
   progressOf,
   uncountedProblems,
 } from '../../core/progress/index.ts';
-import { type Fleet, proxyVersions } from '../../core/rollout/fleet/index.ts';
+import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { shellFlag } from '../../core/std/shell-flag.ts';
@@ -141,14 +141,15 @@ function parseTime(text: string): number {
 }
 
 async function readMore(cluster: ApiServer, state: ClusterState, flags: StatusFlags, io: Io) {
-  const more = await readSelections(cluster, state.fleet, flags);
+  const more = await readSelections(cluster, state, flags);
   if (flags.manifests !== undefined) return more;
   const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
   writeProblems(problems, io);
   return { ...more, rejectedTemplates: workloads };
 }
 
-async function readSelections(cluster: ApiServer, fleet: Fleet, { manifests }: StatusFlags) {
+async function readSelections(cluster: ApiServer, { fleet, inventory }: ClusterState, { manifests }: StatusFlags) {
+  const hasKeptProxies = inventory.workloads.some(({ kindDependence }) => kindDependence === 'injected');
   const namespaces = await namespacesOf(cluster);
   const users = await readLabelUsers(cluster, namespaces);
   // Files have no endpoints.
@@ -158,7 +159,7 @@ async function readSelections(cluster: ApiServer, fleet: Fleet, { manifests }: S
     ...users,
     silent,
     images: await readIstiodImages(cluster),
-    sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf),
+    sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
     ownInjectors: injectedByFairway(injectorsOf(await configurationsOf(cluster))),
     namespaceLabels,
     lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)),

@@ -1,7 +1,7 @@
 // The next step for a namespace whose label keeps its pods on another revision: the command that changes the label, or what must
 // happen before it. Users pipe these commands into a shell, so an unsafe one is never returned.
 import { proxyVersions } from '../rollout/fleet/index.ts';
-import { type InventoryWorkload, lostObjectKeys, workloadKey } from '../rollout/inventory/index.ts';
+import { type InventoryWorkload, lostObjectKeys, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
 import { unpinHint } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
@@ -131,12 +131,12 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
 /** A Gateway without a label first gets one, by `labelStep`. */
 function manualGatewayStep(
   { namespace, to }: Change,
-  { manualGateways = [], fleet, images }: ClusterState,
+  { manualGateways = [], fleet, images, inventory }: ClusterState,
 ): string | undefined {
   const own = manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
   const mesh = {
     labels: {},
-    revisionBehind: (label: string) => label,
+    revisionBehind: (label: string) => resolveTag(label, inventory.revisions),
     versionOf: proxyVersions(fleet, images).versionOf,
   };
   const names = gatewaysWithoutRoutes(own, to, mesh).map(({ name }) => `Gateway/${name}`);

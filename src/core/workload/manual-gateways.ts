@@ -59,7 +59,7 @@ export function gatewaysWithoutRoutes(
 
 export function manualGatewayText(revision: string): { readonly message: string; readonly hint: string } {
   return {
-    message: `the Deployment behind this Gateway gets no routes from an istiod of another revision than the Gateway's, if that istiod is older than 1.29.5 or 1.30.2`,
+    message: `the Deployment behind this Gateway gets no routes from the istiod of ${revision} if the Gateway has another revision and that istiod is older than 1.29.5 or 1.30.2`,
     hint: `before its pods move, add a copy of the Gateway with the label ${revisionKey}=${revision}, and attach the routes to both`,
   };
 }

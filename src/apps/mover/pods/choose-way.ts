@@ -16,6 +16,7 @@ export interface WayContext extends Access {
   readonly isServed: (revision: string) => boolean;
   readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
   readonly readMetrics: (namespace: string) => Promise<Wanted['metrics']>;
+  readonly readStuck?: (namespace: string) => Promise<Wanted['stuck']>;
 }
 
 interface Request {
@@ -50,6 +51,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
   const prepared = await preparePod(cluster, pod, {
     selecting: await selectingFor(context, request),
     metrics: await readMetrics(namespace),
+    stuck: await context.readStuck?.(namespace),
     podHttp,
     namespace,
     revision: to,

@@ -46,6 +46,8 @@ export interface WorkloadFacts {
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  /** Its pods name the injection template for gateways. */
+  readonly isGateway?: true | undefined;
   /** See `customInjectionOf`. */
   readonly customInjection?: Labels | undefined;
   readonly rejections?: readonly Rejection[] | undefined;

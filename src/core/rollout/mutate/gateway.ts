@@ -33,10 +33,15 @@ export function gatewayRemark(
   const assignment = isIstioGateway(value) ? revisionOf(textAt(metadata, 'namespace') || usual) : undefined;
   const label = textAt(asObject(metadata['labels']), revisionKey);
   if (assignment?.kind !== 'assigned' || assignment.revision === label) return undefined;
-  const remark = remarkOf(label, assignment.revision);
-  if (manualGatewayOf(value) === undefined) return remark;
-  const needsCopy = ignoresOtherGateways(versionOfRevision(assignment.revision));
-  return needsCopy ? { ...remark, ...manualGatewayText(assignment.revision) } : undefined;
+  return (manualGatewayOf(value) === undefined ? remarkOf : manualRemarkOf)(label, assignment.revision);
+}
+
+/** Without a label, the revision of the Gateway is not known here. */
+function manualRemarkOf(label: string | undefined, revision: string): Remark | undefined {
+  if (!ignoresOtherGateways(versionOfRevision(revision))) return undefined;
+  const { message, hint } = manualGatewayText(revision);
+  const first = label === undefined ? `label the Gateway with its present revision. If that is not ${revision}: ` : '';
+  return { severity: 'warning', code: 'gateway-revision', message, hint: first + hint };
 }
 
 function remarkOf(label: string | undefined, revision: string): Remark {

@@ -135,7 +135,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   ],
   gateway: [
     'istiod creates the pods of a Gateway on the revision that its own label istio.io/rev names, or else the label of its namespace or the default tag',
-    `change the label of the Gateway before you remove the old revision. ${gatewayOutage}`,
+    `change the label of the Gateway before you remove the old revision. ${gatewayOutage}. A Gateway whose addresses name the Service of a Deployment needs a copy for the new revision before that Deployment moves`,
   ],
   'own-proxy': [
     'the template contains a proxy and switches injection off, so new pods have the same revision',

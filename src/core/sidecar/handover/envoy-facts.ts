@@ -49,7 +49,7 @@ export const trafficQuery = '/clusters';
 
 /** The clusters of Istio's bootstrap, and those of HBONE, which count each idle tunnel as a request. All others can have the application's traffic, also those of EnvoyFilters. */
 const ownClusters =
-  /^(?:agent|prometheus_stats|(?:sds|sds-files|xds)-grpc|zipkin|lightstep|datadog_agent|envoy_(?:metrics|accesslog)_service|(?:inner_|outer_)?connect_originate|main_internal|encap)::/;
+  /^(?:agent|prometheus_stats|(?:sds|sds-files|xds)-grpc|sds-external|zipkin|lightstep|datadog_agent|envoy_(?:metrics|accesslog)_service|(?:inner_|outer_)?connect_originate|main_internal|encap)::/;
 
 export interface Traffic {
   /** Requests, and connections that are not HTTP, which have not ended. */

@@ -1,0 +1,33 @@
+// Whether a pod that does not get ready will prevent the restart of another pod's proxy.
+import { parseTimestamp } from '../../std/rfc3339.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod } from './pod.ts';
+import { restartPermission, type Service } from './restart.ts';
+
+export interface StuckPods {
+  /** The result of `withoutPassing`. */
+  readonly pods: readonly Pod[];
+  readonly services: readonly Service[];
+}
+
+/** Most pods start faster. */
+const stuckMs = 5 * 60_000;
+
+/** The pods of a namespace that are ready or stuck. Undefined if none is stuck. */
+export function withoutPassing(pods: readonly Pod[], nowMs: number): readonly Pod[] | undefined {
+  const isStuck = ({ metadata, status }: Pod): boolean => {
+    const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
+    return nowMs - (parseTimestamp(since ?? metadata.creationTimestamp) ?? nowMs) > stuckMs;
+  };
+  const lasting = pods.filter((pod) => !hasEnded(pod) && !isDeleted(pod) && (isPodReady(pod) || isStuck(pod)));
+  return lasting.every(isPodReady) ? undefined : lasting;
+}
+
+/** Why the pod's own proxy will not restart; undefined if it may. */
+export function stuckObstacle(pod: Pod, { pods, services }: StuckPods): string | undefined {
+  const permission = restartPermission(pod, { pods, services, restarting: new Set(), nowMs: 0 });
+  if (permission.kind !== 'alone') return undefined;
+  const { service, other } = permission;
+  return pods.some((each) => each.metadata.name === other && !isPodReady(each))
+    ? `no other pod of ${service} can take its requests, and ${other} has not been ready for minutes`
+    : undefined;
+}
