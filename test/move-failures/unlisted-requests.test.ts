@@ -17,7 +17,7 @@ before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
   await startWorkloads({ namespace, revision: older }, [
-    { name, kind: 'Deployment', sidecar: 'native', traffic: 'kept connections', env: { DELAY_MS: '50000' } },
+    { name, kind: 'Deployment', sidecar: 'native', traffic: 'kept connections', env: { DELAY_MS: '40000' } },
   ]);
 });
 after(() => {
@@ -27,7 +27,7 @@ after(() => {
 
 const request = () => client(`/load?name=${name}&kind=http1&url=http://${name}/&perSecond=10&most=1`, namespace);
 
-/** Removes the endpoint for some seconds, and returns the lost requests. */
+/** Removes the endpoint for some seconds, and returns the lost requests. The server's proxy then drains its listener, which ends requests after 45 s. */
 async function lostAfterRemoval(): Promise<readonly string[]> {
   for (const value of ['none', null]) {
     await sleep(3000);
@@ -39,7 +39,7 @@ async function lostAfterRemoval(): Promise<readonly string[]> {
 
 test('neither the old proxy nor the bridge ends during a request to a removed endpoint', async () => {
   await request();
-  const running = new RunningMove('pod/client', '-n', namespace, '--to', newer, '--wait-for-connections', '60s');
+  const running = new RunningMove('pod/client', '-n', namespace, '--to', newer, '--wait-for-connections', '45s');
   await running.reaches('the last connections have ended');
   assert.deepEqual(await lostAfterRemoval(), [], 'the old proxy');
   await running.reaches("until the pod's own proxy is ready");

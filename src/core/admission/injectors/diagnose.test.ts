@@ -142,6 +142,18 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, revision: 'b-2', mayNeedNative: true }] },
     ['sidecar-kind', 'native-sidecars'],
   ],
+  [
+    "a Job that leaves Fairway's injector for classic sidecars",
+    {
+      ...withKinds('never', 'never', 'job'),
+      configurations: [
+        krispr,
+        { ...injector, metadata: { ...injector.metadata, name: 'istio-fairway-inject-a-1' } },
+        ...injectors.slice(1),
+      ],
+    },
+    ['sidecar-kind'],
+  ],
   ['a Job that has a classic sidecar', withKinds('never', 'never', 'job'), []],
   [
     'a sleep hook whose template has moved, but not its pods',

@@ -53,6 +53,15 @@ export function sidecarKinds(settings: readonly NativeSidecarSetting[], nodes: r
   );
 }
 
+/** What pods get now: Fairway's injector decides by the nodes, whatever the version of its revision. */
+export function withOwnInjectors(
+  kinds: SidecarKinds,
+  own: readonly string[],
+  nodes: readonly NodeFacts[],
+): SidecarKinds {
+  return new Map([...kinds, ...own.map((revision) => [revision, nodes.every(isStableOn)] as const)]);
+}
+
 /** The istiod of a revision may run in another cluster. Then its version decides, if that is known. Later settings replace these. */
 export function assumedSettings(
   revisions: readonly string[],

@@ -2,19 +2,22 @@
 import type { Problem } from '../../std/errors.ts';
 import { initContainerProblem, needsNativeSidecar, sidecarKindProblems } from '../../workload/index.ts';
 import type { WorkloadFacts } from './aging.ts';
-import { revisionBehind } from './configuration.ts';
-import type { SidecarKinds } from './native.ts';
+import { injectedByFairway, revisionBehind } from './configuration.ts';
+import { type NodeFacts, type SidecarKinds, withOwnInjectors } from './native.ts';
 import type { RunningProxies } from './proxy-findings.ts';
 import { type Injection, injectorsFor, isLabelledByKrispr } from './template-findings.ts';
 
 interface Facts {
   readonly workloads: readonly WorkloadFacts[];
   readonly proxies: readonly RunningProxies[];
+  readonly nodes: readonly NodeFacts[];
 }
 
 type Revisions = Readonly<Record<'before' | 'next', readonly string[]>>;
 
-export function newPodFindings({ workloads, proxies }: Facts, injection: Injection, kinds: SidecarKinds) {
+export function newPodFindings({ workloads, proxies, nodes }: Facts, injection: Injection, ofIstiods: SidecarKinds) {
+  const own = injectedByFairway(injection.injectors);
+  const present = withOwnInjectors(ofIstiods, own, nodes);
   const byWorkload = Map.groupBy(proxies, ({ workload }) => workload);
   return workloads.flatMap((workload): readonly Problem[] => {
     const { key, namespace, kindDependence, mayNeedNative, isOutside, hasRejectedPods = false } = workload;
@@ -23,18 +26,27 @@ export function newPodFindings({ workloads, proxies }: Facts, injection: Injecti
     if (current.length === 0 && !isLabelledByKrispr(workload, injection)) return [];
     const running = (byWorkload.get(key) ?? []).map(({ revision }) => revision);
     const desired = injection.rules?.revisionOf(namespace);
+    const leavesOwn = !own.includes(desired ?? '') && needsNativeSidecar(kindDependence ?? 'job');
+    const kinds = desired !== undefined && leavesOwn ? present : ofIstiods;
     const revisions = {
       before: current.length === 0 ? [...kinds.keys()] : [...current, ...running],
       next: desired === undefined ? current : [revisionBehind(injection.injectors, desired), ...current],
     };
-    const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
-    const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
-    const possible =
-      kindDependence === undefined && mayNeedNative
-        ? ofInitContainers([...current, ...running], revisions.next[0], kinds)
-        : [];
-    return [...found, ...possible].map((problem) => ({ ...problem, path: key }));
+    const known = { ...revisions, current, running };
+    return findingsOf(workload, known, kinds).map((problem) => ({ ...problem, path: key }));
   });
+}
+
+function findingsOf(
+  workload: WorkloadFacts,
+  { current, running, ...revisions }: Revisions & Readonly<Record<'current' | 'running', readonly string[]>>,
+  kinds: SidecarKinds,
+): readonly Problem[] {
+  const { kindDependence, mayNeedNative, hasRejectedPods = false } = workload;
+  const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
+  const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
+  const isPossible = kindDependence === undefined && mayNeedNative;
+  return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];
 }
 
 /**

@@ -286,3 +286,16 @@ for (const [label, spec, revisions, expected] of [
     assert.equal(summary(result), 'decided label held');
     assert.equal(/nativeSidecar","value":"(\w+)"/.exec(JSON.stringify(result))?.[1], expected);
   });
+
+test("a Job keeps its native sidecar on the way from Fairway's injector to an istiod before 1.27", () => {
+  const object = {
+    metadata: { labels: { 'istio.io/rev': '1-26-0' } },
+    spec: { restartPolicy: 'Never', containers: [app] },
+  };
+  const rules = { ...context.rules, assignmentOf: () => assigned('shop', '1-25-2'), remutateAfterMs: () => 0 };
+  const annotates = (own: readonly string[]): boolean => {
+    const served = { revisions: new Set(['1-25-2', '1-26-0']), tags: new Set<string>(), own };
+    return JSON.stringify(reviewKrispr(review({ object }), { ...context, rules, served }, 0)).includes('nativeSidecar');
+  };
+  assert.deepEqual([[], ['1-26-0'], ['1-25-2', '1-26-0']].map(annotates), [false, true, false]);
+});

@@ -3,6 +3,7 @@ import { type Subject, setMember, textOf } from '../../rollout/mutate/index.ts';
 import {
   breaksPods,
   defaultKindChange,
+  isNativeByDefault,
   type KindDependence,
   type Labels,
   nativeSidecarKey,
@@ -61,5 +62,8 @@ function mustKeep(
   const before = served !== undefined && (label === '' || served.tags.has(label)) ? [...served.revisions] : [label];
   if (reason === 'hook') return before.some((old) => !changeFrom(old).wasNative || (isOwn(old) && !isOwn(revision)));
   if (reason === 'native' || reason === 'injected') return true;
+  // Fairway's injector decides by the nodes, whatever the version of its revision.
+  if (isOwn(label) && !isOwn(revision))
+    return breaksPods(reason, { ...changeFrom(label), wasNative: isNativeByDefault(undefined, kubernetesMinor) });
   return before.some((old) => breaksPods(reason, changeFrom(old)));
 }
