@@ -25,9 +25,9 @@ export function krisprRoute(options: Options): Route {
     if (outcome.kind === 'malformed') return outcome;
     if (outcome.kind === 'pass')
       return { kind: 'answered', answer: outcome.answer, verdict: 'pass', because: outcome.because, dryRun: false };
-    const { answer, verdict, summary, controller } = outcome;
-    if (verdict.kind === 'label' && verdict.because !== 'rejected' && controller !== undefined && !summary.dryRun)
-      options.caches.rejections?.labelled(controller.uid, verdict.revision, options.nowMs());
+    const { answer, verdict, summary, origin } = outcome;
+    if (verdict.kind === 'label' && verdict.because !== 'rejected' && origin !== undefined && !summary.dryRun)
+      options.caches.rejections?.labelled(origin, verdict.revision, options.nowMs());
     return {
       kind: 'answered',
       answer,

@@ -53,6 +53,9 @@ export interface NewPod extends SelectedPod {
 export interface Harm {
   readonly because: 'rejected' | 'gateway-revision';
   readonly why: string;
+  readonly harmsOwnLabel?: boolean;
+  /** A revision without this harm, if one is known. */
+  readonly instead?: string | undefined;
 }
 
 export type Verdict =
@@ -78,7 +81,7 @@ export type LeaveReason =
   | 'pinned-image'
   | Harm['because']
   | 'young';
-export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age' | 'rejected';
+export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age' | Harm['because'];
 
 interface Context {
   readonly rules: Rules;
@@ -172,18 +175,23 @@ function labelVerdict({ label: from }: NewPod, { rules }: Context, revision: str
   return { kind: 'label', ...why, revision, from, movesBack: from !== undefined && rules.isNewer(from, revision) };
 }
 
-/** A pod must not start without a sidecar. So if it cannot keep its label, it gets the nearest older revision, or else a newer one. */
+/** A pod must not start without a sidecar. So if it cannot keep its label, it gets another revision. */
 function avoidHarm(pod: NewPod, context: Context, revision: string): Verdict | undefined {
   const { rules, served } = context;
   const harm = pod.harmOf?.(revision);
   if (harm === undefined) return undefined;
+  const { because, why, harmsOwnLabel = false, instead } = harm;
   const canStay = pod.isInjected?.() === true && (pod.label === undefined || !rules.isRetired(pod.label));
-  if (canStay) return leave(harm.because, `label not changed: ${harm.why}`);
-  if (harm.because !== 'rejected') return undefined;
-  const others = [...(served?.revisions ?? [])]
-    .filter((each) => each !== revision && !rules.isRetired(each) && pod.isInjected?.(each) === true)
-    .sort((a, b) => (rules.isNewer(a, b) ? 1 : -1));
-  const other = others.findLast((each) => rules.isNewer(revision, each)) ?? others[0];
-  if (other === undefined) return undefined;
-  return labelVerdict(pod, context, other, { because: 'rejected', note: `using ${other}: ${harm.why}` });
+  if (canStay && !harmsOwnLabel) return leave(because, `label not changed: ${why}`);
+  const usable = [...(served?.revisions ?? [])].filter((each) => !rules.isRetired(each) && pod.isInjected?.(each));
+  const other =
+    because === 'rejected' ? nearestOlder(usable, revision, rules) : usable.find((each) => each === instead);
+  return other === undefined
+    ? undefined
+    : labelVerdict(pod, context, other, { because, note: `using ${other}: ${why}` });
+}
+
+/** A newer one may be untested. */
+function nearestOlder(revisions: readonly string[], than: string, { isNewer }: Rules): string | undefined {
+  return revisions.filter((each) => isNewer(than, each)).sort((a, b) => (isNewer(a, b) ? -1 : 1))[0];
 }

@@ -32,7 +32,9 @@ function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway'): stri
   return verdict.kind === 'leave' ? `leave ${verdict.because}` : `label ${verdict.because} ${verdict.revision}`;
 }
 
-const rejections = { has: (uid: string, revision: string) => uid === 'u' && revision === '1-26-0' };
+const rejections = {
+  has: ({ uid }: { readonly uid: string }, revision: string) => uid === 'u' && revision === '1-26-0',
+};
 const unserved = (...others: readonly string[]): Partial<ReviewContext> => ({
   rejections,
   served: { revisions: new Set(['1-26-0', ...others]), tags: new Set() },
@@ -55,7 +57,7 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
       unserved('1-23-0', '1-24-5', '1-27-0'),
       'label rejected 1-24-5',
     ],
-    ['a pod was rejected, and only newer revisions are left', unserved('1-28-0', '1-27-0'), 'label rejected 1-27-0'],
+    ['a pod was rejected, and only newer revisions are left', unserved('1-28-0', '1-27-0'), 'label unserved 1-26-0'],
     [
       'a pod was rejected, but its own revision is retired',
       { rejections, rules: { ...rules, isRetired: (revision) => revision === '1-25-2' } },
@@ -64,7 +66,12 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
     ['the Gateway has the old label', gateways('1-25-2'), 'leave gateway-revision'],
     ['the Gateway belongs to the tag default', gateways(undefined), 'leave gateway-revision'],
     ['the Gateway has a copy for the new revision', gateways('1-25-2', '1-26-0'), 'label forced 1-26-0'],
-    ['the old revision ignores the Gateway too', gateways('1-24-5'), 'label forced 1-26-0'],
+    ['no installed revision serves the Gateway', gateways('1-24-5'), 'label forced 1-26-0'],
+    [
+      'the label of the template is older than the Gateway',
+      { ...gateways('1-25-9'), served: { revisions: new Set(['1-25-2', '1-25-9', '1-26-0']), tags: new Set() } },
+      'label gateway-revision 1-25-9',
+    ],
     ['the pod beside a Gateway is not a gateway', gateways('1-25-2'), 'label forced 1-26-0', 'sidecar'],
     [
       'the new istiod serves all Gateways',

@@ -11,7 +11,7 @@ import {
 } from '../../workload/index.ts';
 import type { Harm, Rules } from './decide.ts';
 import type { OwnerReference } from './owner.ts';
-import type { Rejections } from './rejections.ts';
+import type { Origin, Rejections } from './rejections.ts';
 
 export interface HarmContext {
   readonly rules: Rules;
@@ -22,21 +22,20 @@ export interface HarmContext {
   readonly revisionBehind?: ((label: string) => string) | undefined;
 }
 
-export function harmTest(pod: Subject, controller: OwnerReference | undefined, context: HarmContext, nowMs: number) {
+type Controller = OwnerReference & Origin;
+
+export function harmTest(pod: Subject, controller: Controller | undefined, context: HarmContext, nowMs: number) {
   return (revision: string): Harm | undefined => {
-    if (controller !== undefined && context.rejections?.has(controller.uid, revision, nowMs) === true) {
+    if (controller !== undefined && context.rejections?.has(controller, revision, nowMs) === true) {
       const events = `the Events of ${controller.kind}/${controller.name}`;
       return { because: 'rejected', why: `a pod with revision ${revision} was rejected; ${events} show why` };
     }
-    const lost = lostGateway(pod, revision, context);
-    if (lost === undefined) return undefined;
-    const why = `the istiod of ${revision} ignores Gateway/${lost.name}; \`fairway doctor\` shows the way out`;
-    return { because: 'gateway-revision', why };
+    return gatewayHarm(pod, revision, context);
   };
 }
 
 /** Krispr does not know which gateway of the namespace is behind the addresses of a Gateway, so it counts for all of them. */
-function lostGateway(pod: Subject, to: string, context: HarmContext): ManualGateway | undefined {
+function gatewayHarm(pod: Subject, to: string, context: HarmContext): Harm | undefined {
   const { rules, namespaceLabels, gatewaysIn, revisionBehind = (label) => label } = context;
   const [at, namespace] = [(path: readonly string[]) => pod.at('template', path), pod.namespace ?? ''];
   if (gatewaysIn === undefined || !namesGatewayTemplate(at)) return undefined;
@@ -44,5 +43,13 @@ function lostGateway(pod: Subject, to: string, context: HarmContext): ManualGate
   const gateways = gatewaysIn(namespace);
   const ignoredBy = (label: string) => gatewaysWithoutRoutes(gateways, label, facts);
   const before = ignoredBy(textOf(at(['metadata', 'labels', revisionKey])) || defaultRevision);
-  return ignoredBy(to).find((each) => !before.includes(each));
+  const ignored = ignoredBy(to);
+  const lost = ignored.find((each) => !before.includes(each)) ?? ignored[0];
+  if (lost === undefined) return undefined;
+  const why = `the istiod of ${to} ignores Gateway/${lost.name}; \`fairway doctor\` shows the way out`;
+  const own = revisionBehind(lost.label ?? defaultRevision);
+  const instead = ignoredBy(own).length === 0 ? own : undefined;
+  // The label of a template is older than its pods if Krispr has moved them.
+  const harmsOwnLabel = before.includes(lost);
+  return { because: 'gateway-revision', why, harmsOwnLabel, instead };
 }

@@ -18,6 +18,7 @@ import { type GuardContext, guardPod } from './guard.ts';
 import { type HarmContext, harmTest } from './harm.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
 import { podSubject } from './pod-subject.ts';
+import type { Origin } from './rejections.ts';
 import type { Selectors } from './selection.ts';
 import type { Served } from './served.ts';
 import { keepSidecarKind } from './sidecar-kind.ts';
@@ -42,7 +43,7 @@ export type Outcome =
       readonly verdict: Verdict;
       readonly answer: Answer;
       readonly summary: ReviewSummary;
-      readonly controller: OwnerReference | undefined;
+      readonly origin: Origin | undefined;
     };
 
 /** For logs and Events. */
@@ -74,6 +75,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const controller = controllerOf(metadata);
   const labels = textMap(metadata['labels']);
   const label = labels[revisionKey];
+  const origin = controller && { ...controller, templateHash: labels['controller-revision-hash'] ?? '' };
   let found: OwnerFacts | undefined;
   const owners = (): OwnerFacts => (found ??= context.ownersOf(controller, request));
   const subject = podSubject(namespace, pod);
@@ -88,7 +90,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
-      harmOf: harmTest(subject, controller, context, nowMs),
+      harmOf: harmTest(subject, origin, context, nowMs),
     },
     { rules, served, holds, selectors, nowMs },
   );
@@ -104,7 +106,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     kind: 'decided',
     verdict,
     answer,
-    controller,
+    origin,
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
 }

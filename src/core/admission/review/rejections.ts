@@ -5,8 +5,9 @@ import { asObject, textAt } from '../../std/json.ts';
 /** The field selector of these Events. */
 export const failedCreations = 'reason=FailedCreate';
 
-/** Not a quota or a webhook that is down: these end by themselves, and a hold must not wait for that. */
-const lastingCause = / is invalid: |denied (?:the )?request|violates PodSecurity|(?:usage|ratio) per (?:Container|Pod)/;
+/** Causes that come from the injection. Quotas, policies and webhooks that are down can end by themselves, or affect every revision. */
+const injectionCause =
+  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-/;
 
 /** The time from a review to the Event about its pod, at most. */
 const eventDelayMs = 60_000;
@@ -15,39 +16,48 @@ const settleMs = 2000;
 const retryAfterMs = 600_000;
 const maxControllers = 10_000;
 /** Every client can send reviews with invented owners. */
-const maxUidLength = 64;
+const maxOriginLength = 200;
+
+/** The pods of one template of a controller. */
+export interface Origin {
+  readonly uid: string;
+  /** A StatefulSet or DaemonSet keeps its uid when its template changes. */
+  readonly templateHash: string;
+}
 
 interface Attempt {
+  readonly templateHash: string;
   readonly revision: string;
   readonly isRejected: boolean;
   readonly sinceMs: number;
 }
 
-/** By the uid of a pod's controller. All times are those of the server's clock. */
+/** All times are those of the server's clock. */
 export class Rejections {
   readonly #attempts = new Map<string, Attempt>();
 
   /** Krispr has given a pod this revision. */
-  labelled(uid: string, revision: string, nowMs: number): void {
-    if (uid.length > maxUidLength) return;
+  labelled({ uid, templateHash }: Origin, revision: string, nowMs: number): void {
+    if (uid.length + templateHash.length > maxOriginLength) return;
     this.#attempts.delete(uid);
     if (this.#attempts.size >= maxControllers) this.#attempts.delete(this.#attempts.keys().next().value as string);
-    this.#attempts.set(uid, { revision, isRejected: false, sinceMs: nowMs });
+    this.#attempts.set(uid, { templateHash, revision, isRejected: false, sinceMs: nowMs });
   }
 
-  /** Takes a new or changed Event of `failedCreations`. If pods fail with their own label too, the new one was not the cause. */
+  /** Takes a new or changed Event of `failedCreations`. If pods fail without the new revision too, for any cause, it is tried again. */
   failed(event: unknown, nowMs: number): void {
     const uid = textAt(asObject(asObject(event)['involvedObject']), 'uid') ?? '';
     const attempt = this.#attempts.get(uid);
-    if (attempt === undefined || !lastingCause.test(textAt(asObject(event), 'message') ?? '')) return;
-    const ageMs = nowMs - attempt.sinceMs;
-    if (ageMs > (attempt.isRejected ? settleMs : eventDelayMs)) this.#attempts.delete(uid);
-    else if (!attempt.isRejected) this.#attempts.set(uid, { ...attempt, isRejected: true, sinceMs: nowMs });
+    if (attempt === undefined) return;
+    if (nowMs - attempt.sinceMs > (attempt.isRejected ? settleMs : eventDelayMs)) this.#attempts.delete(uid);
+    else if (!attempt.isRejected && injectionCause.test(textAt(asObject(event), 'message')?.slice(0, 2000) ?? ''))
+      this.#attempts.set(uid, { ...attempt, isRejected: true, sinceMs: nowMs });
   }
 
-  /** Whether a pod with this revision was rejected in the last ten minutes. */
-  has(uid: string, revision: string, nowMs: number): boolean {
+  /** Whether such a pod was rejected with this revision in the last ten minutes. */
+  has({ uid, templateHash }: Origin, revision: string, nowMs: number): boolean {
     const attempt = this.#attempts.get(uid);
-    return attempt?.isRejected === true && attempt.revision === revision && nowMs - attempt.sinceMs < retryAfterMs;
+    if (attempt?.isRejected !== true || nowMs - attempt.sinceMs >= retryAfterMs) return false;
+    return attempt.revision === revision && attempt.templateHash === templateHash;
   }
 }
