@@ -107,7 +107,8 @@ export async function sourceOf(
   { namespace, label: asked, revision }: Asked,
 ): Promise<Refusal & { readonly hint: string }> {
   const label = metadata.labels?.[revisionKey];
-  if (label !== asked) return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
+  if (label !== asked && label === injectedRevision(metadata))
+    return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
   if (label !== undefined && label === injectedRevision(metadata)) return workloadSource(label);
   const labels = await readNamespaceLabels(cluster, namespace);
   if (labels !== undefined && overridingLabel(labels) === undefined) return workloadSource(label);

@@ -1,38 +1,31 @@
 // What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
-import { injectorsOf, revisionBehind } from '../../core/admission/injectors/index.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
 import { type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { asObject, type JsonObject, valueAt } from '../../core/std/json.ts';
+import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
   controllerKey,
   customInjectionOf,
   gatewayNameKey,
-  gatewaysWithoutRoutes,
   labelGatewaysArguments,
   managedGatewayKey,
-  manualGatewayOf,
-  manualGatewayText,
   namesGatewayTemplate,
   ownerOf,
   proxyRevision,
   qualifiedKind,
   revisionKey,
   revisionName,
-  versionOfRevision,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
-import { configurationsOf } from '../shared/cluster-objects.ts';
 import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
-import { gatewaysPath } from '../shared/label-users.ts';
-import { listIfServed, noneIfForbidden } from '../shared/list-objects.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
+import { readManualGateways } from './manual-gateways.ts';
 import { readSidecarKindProblems } from './sidecar-kinds.ts';
 
 /** It sees only the objects that the account may list. */
@@ -47,7 +40,11 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...operatorProblems(pods, hold),
     ...(await readUnlabelled(cluster, all, hold)),
     ...(await readSidecarKindProblems(cluster, pods, hold)),
-    ...(await readManualGateways(cluster, pods, hold)),
+    ...(await readManualGateways(
+      cluster,
+      pods.filter((pod) => namesGatewayTemplate(readerOf(pod))),
+      hold,
+    )),
     ...(
       await readTemplateRejections(
         cluster,
@@ -110,31 +107,6 @@ async function readUnlabelled(
 function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {
   const workload = controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`;
   return { workload, namespace, customInjection: customInjectionOf(readerOf(pod)), to };
-}
-
-/** Krispr keeps the label of such a gateway, but a label of the namespace does not. */
-async function readManualGateways(cluster: Cluster, pods: readonly Pod[], { namespace, revision }: Hold) {
-  if (!pods.some((pod) => namesGatewayTemplate(readerOf(pod)))) return [];
-  const path = gatewaysPath.replace('/gateways', `/namespaces/${namespace}/gateways`);
-  const objects = (await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden)) ?? [];
-  const injectors = injectorsOf(await configurationsOf(cluster).catch(noneIfForbidden));
-  const mesh = {
-    labels: {},
-    versionOf: versionOfRevision,
-    revisionBehind: (label: string) => revisionBehind(injectors, label),
-  };
-  return gatewaysWithoutRoutes(
-    objects.flatMap((each) => manualGatewayOf(each) ?? []),
-    revision,
-    mesh,
-  ).map(
-    ({ name }): Problem => ({
-      code: 'gateway-revision',
-      severity: 'error',
-      path: `${namespace}/Gateway/${name}`,
-      ...manualGatewayText(revision),
-    }),
-  );
 }
 
 function readerOf(pod: Pod) {

@@ -8,18 +8,19 @@ const injected = (revision: string) => ({
   metadata: { annotations: { 'sidecar.istio.io/status': JSON.stringify({ revision }) } },
 });
 
-for (const [what, rejecting, labelled, severities] of [
+for (const [what, rejecting, labelled, severities, message = 'requested template "spire" not found'] of [
   ['accepts the templates', /^$/, '', []],
   ['rejects the templates', /spire/, '', ['error']],
   ['rejects them, in a namespace with the old label', /spare.*spire/, 'shop', ['error']],
   ['rejects them, in a namespace that rejects every pod', /shop|spire/, '', ['error']],
+  ['misses an annotation of the workload', /spire/, '', [], 'spec.volumes[0].secret.secretName: Required value'],
   ['gets no pod in any namespace', /./, '', ['warning']],
 ] as const)
   test(`a revision that ${what} gives [${severities.join()}]`, async () => {
     const send: ApiServer['send'] = ({ path, body }) =>
       Promise.resolve(
         rejecting.test(path + JSON.stringify(body))
-          ? { status: 422, body: { message: 'no' } }
+          ? { status: 422, body: { message } }
           : { status: 201, body: injected(path.includes(`/${labelled}/`) ? 'a-1' : 'b-2') },
       );
     const users = ['a', 'b'].map((workload) => ({ workload, namespace: 'shop', customInjection, to: 'b-2' }));

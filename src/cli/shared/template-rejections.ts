@@ -32,6 +32,9 @@ export interface TemplateRejections {
 
 const mostNamespaces = 4;
 
+/** The dry-run pod lacks the workload's other annotations and its volumes. So a template can fail for it in ways that prove nothing. */
+const ownFailure = /Duplicate value: "istio-proxy"|\]\.image: Required value|requested template/;
+
 /** In these namespaces the label of a pod chooses its injector. Those with Pod Security come last, because they may reject all sidecars. */
 export function freeNamespaces(namespaces: readonly { readonly name: string; readonly labels: Labels }[]) {
   return namespaces
@@ -53,7 +56,9 @@ export async function readTemplateRejections(
     const namespaces = [...new Set([...group.slice(0, 1).map(({ namespace }) => namespace), ...spare])];
     const user = group[0] as TemplateUser;
     const found = await tryTemplates(cluster, user, namespaces.slice(0, mostNamespaces));
-    const problems = found.kind === 'created' ? [] : [problemOf(found, user, listNames(workloads))];
+    const isHarmless = found.kind === 'created' || (found.kind === 'rejected' && !ownFailure.test(found.message));
+    if (isHarmless) return { workloads: [], problems: [] };
+    const problems = [problemOf(found, user, listNames(workloads))];
     return { workloads: found.kind === 'rejected' ? workloads : [], problems };
   });
   return { workloads: results.flatMap((each) => each.workloads), problems: results.flatMap((each) => each.problems) };
@@ -81,6 +86,6 @@ function problemOf(found: Found, { customInjection, to }: TemplateUser, names: s
     return { code, severity: 'warning', message, hint };
   }
   const message = `${to} rejects the new pods of ${names}, which have the templates ${templates}: ${found.message}`;
-  const hint = `first correct the templates of ${to}. They must change istio-proxy in \`initContainers\` for native sidecars, else in \`containers\`. Pods can choose the kind by an annotation`;
+  const hint = `first correct the templates of ${to}. They must change istio-proxy in \`initContainers\` for native sidecars, else in \`containers\` (always for gateways). Pods can choose the kind by an annotation`;
   return { code, severity: 'error', message, hint };
 }

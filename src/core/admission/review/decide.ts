@@ -183,7 +183,9 @@ function avoidHarm(pod: NewPod, context: Context, revision: string): Verdict | u
   const { because, why, harmsOwnLabel = false, instead } = harm;
   const canStay = pod.isInjected?.() === true && (pod.label === undefined || !rules.isRetired(pod.label));
   if (canStay && !harmsOwnLabel) return leave(because, `label not changed: ${why}`);
-  const usable = [...(served?.revisions ?? [])].filter((each) => !rules.isRetired(each) && pod.isInjected?.(each));
+  const usable = [...(served?.revisions ?? [])].filter(
+    (each) => !rules.isRetired(each) && pod.isInjected?.(each) && pod.harmOf?.(each) === undefined,
+  );
   const other =
     because === 'rejected' ? nearestOlder(usable, revision, rules) : usable.find((each) => each === instead);
   return other === undefined

@@ -12,9 +12,14 @@ const rules: ReviewContext['rules'] = {
 };
 const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-1', uid: 'u', controller: true };
 
-function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway'): string {
-  const annotations = { 'inject.istio.io/templates': templates };
-  const metadata = { name: 'p', labels: { 'istio.io/rev': '1-25-2' }, annotations, ownerReferences: [owner] };
+function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway', apiVersion = owner.apiVersion): string {
+  const annotations = { 'inject.istio.io/templates': templates, 'prometheus.io/port': 'metrics' };
+  const metadata = {
+    name: 'p',
+    labels: { 'istio.io/rev': '1-25-2' },
+    annotations,
+    ownerReferences: [{ ...owner, apiVersion }],
+  };
   const resource = { group: '', version: 'v1', resource: 'pods' };
   const request = { uid: 'r', operation: 'CREATE', resource, namespace: 'shop', object: { metadata, spec: {} } };
   const context: ReviewContext = {
@@ -81,3 +86,14 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
   ];
 for (const [name, changes, verdict, templates] of rows)
   test(`harm of a new label: ${name}`, () => assert.equal(verdictOf(changes, templates), verdict));
+
+test('an annotation that the new revision is known to reject counts only for the pods of operators', () => {
+  const newest = {
+    rules: { ...rules, versionOf: (revision: string) => (revision === '1-26-0' ? '1.31.0' : '1.25.2') },
+  };
+  assert.equal(verdictOf(newest, 'sidecar', 'example.com/v1'), 'leave rejected');
+  assert.equal(verdictOf(newest, 'sidecar'), 'label forced 1-26-0');
+});
+
+test('a rejected gateway does not fall back to a revision that ignores its Gateway', () =>
+  assert.equal(verdictOf({ ...unserved('1-24-5'), ...gateways('1-26-0') }), 'label unserved 1-26-0'));

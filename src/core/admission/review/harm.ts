@@ -6,7 +6,9 @@ import {
   type Labels,
   type ManualGateway,
   namesGatewayTemplate,
+  rejectionsOf,
   revisionKey,
+  startsRejecting,
   versionOfRevision,
 } from '../../workload/index.ts';
 import type { Harm, Rules } from './decide.ts';
@@ -30,8 +32,19 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
       const events = `the Events of ${controller.kind}/${controller.name}`;
       return { because: 'rejected', why: `a pod with revision ${revision} was rejected; ${events} show why` };
     }
-    return gatewayHarm(pod, revision, context);
+    const writesEvents = ['', 'apps', 'batch'].includes(controller?.group ?? 'none');
+    return (writesEvents ? undefined : annotationHarm(pod, revision, context)) ?? gatewayHarm(pod, revision, context);
   };
+}
+
+/** A guess, because a mesh that does not merge metrics accepts every port. So it is only for pods whose rejection no Event may show. */
+function annotationHarm(pod: Subject, to: string, { rules }: HarmContext): Harm | undefined {
+  const { versionOf = versionOfRevision } = rules;
+  const at = (path: readonly string[]) => pod.at('template', path);
+  const from = versionOf(textOf(at(['metadata', 'labels', revisionKey])) ?? '');
+  return startsRejecting(rejectionsOf(at), { from, to: versionOf(to) })
+    ? { because: 'rejected', why: `${to} rejects an annotation of the pod; \`fairway doctor\` names it` }
+    : undefined;
 }
 
 /** Krispr does not know which gateway of the namespace is behind the addresses of a Gateway, so it counts for all of them. */
@@ -46,7 +59,10 @@ function gatewayHarm(pod: Subject, to: string, context: HarmContext): Harm | und
   const ignored = ignoredBy(to);
   const lost = ignored.find((each) => !before.includes(each)) ?? ignored[0];
   if (lost === undefined) return undefined;
-  const why = `the istiod of ${to} ignores Gateway/${lost.name}; \`fairway doctor\` shows the way out`;
+  const why =
+    facts.versionOf(revisionBehind(to)) === undefined
+      ? `the istiod of ${to} may ignore Gateway/${lost.name}; set its proxyImage in fairway.yml to show its version`
+      : `the istiod of ${to} ignores Gateway/${lost.name}; \`fairway doctor\` shows the way out`;
   const own = revisionBehind(lost.label ?? defaultRevision);
   const instead = ignoredBy(own).length === 0 ? own : undefined;
   // The label of a template is older than its pods if Krispr has moved them.

@@ -75,7 +75,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const controller = controllerOf(metadata);
   const labels = textMap(metadata['labels']);
   const label = labels[revisionKey];
-  const origin = controller && { ...controller, templateHash: labels['controller-revision-hash'] ?? '' };
+  const origin = controller && { ...controller, namespace, templateHash: labels['controller-revision-hash'] ?? '' };
   let found: OwnerFacts | undefined;
   const owners = (): OwnerFacts => (found ??= context.ownersOf(controller, request));
   const subject = podSubject(namespace, pod);

@@ -3,8 +3,12 @@ import { test } from 'node:test';
 import { Rejections } from './rejections.ts';
 
 const invalid = 'Error creating: Pod "web-x" is invalid: spec.containers[1].image: Required value';
-const of = (uid = 'u', templateHash = 'h') => ({ uid, templateHash });
-const event = (message = invalid, uid = 'u') => ({ involvedObject: { uid }, message });
+const of = (uid = 'u', templateHash = 'h') => ({ namespace: 'shop', uid, templateHash });
+const event = (message = invalid, uid = 'u', namespace = 'shop') => ({
+  metadata: { namespace },
+  involvedObject: { uid },
+  message,
+});
 
 /** Krispr labels a pod at 0 ms. */
 function after(...events: readonly (readonly [atMs: number, event: object])[]): Rejections {
@@ -16,6 +20,7 @@ function after(...events: readonly (readonly [atMs: number, event: object])[]): 
 
 const causes: readonly (readonly [message: string, counts: boolean])[] = [
   [invalid, true],
+  ['pods "x" is forbidden: failed quota: q: must specify limits.cpu for: istio-init,istio-proxy', true],
   ['admission webhook "rev.object.sidecar-injector.istio.io" denied the request: requested template not found', true],
   ["pods \"x\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no", false],
   [
@@ -44,6 +49,7 @@ test('a rejection counts for its controller, template and revision, for ten minu
 
 test('an Event that follows no new label does not count', () => {
   assert.equal(after([50, event(invalid, 'v')]).has(of('v'), 'b-2', 60), false);
+  assert.equal(after([50, event(invalid, 'u', 'evil')]).has(of(), 'b-2', 60), false);
   assert.equal(after([61_000, event()]).has(of(), 'b-2', 61_001), false);
 });
 

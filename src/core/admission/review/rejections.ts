@@ -5,9 +5,9 @@ import { asObject, textAt } from '../../std/json.ts';
 /** The field selector of these Events. */
 export const failedCreations = 'reason=FailedCreate';
 
-/** Causes that come from the injection. Quotas, policies and webhooks that are down can end by themselves, or affect every revision. */
+/** Causes that come from the injection. Full quotas, policies and webhooks that are down can end by themselves, or affect every revision. */
 const injectionCause =
-  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-/;
+  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-|must specify .*istio-/;
 
 /** The time from a review to the Event about its pod, at most. */
 const eventDelayMs = 60_000;
@@ -16,10 +16,12 @@ const settleMs = 2000;
 const retryAfterMs = 600_000;
 const maxControllers = 10_000;
 /** Every client can send reviews with invented owners. */
-const maxOriginLength = 200;
+const maxOriginLength = 300;
 
 /** The pods of one template of a controller. */
 export interface Origin {
+  /** A tenant can write the uid of any controller into its own pods and Events. */
+  readonly namespace: string;
   readonly uid: string;
   /** A StatefulSet or DaemonSet keeps its uid when its template changes. */
   readonly templateHash: string;
@@ -37,26 +39,28 @@ export class Rejections {
   readonly #attempts = new Map<string, Attempt>();
 
   /** Krispr has given a pod this revision. */
-  labelled({ uid, templateHash }: Origin, revision: string, nowMs: number): void {
-    if (uid.length + templateHash.length > maxOriginLength) return;
-    this.#attempts.delete(uid);
+  labelled({ namespace, uid, templateHash }: Origin, revision: string, nowMs: number): void {
+    const key = `${namespace}/${uid}`;
+    if (key.length + templateHash.length > maxOriginLength) return;
+    this.#attempts.delete(key);
     if (this.#attempts.size >= maxControllers) this.#attempts.delete(this.#attempts.keys().next().value as string);
-    this.#attempts.set(uid, { templateHash, revision, isRejected: false, sinceMs: nowMs });
+    this.#attempts.set(key, { templateHash, revision, isRejected: false, sinceMs: nowMs });
   }
 
   /** Takes a new or changed Event of `failedCreations`. If pods fail without the new revision too, for any cause, it is tried again. */
   failed(event: unknown, nowMs: number): void {
-    const uid = textAt(asObject(asObject(event)['involvedObject']), 'uid') ?? '';
-    const attempt = this.#attempts.get(uid);
+    const { metadata, involvedObject } = asObject(event);
+    const key = `${textAt(asObject(metadata), 'namespace')}/${textAt(asObject(involvedObject), 'uid')}`;
+    const attempt = this.#attempts.get(key);
     if (attempt === undefined) return;
-    if (nowMs - attempt.sinceMs > (attempt.isRejected ? settleMs : eventDelayMs)) this.#attempts.delete(uid);
+    if (nowMs - attempt.sinceMs > (attempt.isRejected ? settleMs : eventDelayMs)) this.#attempts.delete(key);
     else if (!attempt.isRejected && injectionCause.test(textAt(asObject(event), 'message')?.slice(0, 2000) ?? ''))
-      this.#attempts.set(uid, { ...attempt, isRejected: true, sinceMs: nowMs });
+      this.#attempts.set(key, { ...attempt, isRejected: true, sinceMs: nowMs });
   }
 
   /** Whether such a pod was rejected with this revision in the last ten minutes. */
-  has({ uid, templateHash }: Origin, revision: string, nowMs: number): boolean {
-    const attempt = this.#attempts.get(uid);
+  has({ namespace, uid, templateHash }: Origin, revision: string, nowMs: number): boolean {
+    const attempt = this.#attempts.get(`${namespace}/${uid}`);
     if (attempt?.isRejected !== true || nowMs - attempt.sinceMs >= retryAfterMs) return false;
     return attempt.revision === revision && attempt.templateHash === templateHash;
   }
