@@ -42,7 +42,7 @@ const placeholders: readonly Placeholder[] = [
   { text: 'CLUSTER', value: '$.Values.cluster', around: 'if $.Values.cluster' },
   { text: 'GROUP', value: 'splitList "/" .apiVersion | first', around: 'range (fromYaml $.Values.fairway).kinds' },
   { text: 'MOVER_RESOURCES', value: '$.Values.mover.resources' },
-  { text: 'ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
+  { text: 'ACCOUNT_ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
   // Older API servers ignore the policy for good once it has been removed (kubernetes/kubernetes#130887).
   {
     text: 'KEEP',
@@ -175,7 +175,7 @@ function moverTemplate(): string {
 
 function moverObjectTemplate(object: KubeObject): string {
   const ofPolicy = nameOf(object).endsWith('-roll-outs') ? 'KEEP' : undefined;
-  const annotations = object['kind'] === 'ServiceAccount' ? 'ANNOTATIONS' : ofPolicy;
+  const annotations = object['kind'] === 'ServiceAccount' ? 'ACCOUNT_ANNOTATIONS' : ofPolicy;
   const metadata = { ...(object['metadata'] as object), ...(annotations && { annotations }) };
   return `---\n${templateOf(withPodValues({ ...object, metadata }, 'MOVER_RESOURCES'))}`;
 }

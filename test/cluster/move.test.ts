@@ -55,6 +55,7 @@ const proxy = {
   volumeMounts: [
     { name: 'data', mountPath: '/var/lib/istio/data' },
     { name: 'podinfo', mountPath: '/etc/istio/pod', readOnly: true },
+    { name: 'socket', mountPath: '/var/run/secrets/credential-uds' },
     { name: 'certs', mountPath: '/var/run/secrets/workload-spiffe-credentials', readOnly: true },
     { name: 'token', mountPath: '/var/run/secrets/kubernetes.io/serviceaccount', readOnly: true },
   ],
@@ -77,6 +78,7 @@ const podWith = (name: string, own: object = proxy, others: readonly object[] = 
     volumes: [
       { name: 'data', emptyDir: {} },
       { name: 'podinfo', emptyDir: {} },
+      { name: 'socket', emptyDir: {} },
       { name: 'certs', emptyDir: {} },
       { name: 'token', emptyDir: {} },
       { name: 'host', hostPath: { path: '/' } },

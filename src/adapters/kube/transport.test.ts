@@ -75,3 +75,11 @@ test('a compressed response fails if its connection breaks', async (context) => 
   }, context);
   await assert.rejects(client.send(get), TransientError);
 });
+
+test('the lines of a watch can span many chunks', async (context) => {
+  const values = ['é'.repeat(200_000), 'a', 'b'.repeat(70_000)];
+  const client = await clientOf((_, response) => response.end(values.map((each) => `"${each}"\n`).join('')), context);
+  const received: unknown[] = [];
+  await new Promise((end) => client.stream(get, { value: (each) => void received.push(each), end }));
+  assert.deepEqual(received, values);
+});

@@ -152,7 +152,9 @@ async function readLines(response: IncomingMessage, take: (line: string) => void
   const decoder = new StringDecoder('utf8');
   let rest = '';
   for await (const chunk of response as AsyncIterable<Buffer>) {
-    const lines = (rest + decoder.write(chunk)).split('\n');
+    // Only the new text is searched. Otherwise a line of megabytes, which a tenant can write, would take seconds.
+    const [first, ...others] = decoder.write(chunk).split('\n');
+    const lines = [rest + first, ...others];
     rest = lines.pop() ?? '';
     if (rest.length > maxLineLength) throw new Error(`a line is longer than ${maxLineLength} characters`);
     for (const line of lines) if (line !== '') take(line);

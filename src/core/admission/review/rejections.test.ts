@@ -38,10 +38,10 @@ for (const [message, counts] of causes)
   test(`${counts ? 'counts' : 'ignores'} the rejection "${message}"`, () =>
     assert.equal(after([50, event(message)]).has(of(), 'b-2', 60), counts));
 
-test('a rejection counts for its controller, template and revision, for ten minutes', () => {
+test('a rejection counts for its controller, template and revision, for 20 minutes', () => {
   const rejections = after([50, event()], [90, event()]);
-  assert.equal(rejections.has(of(), 'b-2', 600_000), true);
-  assert.equal(rejections.has(of(), 'b-2', 600_050), false);
+  assert.equal(rejections.has(of(), 'b-2', 1_200_000), true);
+  assert.equal(rejections.has(of(), 'b-2', 1_200_050), false);
   assert.equal(rejections.has(of('u', 'other'), 'b-2', 100), false);
   assert.equal(rejections.has(of(), 'c-3', 100), false);
   assert.equal(rejections.has(of('v'), 'b-2', 100), false);

@@ -13,7 +13,8 @@ const injectionCause =
 const eventDelayMs = 60_000;
 /** Earlier Events can still be about pods with the new label, because a controller tries again within milliseconds. */
 const settleMs = 2000;
-const retryAfterMs = 600_000;
+/** Longer than the longest back-off of a controller, which is 1,000 s. */
+const retryAfterMs = 1_200_000;
 const maxControllers = 10_000;
 /** Every client can send reviews with invented owners. */
 const maxOriginLength = 300;
@@ -58,7 +59,7 @@ export class Rejections {
       this.#attempts.set(key, { ...attempt, isRejected: true, sinceMs: nowMs });
   }
 
-  /** Whether such a pod was rejected with this revision in the last ten minutes. */
+  /** Whether such a pod was rejected with this revision in the last 20 minutes. */
   has({ namespace, uid, templateHash }: Origin, revision: string, nowMs: number): boolean {
     const attempt = this.#attempts.get(`${namespace}/${uid}`);
     if (attempt?.isRejected !== true || nowMs - attempt.sinceMs >= retryAfterMs) return false;

@@ -24,6 +24,7 @@ export const writtenPaths = ['/etc/istio/proxy', '/var/run/secrets/workload-spif
 export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
 /** The token for the API server, which a proxy does not need. */
 export const apiTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
+export const omittedPaths = [apiTokenPath, credentialPath];
 
 /** The fields of PROXY_CONFIG that a bridge sets, as regular expressions for JavaScript and CEL. */
 export const configFields = {
@@ -82,7 +83,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
     // The same user, because Envoy shares its ports only with processes of that user.
     securityContext: { ...own.securityContext, readOnlyRootFilesystem: false },
     volumeMounts: (own.volumeMounts ?? [])
-      .filter(({ subPath, mountPath }) => subPath === undefined && ![apiTokenPath, credentialPath].includes(mountPath))
+      .filter(({ subPath, mountPath }) => subPath === undefined && !omittedPaths.includes(mountPath))
       .map((mount) => (writtenPaths.includes(mount.mountPath) && spare ? { ...mount, name: spare } : mount)),
   };
 }
