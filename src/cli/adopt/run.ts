@@ -38,7 +38,9 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
     const all = await readFacts(cluster, read, io.nowMs(), flags.namespace);
     const namespaces = all.namespaces.filter(({ name }) => name === (flags.namespace ?? name));
     const facts = { ...all, namespaces, ...(await readLabelUsers(cluster, namespaces)) };
-    return flags.manifests === undefined ? await readAdoptions(cluster, facts) : adopt(facts);
+    return flags.manifests === undefined
+      ? await readAdoptions(cluster, facts, (each) => writeProblems(each, io))
+      : adopt(facts);
   });
   if (flags.namespace !== undefined && found.length === 0) throw unknownNamespace(flags.namespace);
   if (flags.output === 'table') io.stdout.write(adoptionTable(found, flags, io.columns));

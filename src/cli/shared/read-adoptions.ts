@@ -15,6 +15,7 @@ import {
   revisionBehind,
   type Snapshot,
 } from '../../core/admission/injectors/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
 import { dataplaneModeKey, isConfiguration, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { namespacesOf } from './cluster-objects.ts';
@@ -27,19 +28,22 @@ import { freeNamespaces, readTemplateRejections } from './template-rejections.ts
 /** A dry run can take two seconds while Krispr is down. */
 const atOnce = 16;
 
-/** Tests Krispr with a dry-run pod in each namespace whose step depends on it. */
-export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): Promise<readonly Adoption[]> {
-  const open = adopt(facts).filter(needsDryRun);
-  const dryRuns = new Map<string, DryRun>();
-  const tryIn = async ({ namespace }: Adoption) => dryRuns.set(namespace, await dryRunPod(cluster, namespace, {}));
-  for (let i = 0; i < open.length; i += atOnce) await Promise.all(open.slice(i, i + atOnce).map(tryIn));
+/** Tests Krispr with a dry-run pod in each namespace whose step depends on it. `report` gets the findings about injection templates. */
+export async function readAdoptions(
+  cluster: ApiServer,
+  facts: AdoptionFacts,
+  report?: (problems: readonly Problem[]) => void,
+): Promise<readonly Adoption[]> {
+  const dryRuns = await readDryRuns(cluster, facts);
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [selecting, silent, sidecarKinds] = await Promise.all([
+  const [selecting, silent, sidecarKinds, templates] = await Promise.all([
     readSelecting(cluster),
     readSilentRevisions(cluster),
     readSidecarKinds(cluster, facts.rules?.versionOf),
+    readRejectedTemplates(cluster, tried, facts),
   ]);
+  report?.(templates.problems);
   return adopt({
     ...facts,
     dryRuns,
@@ -47,8 +51,16 @@ export async function readAdoptions(cluster: ApiServer, facts: AdoptionFacts): P
     sidecarKinds,
     ownInjectors: injectedByFairway(facts.injectors),
     configuration: selecting.filter(isConfiguration),
-    rejectedTemplates: await readRejectedTemplates(cluster, tried, facts),
+    rejectedTemplates: templates.workloads,
   });
+}
+
+async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<ReadonlyMap<string, DryRun>> {
+  const open = adopt(facts).filter(needsDryRun);
+  const dryRuns = new Map<string, DryRun>();
+  const tryIn = async ({ namespace }: Adoption) => dryRuns.set(namespace, await dryRunPod(cluster, namespace, {}));
+  for (let i = 0; i < open.length; i += atOnce) await Promise.all(open.slice(i, i + atOnce).map(tryIn));
+  return dryRuns;
 }
 
 async function readRejectedTemplates(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
@@ -59,7 +71,7 @@ async function readRejectedTemplates(cluster: ApiServer, adoptions: readonly Ado
   const spare = users.some((each) => each.customInjection !== undefined)
     ? freeNamespaces(await namespacesOf(cluster))
     : [];
-  return (await readTemplateRejections(cluster, users, spare)).workloads;
+  return await readTemplateRejections(cluster, users, spare);
 }
 
 /** The facts before any dry run. */
