@@ -122,7 +122,7 @@ interface Wiring<T extends Connection | undefined> {
 /** Failed watches keep the server from becoming ready, so they are logged as warnings. */
 async function connectTo(flags: ServeFlags, io: Io, log: Log): Promise<Connection> {
   return connectCluster(flags, io, (message, fields) =>
-    message === 'failed' && !lacksGatewayApi(fields)
+    message === 'failed' && !isUsual(fields)
       ? log.warn(fields, 'a request to the API server failed')
       : log.debug(fields, message),
   );
@@ -292,7 +292,7 @@ function duration(text: string, flag: string): number {
   return ms;
 }
 
-/** That is usual, so it needs no warning. */
-function lacksGatewayApi({ resource, status }: Readonly<Record<string, unknown>>): boolean {
-  return resource === 'gateways' && status === 404;
+/** Many clusters have no Gateway API, and a quiet watch of Events expires because it gets no bookmarks. */
+function isUsual({ resource, status }: Readonly<Record<string, unknown>>): boolean {
+  return (resource === 'gateways' && status === 404) || (resource === 'events' && status === 410);
 }
