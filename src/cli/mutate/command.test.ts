@@ -604,3 +604,15 @@ for (const [to, annotations, isReported] of [
     const { stderr } = await capture(['mutate', '--revision', to], { stdin });
     assert.equal(stderr.includes('[annotation-rejected]'), isReported, stderr);
   });
+
+for (const [to, labels, isReported] of [
+  ['1-27-0', '', true],
+  ['1-27-0', 'istio.io/rev: 1-27-0', false],
+  ['1-30-2', 'istio.io/rev: 1-27-0', false],
+] as const)
+  test(`a manual Gateway with the labels {${labels}} ${isReported ? 'gets a' : 'gets no'} warning for ${to}`, async () => {
+    const spec = '{gatewayClassName: istio, addresses: [{type: Hostname, value: igw}]}';
+    const stdin = `apiVersion: gateway.networking.k8s.io/v1\nkind: Gateway\nmetadata: {name: a, labels: {${labels}}}\nspec: ${spec}\n`;
+    const { stderr } = await capture(['mutate', '--revision', to], { stdin });
+    assert.equal(/warning: .*\[gateway-revision\]/.test(stderr), isReported, stderr);
+  });

@@ -29,3 +29,11 @@ test('fairway.yml gives the version of an istiod whose image and name show none'
   const modes = [undefined, '1.25.2'].map((version) => nativeSettings(istiods, [], () => version)[0]?.mode);
   assert.deepEqual(modes, ['auto', 'never']);
 });
+
+test('the kinds of revisions that are all native are read only if they are needed', async () => {
+  const injectors = ['1-27-0', '1-28-0'].map(injectorOf);
+  const send = ({ path }: { readonly path: string }) =>
+    Promise.resolve({ status: 200, body: { items: path.includes('mutatingwebhook') ? injectors : [] } });
+  assert.equal((await readSidecarKinds({ send })).size, 0);
+  assert.equal((await readSidecarKinds({ send }, undefined, true)).get('1-28-0'), true);
+});
