@@ -1,5 +1,5 @@
 // Pods that have not been ready for minutes. Their Services cannot publish another pod, so its own proxy may be unable to restart.
-import { type StuckPods, withoutPassing } from '../../core/sidecar/handover/index.ts';
+import { readyOrStuck, type StuckPods } from '../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
@@ -11,6 +11,6 @@ export async function readStuckPods(
   nowMs: number,
 ): Promise<StuckPods | undefined> {
   const path = `/api/v1/namespaces/${namespace}`;
-  const pods = withoutPassing(await listAt(cluster, `${path}/pods`, leanPod), nowMs);
+  const pods = readyOrStuck(await listAt(cluster, `${path}/pods`, leanPod), nowMs);
   return pods && { pods, services: await listAt(cluster, `${path}/services`, leanService) };
 }

@@ -1,4 +1,4 @@
-// What breaks in held namespaces when their holds end. That needs no edit, so no other check comes before it.
+// What breaks in held namespaces when their holds end. A hold ends by itself, so no review of an edit would show that.
 import type { Problem } from '../../core/std/errors.ts';
 
 /** Findings about the next revision of a namespace. */

@@ -37,7 +37,10 @@ export async function readManualGateways(
     const created = await dryRunPod(cluster, namespace, labels, { [templatesKey]: templates });
     return created.kind === 'created' ? created.label : undefined;
   };
-  if (((await labelWith('gateway')) ?? revision) === revision || (await labelWith('sidecar')) !== revision) return [];
+  const ofGateway = await labelWith('gateway');
+  if (ofGateway === undefined || ofGateway === revision) return [];
+  // If other pods keep their label too, Gateways are not the cause.
+  if ((await labelWith('sidecar')) !== revision) return [];
   const message = `new gateway pods do not follow the hold, because the istiod of ${revision} may ignore a Gateway of the namespace`;
   return [{ ...problem, path: namespace, message }];
 }

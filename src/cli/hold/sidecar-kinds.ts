@@ -1,4 +1,4 @@
-// Finds the workloads that a hold gives a kind of sidecar with which they may not work.
+// Finds the workloads that may not work with the held revision's kind of sidecar.
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import { watchedTypes } from '../../core/rollout/reach/index.ts';
 import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';

@@ -32,7 +32,7 @@ export interface TemplateRejections {
 
 const mostNamespaces = 4;
 
-/** The dry-run pod lacks the workload's other annotations and its volumes. So a template can fail for it in ways that prove nothing. */
+/** A missing template, or one for the other kind of sidecar. Other errors prove nothing, because the dry-run pod lacks the workload's volumes and annotations. */
 const ownFailure = /Duplicate value: "istio-proxy"|\]\.image: Required value|requested template/;
 
 /** In these namespaces the label of a pod chooses its injector. Those with Pod Security come last, because they may reject all sidecars. */
@@ -53,8 +53,8 @@ export async function readTemplateRejections(
   const groups = Map.groupBy(custom, ({ customInjection, to }) => JSON.stringify([customInjection, to]));
   const results = await inBatches([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
-    const namespaces = [...new Set([...group.slice(0, 1).map(({ namespace }) => namespace), ...spare])];
     const user = group[0] as TemplateUser;
+    const namespaces = [...new Set([user.namespace, ...spare])];
     const found = await tryTemplates(cluster, user, namespaces.slice(0, mostNamespaces));
     const isHarmless = found.kind === 'created' || (found.kind === 'rejected' && !ownFailure.test(found.message));
     if (isHarmless) return { workloads: [], problems: [] };

@@ -8,7 +8,7 @@ export interface ManualGateway {
   readonly namespace: string;
   readonly name: string;
   readonly label: string | undefined;
-  /** Each with the addresses, so that they are equal only for a copy of the Gateway. */
+  /** The addresses, port and hostname of each listener. A copy of the Gateway has the same. */
   readonly listeners: readonly string[];
 }
 

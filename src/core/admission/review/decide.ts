@@ -53,6 +53,7 @@ export interface NewPod extends SelectedPod {
 export interface Harm {
   readonly because: 'rejected' | 'gateway-revision';
   readonly why: string;
+  /** The pod's own label has the same harm, so keeping it does not help. */
   readonly harmsOwnLabel?: boolean;
   /** A revision without this harm, if one is known. */
   readonly instead?: string | undefined;

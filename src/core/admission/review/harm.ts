@@ -1,4 +1,4 @@
-// What the cluster shows of a new label that would harm a pod's workload. Unlike the rules of age, this also overrides a hold.
+// Finds out whether a new label would harm a pod: it would be rejected, or lose its routes. This also overrides a hold.
 import { type Subject, textOf } from '../../rollout/mutate/index.ts';
 import {
   defaultRevision,

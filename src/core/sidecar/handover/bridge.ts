@@ -16,7 +16,7 @@ import {
   variableOf,
 } from './pod.ts';
 
-/** A bridge lacks this mount. In a folder shared with its SDS socket, Istio's agent would test that socket, and delete it if it is slow. */
+/** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
 const credentialPath = '/var/run/secrets/credential-uds';
 /** The files that the bridge writes must not replace those of the pod's own proxy. */
 export const writtenPaths = ['/etc/istio/proxy', '/var/run/secrets/workload-spiffe-uds', credentialPath];

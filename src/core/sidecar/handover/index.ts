@@ -102,6 +102,6 @@ export { caServiceOf, restartObstacle } from './restart-obstacle.ts';
 export { retireRequests } from './retire-requests.ts';
 export { stayingSettings } from './settings.ts';
 export { type Began, type Step, stepKey } from './step.ts';
-export { type StuckPods, stuckObstacle, withoutPassing } from './stuck-pods.ts';
+export { readyOrStuck, type StuckPods, stuckObstacle } from './stuck-pods.ts';
 export { trialMarks } from './trial.ts';
 export { trackUnlisted, type Unlisted } from './unlisted.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from './pod.ts';
-import { stuckObstacle, withoutPassing } from './stuck-pods.ts';
+import { readyOrStuck, stuckObstacle } from './stuck-pods.ts';
 
 const podOf = (name: string, status: string, app = 'web'): Pod => ({
   metadata: { name, labels: { app } },
@@ -18,6 +18,6 @@ for (const [what, others, minutes, stays] of [
   ['a stuck pod of another Service', [podOf('new', 'False', 'db')], 6, false],
 ] as const)
   test(`beside ${what}, the bridge ${stays ? 'stays' : 'ends'}`, () => {
-    const pods = withoutPassing([own, ...others], minutes * 60_000);
+    const pods = readyOrStuck([own, ...others], minutes * 60_000);
     assert.equal((pods && stuckObstacle(own, { pods, services })) !== undefined, stays);
   });

@@ -4,7 +4,7 @@ import { hasEnded, isDeleted, isPodReady, type Pod } from './pod.ts';
 import { restartPermission, type Service } from './restart.ts';
 
 export interface StuckPods {
-  /** The result of `withoutPassing`. */
+  /** The result of `readyOrStuck`. */
   readonly pods: readonly Pod[];
   readonly services: readonly Service[];
 }
@@ -13,7 +13,7 @@ export interface StuckPods {
 const stuckMs = 5 * 60_000;
 
 /** The pods of a namespace that are ready or stuck. Undefined if none is stuck. */
-export function withoutPassing(pods: readonly Pod[], nowMs: number): readonly Pod[] | undefined {
+export function readyOrStuck(pods: readonly Pod[], nowMs: number): readonly Pod[] | undefined {
   const isStuck = ({ metadata, status }: Pod): boolean => {
     const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
     return nowMs - (parseTimestamp(since ?? metadata.creationTimestamp) ?? nowMs) > stuckMs;
