@@ -54,6 +54,21 @@ test('adopt does not advise removing a label if the next revision rejects the po
   assert.match(stdout, /annotate the pod template of Deployment\/web with \S+nativeSidecar: "false"$/m);
 });
 
+test('adopt warns if no dry run could try the injection templates of a workload', async (t) => {
+  const annotations = { 'inject.istio.io/templates': 'sidecar,spire' };
+  const template = { metadata: { labels: { 'istio.io/rev': '1-27-0' }, annotations }, spec: {} };
+  const objects = {
+    ...lists,
+    mutatingwebhookconfigurations: [...injectors, injectorOf('1-27-0'), krispr],
+    deployments: [{ ...deployment('shop/web'), spec: { template } }],
+  };
+  const { stdout, stderr } = await capture(
+    ['adopt', '--context', 'a'],
+    await serve(t, 201, { metadata: { labels } }, objects),
+  );
+  assert.match(stderr, /not known whether 1-27-0 accepts the templates sidecar,spire of shop\/Deployment\/web/, stdout);
+});
+
 test('adopt does not advise removing a label without access to the cluster', async (t) => {
   const options = {
     ...(await serve(t, 201, { metadata: { labels } })),

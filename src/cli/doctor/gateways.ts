@@ -1,28 +1,15 @@
 // Finds the Gateways whose Deployment has no routes with the revision of its pods, or with that of rollouts.yml.
 import { type Injector, injectorsOf, revisionBehind, type Snapshot } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import type { JsonObject } from '../../core/std/json.ts';
-import {
-  gatewaysWithoutRoutes,
-  type ManualGateway,
-  manualGatewayOf,
-  manualGatewayText,
-} from '../../core/workload/index.ts';
+import { gatewaysWithoutRoutes, type ManualGateway, manualGatewayText } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { gatewaysPath } from '../shared/label-users.ts';
-import { listIfServed } from '../shared/list-objects.ts';
+import { readManualGateways } from '../shared/label-users.ts';
 
 type Facts = Pick<Snapshot, 'configurations' | 'namespaces' | 'rules' | 'workloads' | 'proxies'>;
 
 export async function readGatewayProblems(cluster: ApiServer, facts: Facts): Promise<readonly Problem[]> {
   if (facts.rules === undefined) return [];
-  const found = await listIfServed(
-    cluster,
-    gatewaysPath,
-    undefined,
-    (each) => manualGatewayOf(each as JsonObject) ?? [],
-  );
-  const byNamespace = Map.groupBy(found?.flat() ?? [], ({ namespace }) => namespace);
+  const byNamespace = Map.groupBy(await readManualGateways(cluster), ({ namespace }) => namespace);
   const injectors = injectorsOf(facts.configurations);
   return [...byNamespace].flatMap(([namespace, gateways]) => problemsIn(namespace, gateways, facts, injectors));
 }

@@ -25,7 +25,7 @@ import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
-import { readManualGateways } from './manual-gateways.ts';
+import { readGatewayProblems } from './manual-gateways.ts';
 import { readSidecarKindProblems } from './sidecar-kinds.ts';
 
 /** It sees only the objects that the account may list. */
@@ -40,7 +40,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...operatorProblems(pods, hold),
     ...(await readUnlabelled(cluster, all, hold)),
     ...(await readSidecarKindProblems(cluster, pods, hold)),
-    ...(await readManualGateways(
+    ...(await readGatewayProblems(
       cluster,
       pods.filter((pod) => namesGatewayTemplate(readerOf(pod))),
       hold,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { readManualGateways } from './manual-gateways.ts';
+import { readGatewayProblems } from './manual-gateways.ts';
 
 const gateway = {
   apiVersion: 'gateway.networking.k8s.io/v1',
@@ -24,7 +24,7 @@ for (const [what, mayList, label, paths] of [
       return Promise.resolve({ status: mayList && path.includes('/gateways') ? 200 : 403, body: { items: [gateway] } });
     };
     const hold = { namespace: 'shop', revision: '1-25-2', untilMs: 1, because: '' };
-    const problems = await readManualGateways({ send }, [injectedPod('1-26-0')], hold);
+    const problems = await readGatewayProblems({ send }, [injectedPod('1-26-0')], hold);
     assert.deepEqual(
       problems.map(({ path }) => path),
       paths,

@@ -4,10 +4,8 @@ import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import type { JsonObject } from '../../core/std/json.ts';
 import {
   gatewaysWithoutRoutes,
-  manualGatewayOf,
   manualGatewayText,
   proxyRevision,
   revisionKey,
@@ -17,11 +15,11 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf } from '../shared/cluster-objects.ts';
 import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { readIstiodImages } from '../shared/istiods.ts';
-import { gatewaysPath } from '../shared/label-users.ts';
-import { listIfServed, noneIfForbidden } from '../shared/list-objects.ts';
+import { readManualGateways } from '../shared/label-users.ts';
+import { noneIfForbidden } from '../shared/list-objects.ts';
 
 /** @param pods those of gateways that have another revision */
-export async function readManualGateways(
+export async function readGatewayProblems(
   cluster: ApiServer,
   [pod]: readonly Pod[],
   hold: Hold,
@@ -46,11 +44,9 @@ export async function readManualGateways(
 }
 
 async function readIgnored(cluster: ApiServer, { namespace, revision }: Hold): Promise<readonly string[]> {
-  const path = gatewaysPath.replace('/gateways', `/namespaces/${namespace}/gateways`);
-  const objects = (await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden)) ?? [];
+  const gateways = await readManualGateways(cluster, namespace).catch(noneIfForbidden);
   const injectors = injectorsOf(await configurationsOf(cluster).catch(noneIfForbidden));
   const { versionOf } = proxyVersions(undefined, await readIstiodImages(cluster));
   const mesh = { labels: {}, versionOf, revisionBehind: (label: string) => revisionBehind(injectors, label) };
-  const gateways = objects.flatMap((each) => manualGatewayOf(each) ?? []);
   return gatewaysWithoutRoutes(gateways, revision, mesh).map(({ name }) => name);
 }

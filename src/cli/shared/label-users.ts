@@ -4,6 +4,7 @@ import type { JsonObject } from '../../core/std/json.ts';
 import {
   gatewayNameKey,
   isIstioGateway,
+  type ManualGateway,
   managedGatewayKey,
   manualGatewayOf,
   namespaceSelections,
@@ -14,7 +15,8 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { ofControlPlanes } from './control-planes.ts';
 import { listIfServed, type Named } from './list-objects.ts';
 
-export const gatewaysPath = '/apis/gateway.networking.k8s.io/v1/gateways';
+const gatewayApi = '/apis/gateway.networking.k8s.io/v1';
+const gatewaysPath = `${gatewayApi}/gateways`;
 
 /** Reads nothing if none of the namespaces has a label that could change. */
 export async function readLabelUsers(cluster: ApiServer, namespaces: AdoptionFacts['namespaces']) {
@@ -36,6 +38,13 @@ export async function readLabelUsers(cluster: ApiServer, namespaces: AdoptionFac
     unlabelledGateways: unlabelledAmong(gateways, deployments),
     manualGateways: gateways.flatMap((each) => manualGatewayOf(each) ?? []),
   };
+}
+
+/** Those of the whole cluster, or of one namespace. */
+export async function readManualGateways(cluster: ApiServer, namespace?: string): Promise<readonly ManualGateway[]> {
+  const path = namespace === undefined ? gatewaysPath : `${gatewayApi}/namespaces/${namespace}/gateways`;
+  const found = await listIfServed(cluster, path, undefined, (each) => manualGatewayOf(each as JsonObject) ?? []);
+  return found?.flat() ?? [];
 }
 
 /** A GatewayClass of istiod can have any name. The Deployment that istiod has created for a Gateway shows that. */

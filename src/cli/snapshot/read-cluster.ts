@@ -160,8 +160,9 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   };
 }
 
-function versionLimits({ pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection }: Workload) {
-  return { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection };
+function versionLimits(workload: Workload) {
+  const { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway } = workload;
+  return { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway };
 }
 
 function controllerKindOf(workload: Workload): string | undefined {

@@ -66,6 +66,20 @@ test('status: late after the date, finished when all pods have moved', async () 
   );
 });
 
+test('status gives no date to a gateway that Krispr keeps with its Gateway', async () => {
+  const metadata = { labels: { 'istio.io/rev': '1-25-2' }, annotations: { 'inject.istio.io/templates': 'gateway' } };
+  const gateway = {
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind: 'Gateway',
+    metadata: { namespace: 'shop', name: 'web', labels: metadata.labels },
+    spec: { gatewayClassName: 'istio', addresses: [{ type: 'Hostname', value: 'edge' }], listeners: [{ port: 80 }] },
+  };
+  const edge = { ...set('shop/edge', 'RollingUpdate'), spec: { template: { metadata, spec: { containers: [] } } } };
+  const { code, stdout } = await status([gateway, edge, pod('shop/edge-0', 'StatefulSet/edge', '1-25-2')], 1);
+  assert.match(stdout, /shop\/StatefulSet\/edge .* gateway-revision +Gateway\/web: before its pods move, add a copy/);
+  assert.equal(code, 1);
+});
+
 test('status names workloads that do not move by themselves, with the way out', async () => {
   const alone = { ...pod('shop/tool', 'StatefulSet/db', '1-25-2') } as { metadata: { ownerReferences?: object } };
   delete alone.metadata.ownerReferences;

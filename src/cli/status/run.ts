@@ -16,14 +16,14 @@ import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { shellFlag } from '../../core/std/shell-flag.ts';
-import { selectableLabels } from '../../core/workload/index.ts';
+import { type ManualGateway, selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
 import { readIstiodImages, readSidecarKinds } from '../shared/istiods.ts';
-import { readLabelUsers } from '../shared/label-users.ts';
+import { readLabelUsers, readManualGateways } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
-import { isForbidden } from '../shared/list-objects.ts';
+import { isForbidden, noneIfForbidden } from '../shared/list-objects.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
@@ -157,6 +157,7 @@ async function readSelections(cluster: ApiServer, { fleet, inventory }: ClusterS
   const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
   return {
     ...users,
+    manualGateways: await withGatewaysOfWorkloads(cluster, users.manualGateways, inventory),
     silent,
     images: await readIstiodImages(cluster),
     sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
@@ -164,6 +165,16 @@ async function readSelections(cluster: ApiServer, { fleet, inventory }: ClusterS
     namespaceLabels,
     lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)),
   };
+}
+
+/** @param known Gateways that were read for the labels of namespaces */
+async function withGatewaysOfWorkloads(
+  cluster: ApiServer,
+  known: readonly ManualGateway[],
+  { workloads }: ClusterState['inventory'],
+): Promise<readonly ManualGateway[]> {
+  const isNeeded = known.length === 0 && workloads.some(({ isGateway }) => isGateway === true);
+  return isNeeded ? await readManualGateways(cluster).catch(noneIfForbidden) : known;
 }
 
 /** Whether the cluster has neither Krispr's webhook nor its policy. False if the account may not look for the policy. */

@@ -1,7 +1,7 @@
 // The next step for a namespace whose label keeps its pods on another revision: the command that changes the label, or what must
 // happen before it. Users pipe these commands into a shell, so an unsafe one is never returned.
 import { proxyVersions } from '../rollout/fleet/index.ts';
-import { type InventoryWorkload, lostObjectKeys, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
+import { type InventoryWorkload, lostObjectKeys, workloadKey } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
 import { unpinHint } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
@@ -11,12 +11,11 @@ import {
   controlPlaneNamespace,
   defaultRevision,
   discoveryKind,
-  gatewaysWithoutRoutes,
   initContainerProblem,
   kindAnnotationHint,
   labelGatewaysArguments,
   losingNamespace,
-  manualGatewayText,
+  type ManualGateway,
   needsKindAnnotation,
   overridingLabelHint,
   relabelCommand,
@@ -27,6 +26,7 @@ import {
   withoutOverriding,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
+import { manualGatewayStep, templateStep } from './kept-back.ts';
 import type { Remaining, Straggler } from './schema.ts';
 import type { Counted } from './workloads.ts';
 
@@ -45,9 +45,9 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
     return (
       revisionStep({ namespace, to }, cluster) ??
       lostPodsStep(lost, to) ??
-      manualGatewayStep({ namespace, to }, cluster) ??
+      manualGatewayStep(labelledGateways(cluster, namespace), { namespace, to }, cluster) ??
       versionStep(workloads, { from: labelled, to }, cluster) ??
-      templateStep({ namespace, to }, cluster) ??
+      templateStep(cluster.rejectedTemplates?.filter((key) => key.startsWith(`${namespace}/`)) ?? [], to) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
     );
@@ -129,18 +129,8 @@ function lostPodsStep(lost: readonly string[], to: string): string | undefined {
 }
 
 /** A Gateway without a label first gets one, by `labelStep`. */
-function manualGatewayStep(
-  { namespace, to }: Change,
-  { manualGateways = [], fleet, images, inventory }: ClusterState,
-): string | undefined {
-  const own = manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
-  const mesh = {
-    labels: {},
-    revisionBehind: (label: string) => resolveTag(label, inventory.revisions),
-    versionOf: proxyVersions(fleet, images).versionOf,
-  };
-  const names = gatewaysWithoutRoutes(own, to, mesh).map(({ name }) => `Gateway/${name}`);
-  return names.length === 0 ? undefined : `${listNames(names)}: ${manualGatewayText(to).hint}`;
+function labelledGateways({ manualGateways = [] }: ClusterState, namespace: string): readonly ManualGateway[] {
+  return manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
 }
 
 function versionStep(
@@ -156,11 +146,6 @@ function versionStep(
   return rejected.length === 0
     ? undefined
     : `first correct the annotations of ${listNames(rejected.map(workloadKey))} that ${to} rejects; \`fairway doctor\` names them`;
-}
-
-function templateStep({ namespace, to }: Change, { rejectedTemplates = [] }: ClusterState): string | undefined {
-  const names = rejectedTemplates.filter((key) => key.startsWith(`${namespace}/`));
-  return names.length === 0 ? undefined : `first let ${to} accept the injection templates of ${listNames(names)}`;
 }
 
 function kindStep(

@@ -265,6 +265,23 @@ test('the label of a namespace does not change while the new revision rejects a 
   assert.match(stragglers[0]?.remedy ?? '', /^first let \S+ accept the injection templates of shop\/Deployment\/web/);
 });
 
+test('a workload whose templates the new revision rejects has no date', () => {
+  const { state, stragglers } = progress({ cluster: { rejectedTemplates: ['shop/StatefulSet/db'] } });
+  assert.deepEqual([state, stragglers[0]?.because], ['late', 'template-rejected']);
+  assert.deepEqual(progress({ cluster: { rejectedTemplates: ['shop/Deployment/web'] } }).stragglers, []);
+});
+
+for (const [what, workload, labels, because] of [
+  ['a gateway whose Gateway has no copy', { isGateway: true }, ['1-25-2'], 'gateway-revision'],
+  ['a gateway whose Gateway has no label', { isGateway: true }, [undefined], 'gateway-revision'],
+  ['a gateway whose Gateway has a copy', { isGateway: true }, ['1-25-2', to], undefined],
+  ['another workload beside a Gateway', {}, ['1-25-2'], undefined],
+] as const)
+  test(`${what} ${because === undefined ? 'has a date' : 'needs help'}, also with a mover`, () => {
+    const manualGateways = labels.map((label) => ({ namespace: 'shop', name: 'web', label, listeners: ['a 80'] }));
+    assert.equal(progress({ workload, settings, cluster: { manualGateways } }).stragglers[0]?.because, because);
+  });
+
 test('the label of a namespace does not change before its Gateway has a copy for the new revision', () => {
   const remedyWith = (...labels: readonly string[]) => {
     const manualGateways = labels.map((label) => ({ namespace: 'shop', name: 'web', label, listeners: ['a 80'] }));

@@ -36,6 +36,8 @@ const straggler = z.strictObject({
     .enum([
       ...unreached,
       'namespace-label',
+      'template-rejected',
+      'gateway-revision',
       'failing-rollout',
       'held',
       'move-failed',

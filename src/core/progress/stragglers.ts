@@ -5,6 +5,7 @@
 //   `fairway move` has not finished a pod           move-unfinished
 //   it has its own proxy                            own-proxy
 //   the label of its namespace names another one    namespace-label, also after its pods have moved
+//   its next revision rejects it or has no routes   template-rejected, gateway-revision
 //   it is stuck, and the mover has no way for it    the reason of `plan`
 //   the mover has stopped it or its revision        move-refused, revision-stopped
 //   a running mover has a way for it                none
@@ -18,6 +19,7 @@ import { unfinishedCallHint } from '../sidecar/handover/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import { type ClusterState, effectiveHolds, moverCondition } from './cluster-state.ts';
+import { keptBackReason } from './kept-back.ts';
 import { isLabelCommand, labelRemedyFinder } from './label-remedy.ts';
 import { failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
@@ -60,8 +62,8 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
     const { remaining, stuck } = workload;
     if (workload.hasUnfinishedCall) return { because: 'move-unfinished', remedy: unfinishedCallHint };
     if (stuck === 'own-proxy') return ownReason(workload);
-    const labelReason = labelReasonOf(workload);
-    if (labelReason !== undefined) return labelReason;
+    const reason = labelReasonOf(workload) ?? keptBackReason(workload, cluster);
+    if (reason !== undefined) return reason;
     const stop = stopOf(workload, remaining.to);
     if (!isMovable(mover, workload)) return stuck === undefined && stop !== undefined ? stop : ownReason(workload);
     if (stop !== undefined) return stop;

@@ -18,6 +18,7 @@ export interface Counted {
   readonly kind: string;
   readonly bucket: string;
   readonly isMachines: boolean;
+  readonly isGateway?: true | undefined;
   /** A move of one of its pods has begun. */
   readonly isMoving: boolean;
   /** `fairway move` has not finished one of its pods. */
@@ -43,7 +44,7 @@ export function countWorkloads(cluster: ClusterState): readonly Counted[] {
   const isCounted = countTest(inventory);
   const count = (workloads: readonly InventoryWorkload[], isMachines: boolean): readonly Counted[] =>
     withOwners({ ...inventory, workloads }, fleet.ownerLabel).workloads.flatMap((workload) => {
-      const { namespace, kind, running = {}, injected, hasUnfinishedCall, isBridged } = workload;
+      const { namespace, kind, running = {}, injected, hasUnfinishedCall, isBridged, isGateway } = workload;
       const assignment = resolve(namespace);
       if (assignment.kind !== 'assigned') return [];
       const [bucket, to] = [assignment.bucket, resolveTag(assignment.revision, inventory.revisions)];
@@ -54,7 +55,7 @@ export function countWorkloads(cluster: ClusterState): readonly Counted[] {
       const direction = remaining.from.every((each) => isLowerVersion(to, each, fleet)) ? 'back' : 'forward';
       const size = sum(Object.entries(running));
       const moves = { isMoving: workload.moving !== undefined, hasUnfinishedCall, isBridged };
-      return { kind, bucket, isMachines, ...moves, size, remaining, injected, stuck, direction, activity };
+      return { kind, bucket, isMachines, isGateway, ...moves, size, remaining, injected, stuck, direction, activity };
     });
   return [...count(withKeptProxies(cluster), false), ...count(machineWorkloads(inventory), true)];
 }

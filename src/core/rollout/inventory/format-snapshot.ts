@@ -35,6 +35,7 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
     kindDependence: _kind,
     mayNeedNative: _native,
     customInjection: _injection,
+    isGateway: _gateway,
     ...rest
   } = lasting;
   return { ...rest, replicas: pods, ...(outsideMesh ? { outsideMesh } : {}) };

@@ -48,6 +48,8 @@ export interface InventoryWorkload {
   readonly mayNeedNative?: true;
   /** See `customInjectionOf`. Snapshots do not have it. */
   readonly customInjection?: Readonly<Record<string, string>>;
+  /** Its pods name the injection template `gateway`. Snapshots do not have this field. */
+  readonly isGateway?: true;
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */
   readonly hasOutdatedAgent?: true;
   /** Why its pods work with only one kind of sidecar. Snapshots do not have this field. */
