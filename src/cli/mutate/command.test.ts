@@ -217,6 +217,24 @@ test('--check lists what would change, --diff prints it, and neither writes', as
   assert.equal(readFileSync(join(cwd, 'a.yaml'), 'utf8'), labelled);
 });
 
+test('--diff has the bytes of --write if a line is added above a changed one', async () => {
+  const flow = deployment
+    .replace('labels:\n        app: web', 'labels: {app: web}')
+    .replace('spec: {}', 'spec: {containers: [{image: a}]}\n  selector: {matchLabels: {app: web}}');
+  const cwd = folderWith({
+    'a.yaml': flow,
+    'fairway.yml': 'mutators: {shutdown-guard: {seconds: 5}}\n',
+    'rollouts.yml': 'production: {1-27-0: 100}\n',
+  });
+  const [diff, whole] = [
+    await capture(['mutate', '--diff', 'a.yaml'], { cwd }),
+    await capture(['mutate', 'a.yaml'], { cwd }),
+  ];
+  execFileSync('git', ['apply', '-p1', '-'], { cwd, input: diff.stdout });
+  assert.match(whole.stdout, /shutdown-guard/);
+  assert.equal(readFileSync(join(cwd, 'a.yaml'), 'utf8'), whole.stdout);
+});
+
 const reported: readonly (readonly [edit: readonly [string, string], message: RegExp, strict: 0 | 1])[] = [
   [['    spec: {}', '    spec: {hostNetwork: true}'], /note: .*hostNetwork/, 0],
   [['app: web', 'sidecar.istio.io/inject: "false"'], /note: .*inject is "false"/, 0],

@@ -73,11 +73,12 @@ function hunkText(
   let gained = 0;
   let line = from;
   for (const region of regions) {
-    const below = region.from === region.to;
-    const old = linesOf(text.slice(at(region.from), at(region.to)));
-    const lines = below
-      ? addedLines(region.edits)
-      : linesOf(applied(text, region.edits, { from: at(region.from), to: at(region.to) }));
+    const span = { from: at(region.from), to: at(region.to) };
+    const old = linesOf(text.slice(span.from, span.to));
+    const { above = [], inside = [] } = Object.groupBy(region.edits, (edit) =>
+      edit.at < span.from ? 'above' : 'inside',
+    );
+    const lines = [...addedLines(above), ...linesOf(applied(text, inside, span))];
     body += kept(line, region.from) + compare(old, lines);
     gained += lines.length - old.length;
     line = region.to;
@@ -89,6 +90,7 @@ function hunkText(
 
 /** An insertion at the end of a line begins with the line break. The diff needs it at the end of each line. */
 function addedLines(edits: readonly Edit[]): readonly ByteString[] {
+  if (edits.length === 0) return [];
   const text = edits.map(({ insert }) => insert).join('');
   const newline = text.startsWith('\r') ? '\r\n' : '\n';
   return linesOf(text.slice(newline.length) + newline);

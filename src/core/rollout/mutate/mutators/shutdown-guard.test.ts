@@ -8,6 +8,8 @@ import { type ShutdownGuardOptions, shutdownGuard } from './shutdown-guard.ts';
 
 const revisionOf: RevisionOf = (namespace = '') => assigned(namespace, '1-25-2');
 
+const knative = { apiVersion: 'serving.knative.dev/v1', kind: 'Service', template: '/spec/template' };
+
 interface Setting extends Partial<ShutdownGuardOptions> {
   readonly kind?: string;
 }
@@ -18,7 +20,7 @@ function run(
 ): { readonly text: string; readonly codes: readonly string[]; readonly severities: readonly string[] } {
   const mutators = [shutdownGuard({ seconds: 5, revisionOf, ...setting })];
   const source = byteText(text);
-  const result = mutateStream(source, { mutators, kinds: [], namespace: 'team-a' });
+  const result = mutateStream(source, { mutators, kinds: [knative], namespace: 'team-a' });
   assert.deepEqual(result.problems, []);
   return {
     text: editedText(source, result.edits),
@@ -85,6 +87,12 @@ for (const [probe, seconds] of autos) {
 const untouched: readonly (readonly [name: string, text: string, setting: Setting, code: string | undefined])[] = [
   ["an owner's own hook", deployment('\n        lifecycle: {preStop: {exec: {command: ["true"]}}}'), {}, undefined],
   ['a Job', deployment('').replace('apps/v1', 'batch/v1').replace('Deployment', 'Job'), {}, 'guard-job'],
+  [
+    'a Knative Service',
+    deployment('').replace('apps/v1', knative.apiVersion).replace('Deployment', 'Service'),
+    {},
+    'guard-knative',
+  ],
   ['a pod that is not started again', deployment('', '\n      restartPolicy: Never'), {}, 'guard-job'],
   ['a pod that no injector takes', deployment(''), { getsProxy: () => false }, 'guard-no-proxy'],
   ['a short grace period', deployment('', '\n      terminationGracePeriodSeconds: 5'), {}, 'guard-grace'],

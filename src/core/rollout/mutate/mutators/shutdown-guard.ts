@@ -51,9 +51,8 @@ export function shutdownGuard(options: ShutdownGuardOptions): Mutator {
 
 function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   const { labelsOf = () => undefined, kubernetesMinor = sleepActionMinor } = options;
-  const outside = outsideMesh(subject, labelsOf);
-  if (outside !== undefined) return outside;
-  if (endsByItself(subject)) return skips('guard-job', `a ${subject.kind} serves no requests`);
+  const skipped = outsideMesh(subject, labelsOf) ?? skipsKind(subject);
+  if (skipped !== undefined) return skipped;
   const assignment = options.revisionOf(subject.namespace);
   const getsProxy =
     options.getsProxy?.(subject) ??
@@ -71,6 +70,13 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   }
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
   return skipsPatch(subject) ?? { kind: 'applies', remarks };
+}
+
+function skipsKind(subject: Subject): Verdict | undefined {
+  if (endsByItself(subject)) return skips('guard-job', `a ${subject.kind} serves no requests`);
+  // Its API rejects `lifecycle` and the grace period (knative/serving, pkg/apis/serving/fieldmask.go).
+  const isKnative = subject.apiVersion.startsWith('serving.knative.dev/');
+  return isKnative ? skips('guard-knative', 'Knative drains its own pods') : undefined;
 }
 
 function drainRemarks(subject: Subject, revision: string, options: ShutdownGuardOptions): readonly Remark[] {
