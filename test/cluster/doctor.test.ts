@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { issue, newAuthority } from '../../src/apps/admission/authority.ts';
+import { withoutCni } from './fake-injector.ts';
 import { install } from './install.ts';
-import { apply, createPod, doctorFinds, type Finding, kubectl, newNamespace, until } from './kube.ts';
+import { apply, createPod, doctorFinds, type Finding, fairway, kubectl, newNamespace, until } from './kube.ts';
 import { setEndpoints, startReplica, stopReplicas } from './replica.ts';
 import { type ClusterSetup, setUpCluster } from './setup.ts';
 
@@ -138,6 +139,25 @@ test('a revision whose pods are rejected only in a namespace with Pod Security i
     ),
   );
   kubectl(['delete', 'validatingadmissionpolicybinding', 'no-a-1']);
+});
+
+test('status prints no label command for a namespace whose Pod Security rejects the next sidecar', async () => {
+  const edited = mkdtempSync(join(folder, 'edited-'));
+  writeFileSync(join(edited, 'rollouts.yml'), `production: {${withoutCni}: 100}\n`);
+  setup?.injector.configure(withoutCni);
+  for (const level of ['baseline', 'privileged']) {
+    await newNamespace(level, { 'istio.io/rev': 'a-1', 'pod-security.kubernetes.io/enforce': level });
+    apply(workload('Deployment', { name: 'web', namespace: level }, { app: 'web' }, {}));
+  }
+  const commands = () => fairway('status', '--label-commands', '--config', edited);
+  await until('the new injector answers', async () => (await commands()).stderr.includes('violates PodSecurity'));
+  assert.equal(
+    (await commands()).stdout,
+    `kubectl label namespace privileged istio.io/rev=${withoutCni} --overwrite\n`,
+  );
+  kubectl(['delete', 'mutatingwebhookconfiguration', `istio-sidecar-injector-${withoutCni}`]);
+  for (const level of ['baseline', 'privileged']) kubectl(['-n', level, 'delete', 'deployments,pods', '--all']);
+  kubectl(['label', 'namespace', 'baseline', 'privileged', 'istio.io/rev-']);
 });
 
 test('workloads that the age rule does not reach, and workloads without a label, are findings', async () => {

@@ -1,5 +1,5 @@
 // Replaces istiod's injector. It writes the revision whose webhook configuration called it into the annotation that the
-// real injector uses. It adds no container, because no pod of these suites runs.
+// real injector uses. It adds no proxy, because no pod of these suites runs.
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { issue, newAuthority } from '../../src/apps/admission/authority.ts';
@@ -8,6 +8,10 @@ import { apply, type Pod } from './kube.ts';
 const statusAnnotation = 'sidecar.istio.io/status';
 /** Names a revision that makes the pod invalid, as a template for the other kind of sidecar does. */
 export const breaksWithKey = 'example.test/breaks-with';
+
+/** A revision with the init container that Pod Security rejects. */
+export const withoutCni = 'no-cni';
+const init = { name: 'istio-init', image: 'proxy', securityContext: { capabilities: { add: ['NET_ADMIN'] } } };
 
 export interface FakeInjector {
   readonly server: Server;
@@ -53,7 +57,8 @@ function mark({ object }: Review, revision: string): object[] {
     return [{ op: 'add', path: '/spec/containers/-', value: { name: 'istio-proxy' } }];
   if (object.metadata.annotations === undefined)
     return [{ op: 'add', path: '/metadata/annotations', value: { [statusAnnotation]: value } }];
-  return [{ op: 'add', path: `/metadata/annotations/${statusAnnotation.replace('/', '~1')}`, value }];
+  const status = { op: 'add', path: `/metadata/annotations/${statusAnnotation.replace('/', '~1')}`, value };
+  return revision === withoutCni ? [status, { op: 'add', path: '/spec/initContainers', value: [init] }] : [status];
 }
 
 function configuration(

@@ -100,6 +100,7 @@ const refused: readonly (readonly [what: string, args: readonly string[], messag
   ['a default that is not injected', ['--inject', 'a-1', '--default-revision', 'b-2'], /b-2/],
   ['every namespace without a default', ['--inject', 'a-1', '--every-namespace'], /--default-revision/],
   ['an address without a length', ['--api-servers', '10.0.0.1'], /"10\.0\.0\.1" is not a network/],
+  ['an address with the length of its network', ['--api-servers', '10.0.0.5/24'], /is not a network/],
   ['a network that is too long', ['--api-servers', '10.0.0.1/33'], /"10\.0\.0\.1\/33" is not a network/],
   ['client roots without a certificate', ['--client-ca', 'ca.pem'], /ca\.pem contains no certificate/],
   ['roots without a certificate', ['--tls-secret', 's', '--ca-file', 'ca.pem'], /ca\.pem contains no certificate/],

@@ -7,6 +7,7 @@ const codes: readonly string[] = [
   'gateway-revision',
   'selector-loses-pods',
   'sidecar-kind',
+  'sidecar-rejected',
   'template-rejected',
 ];
 

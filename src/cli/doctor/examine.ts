@@ -25,11 +25,17 @@ import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
 import { afterHolds } from './after-holds.ts';
 import { readGatewayProblems } from './gateways.ts';
+import { readNextSidecarProblems } from './next-sidecars.ts';
 import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
 
 type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
-const furtherChecks: readonly Check[] = [readTemplateProblems, readOwnTemplateProblems, readGatewayProblems];
+const furtherChecks: readonly Check[] = [
+  readTemplateProblems,
+  readOwnTemplateProblems,
+  readNextSidecarProblems,
+  readGatewayProblems,
+];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;

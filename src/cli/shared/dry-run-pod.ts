@@ -1,13 +1,17 @@
 // Creates a pod by server-side dry run, and returns the revision label and the proxy that it got.
+import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { asObject, isObject, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
-import { injectKey, type Labels, proxyRevision, revisionKey } from '../../core/workload/index.ts';
+import { asObject, isObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
+import { injectKey, type Labels, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { notAnApiServer } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
 /** A revision that no injector serves. Krispr must replace it. */
 export const unserved = 'fairway-doctor';
+
+/** Krispr skips a pod with these annotations, so its label reaches the injectors. */
+export const pastKrispr: Labels = { [localConfigKey]: 'true' };
 
 /** The Pod Security Standard `restricted` requires this securityContext, and quotas require resources. */
 const container = {
@@ -24,14 +28,49 @@ const container = {
 const spec = { securityContext: { seccompProfile: { type: 'RuntimeDefault' } }, containers: [container] };
 
 export async function dryRunPod(cluster: ApiServer, namespace: string, labels: Labels, annotations?: Labels) {
+  const answer = await create(cluster, namespace, { labels, annotations });
+  return answer.status === 201
+    ? ({ kind: 'created', ...labelsOf(answer.body, pathOf(namespace)) } as const)
+    : ({ kind: 'rejected', message: reasonOf(answer) } as const);
+}
+
+/** What admission checks of the containers that a revision adds, as part of a pod's spec. Undefined if the pod does not get that revision. */
+export async function dryRunSidecar(cluster: ApiServer, namespace: string, revision: string) {
+  const { status, body } = await create(cluster, namespace, {
+    labels: { [revisionKey]: revision },
+    annotations: pastKrispr,
+  });
+  const injected = status === 201 ? labelsOf(body, pathOf(namespace)).injected : undefined;
+  if (injected === undefined || revisionName(injected) !== revision) return undefined;
+  const checked = (list: string) =>
+    objectsAt(objectAt(asObject(body), 'spec'), list).map(
+      ({ name, image, resources, securityContext, restartPolicy }) =>
+        name === container.name ? container : { name, image, resources, securityContext, restartPolicy },
+    );
+  return { initContainers: checked('initContainers'), containers: checked('containers') } as JsonObject;
+}
+
+/** Why the namespace rejects a pod with this result of `dryRunSidecar`. Undefined if it does not. */
+export async function dryRunWith(cluster: ApiServer, namespace: string, sidecar: JsonObject) {
+  const metadata = { labels: { [injectKey]: 'false' }, annotations: { [injectKey]: 'false', ...pastKrispr } };
+  const answer = await create(cluster, namespace, metadata, sidecar);
+  return answer.status === 201 ? undefined : reasonOf(answer);
+}
+
+function create(
+  cluster: ApiServer,
+  namespace: string,
+  { labels, annotations }: { readonly labels: Labels; readonly annotations: Labels | undefined },
+  more?: JsonObject,
+): Promise<ClusterResponse> {
   // An injector with the policy `disabled` needs this annotation. Unlike the label, it does not decide which injector is called.
   const metadata = { generateName: 'fairway-doctor-', labels, annotations: { [injectKey]: 'true', ...annotations } };
-  const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec };
-  const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
-  const answer = await sendRequest(cluster, { method: 'POST', path, body });
-  return answer.status === 201
-    ? ({ kind: 'created', ...labelsOf(answer.body, path) } as const)
-    : ({ kind: 'rejected', message: reasonOf(answer) } as const);
+  const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, ...more } };
+  return sendRequest(cluster, { method: 'POST', path: pathOf(namespace), body });
+}
+
+function pathOf(namespace: string): string {
+  return `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
 }
 
 function labelsOf(pod: unknown, path: string) {

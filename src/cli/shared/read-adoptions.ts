@@ -22,13 +22,14 @@ import { namespacesOf } from './cluster-objects.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
 import { readSelecting } from './selecting-objects.ts';
+import { readSidecarRejections } from './sidecar-rejections.ts';
 import { readSilentRevisions } from './silent-revisions.ts';
 import { freeNamespaces, readTemplateRejections } from './template-rejections.ts';
 
 /** A dry run can take two seconds while Krispr is down. */
 const atOnce = 16;
 
-/** Tests Krispr with a dry-run pod in each namespace whose step depends on it. `report` gets the findings about injection templates. */
+/** Tests Krispr with a dry-run pod in each namespace whose step depends on it. `report` gets the findings about injection templates and sidecars. */
 export async function readAdoptions(
   cluster: ApiServer,
   facts: AdoptionFacts,
@@ -37,22 +38,15 @@ export async function readAdoptions(
   const dryRuns = await readDryRuns(cluster, facts);
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [selecting, silent, sidecarKinds, templates] = await Promise.all([
+  const [selecting, silent, sidecarKinds, { problems, ...rejected }] = await Promise.all([
     readSelecting(cluster),
     readSilentRevisions(cluster),
     readSidecarKinds(cluster, facts.rules?.versionOf),
-    readRejectedTemplates(cluster, tried, facts),
+    readRejections(cluster, tried.filter(needsConfiguration), facts),
   ]);
-  report?.(templates.problems);
-  return adopt({
-    ...facts,
-    dryRuns,
-    silent,
-    sidecarKinds,
-    ownInjectors: injectedByFairway(facts.injectors),
-    configuration: selecting.filter(isConfiguration),
-    rejectedTemplates: templates.workloads,
-  });
+  report?.(problems);
+  const [ownInjectors, configuration] = [injectedByFairway(facts.injectors), selecting.filter(isConfiguration)];
+  return adopt({ ...facts, ...rejected, dryRuns, silent, sidecarKinds, ownInjectors, configuration });
 }
 
 async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<ReadonlyMap<string, DryRun>> {
@@ -63,15 +57,20 @@ async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<Re
   return dryRuns;
 }
 
-async function readRejectedTemplates(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
-  const changing = new Set(adoptions.filter(needsConfiguration).map(({ namespace }) => namespace));
+/** @param adoptions those whose next step changes a revision */
+async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
+  const changing = new Set(adoptions.map(({ namespace }) => namespace));
   const users = facts.templates
     .filter(({ namespace }) => changing.has(namespace))
     .map((each) => ({ ...each, to: revisionBehind(facts.injectors, each.labels[revisionKey] ?? '') }));
-  const spare = users.some((each) => each.customInjection !== undefined)
-    ? freeNamespaces(await namespacesOf(cluster))
-    : [];
-  return await readTemplateRejections(cluster, users, spare);
+  const changes = adoptions.flatMap(({ namespace, now: [from = ''], after }) =>
+    after.map((to) => ({ namespace, from, to })),
+  );
+  const all = await namespacesOf(cluster);
+  const templates = await readTemplateRejections(cluster, users, freeNamespaces(all));
+  const sidecars = await readSidecarRejections(cluster, changes, all);
+  const problems = [...templates.problems, ...sidecars.problems];
+  return { rejectedTemplates: templates.workloads, rejectingNamespaces: sidecars.namespaces, problems };
 }
 
 /** The facts before any dry run. */

@@ -1,6 +1,5 @@
 // Tries by dry run whether a revision accepts the injection templates that workloads name. A template that changes istio-proxy
 // names the list of containers that it is in, and that differs between classic and native sidecars.
-import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
@@ -12,7 +11,7 @@ import {
   templatesKey,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunPod, enforcesPodSecurity } from './dry-run-pod.ts';
+import { dryRunPod, enforcesPodSecurity, pastKrispr } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 
 export interface TemplateUser {
@@ -68,12 +67,11 @@ type Found = Awaited<ReturnType<typeof dryRunPod>> | { readonly kind: 'untried' 
 
 /** Uses the first namespace in which the revision injects a pod without these templates. */
 async function tryTemplates(cluster: ApiServer, user: TemplateUser, namespaces: readonly string[]): Promise<Found> {
-  // Krispr skips a pod with this annotation, so its label reaches the injectors.
-  const [labels, unchanged] = [{ [revisionKey]: user.to }, { [localConfigKey]: 'true' }];
+  const labels = { [revisionKey]: user.to };
   for (const namespace of namespaces) {
-    const plain = await dryRunPod(cluster, namespace, labels, unchanged);
+    const plain = await dryRunPod(cluster, namespace, labels, pastKrispr);
     if (plain.kind === 'created' && plain.injected !== undefined && revisionName(plain.injected) === user.to)
-      return await dryRunPod(cluster, namespace, labels, { ...unchanged, ...user.customInjection });
+      return await dryRunPod(cluster, namespace, labels, { ...pastKrispr, ...user.customInjection });
   }
   return { kind: 'untried' };
 }

@@ -1,25 +1,40 @@
-// Tries the injection templates of the workloads that have yet to move.
+// Tries the injection templates and the sidecars of the workloads that have yet to move.
 import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progress/index.ts';
 import { resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { readSidecarRejections } from '../shared/sidecar-rejections.ts';
 import { freeNamespaces, readTemplateRejections } from '../shared/template-rejections.ts';
 
 export async function readTemplates(cluster: ApiServer, state: ClusterState) {
-  const { inventory, namespaceLabels = new Map() } = state;
-  const [resolve, holds] = [resolverOf(state), effectiveHolds(state)];
-  const users = inventory.workloads.flatMap((each) => {
-    const { namespace, customInjection, injected } = each;
-    if (customInjection === undefined || injected === undefined) return [];
-    const assignment = resolve(namespace);
-    if (assignment.kind !== 'assigned') return [];
-    const to = resolveTag(holds.get(namespace)?.revision ?? assignment.revision, inventory.revisions);
-    const isNext = to !== injected && inventory.revisions.has(to);
-    return isNext ? { workload: workloadKey(each), namespace, customInjection, to } : [];
-  });
-  const spare = freeNamespaces(Array.from(namespaceLabels, ([name, labels]) => ({ name, labels })));
-  const { workloads, problems } = await readTemplateRejections(cluster, users, spare);
+  const users = changesOf(state).filter(({ customInjection }) => customInjection !== undefined);
+  const { workloads, problems } = await readTemplateRejections(cluster, users, freeNamespaces(namespacesIn(state)));
   // Only a label command depends on the result, and many accounts for `status` may create no pods.
-  const isNeeded = users.some(({ namespace }) => overridingLabel(namespaceLabels.get(namespace) ?? {}) !== undefined);
+  const isNeeded = users.some(({ isLabelled }) => isLabelled);
   return { workloads, problems: problems.filter(({ severity }) => isNeeded || severity === 'error') };
+}
+
+/** Only in the namespaces that may get a label command, because each one needs a dry run. */
+export async function readSidecars(cluster: ApiServer, state: ClusterState) {
+  const changes = changesOf(state).filter(({ isLabelled }) => isLabelled);
+  return await readSidecarRejections(cluster, changes, namespacesIn(state));
+}
+
+/** The workloads whose new pods are to get another installed revision. */
+function changesOf(state: ClusterState) {
+  const { inventory, namespaceLabels } = state;
+  const [resolve, holds] = [resolverOf(state), effectiveHolds(state)];
+  return inventory.workloads.flatMap((each) => {
+    const { namespace, customInjection, injected: from } = each;
+    const assignment = resolve(namespace);
+    if (from === undefined || assignment.kind !== 'assigned') return [];
+    const to = resolveTag(holds.get(namespace)?.revision ?? assignment.revision, inventory.revisions);
+    if (to === from || !inventory.revisions.has(to)) return [];
+    const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
+    return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };
+  });
+}
+
+function namespacesIn({ namespaceLabels = new Map() }: ClusterState) {
+  return Array.from(namespaceLabels, ([name, labels]) => ({ name, labels }));
 }

@@ -29,7 +29,7 @@ import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
-import { readTemplates } from './read-templates.ts';
+import { readSidecars, readTemplates } from './read-templates.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -144,8 +144,9 @@ async function readMore(cluster: ApiServer, state: ClusterState, flags: StatusFl
   const more = await readSelections(cluster, state, flags);
   if (flags.manifests !== undefined) return more;
   const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
-  writeProblems(problems, io);
-  return { ...more, rejectedTemplates: workloads };
+  const sidecars = await readSidecars(cluster, { ...state, ...more });
+  writeProblems([...problems, ...sidecars.problems], io);
+  return { ...more, rejectedTemplates: workloads, rejectingNamespaces: sidecars.namespaces };
 }
 
 async function readSelections(cluster: ApiServer, { fleet, inventory }: ClusterState, { manifests }: StatusFlags) {

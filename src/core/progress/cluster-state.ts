@@ -49,6 +49,8 @@ export interface ClusterState extends InjectedKinds {
   readonly manualGateways?: readonly ManualGateway[];
   /** The workloads whose injection templates their next revision rejects: namespace/Kind/name. */
   readonly rejectedTemplates?: readonly string[];
+  /** The namespaces that reject the sidecar of their next revision. */
+  readonly rejectingNamespaces?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
   /** Neither the webhook nor the policy of Krispr is installed. */

@@ -8,6 +8,7 @@ import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
 import {
+  admitHint,
   controlPlaneNamespace,
   defaultRevision,
   discoveryKind,
@@ -48,6 +49,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
       manualGatewayStep(labelledGateways(cluster, namespace), { namespace, to }, cluster) ??
       versionStep(workloads, { from: labelled, to }, cluster) ??
       templateStep(cluster.rejectedTemplates?.filter((key) => key.startsWith(`${namespace}/`)) ?? [], to) ??
+      (cluster.rejectingNamespaces?.includes(namespace) ? admitHint(to) : undefined) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
       (selecting.length > 0 ? reselectHint(selecting) : labelStep({ namespace, to }, cluster))
     );

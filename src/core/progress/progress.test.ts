@@ -265,6 +265,11 @@ test('the label of a namespace does not change while the new revision rejects a 
   assert.match(stragglers[0]?.remedy ?? '', /^first let \S+ accept the injection templates of shop\/Deployment\/web/);
 });
 
+test('the label of a namespace does not change while it rejects the new sidecar', () => {
+  const { stragglers } = progress({ inventory: oldLabel, cluster: { rejectingNamespaces: ['shop'] } });
+  assert.match(stragglers[0]?.remedy ?? '', /^first let the namespace accept the sidecar of 1-26-0/);
+});
+
 test('a workload whose templates the new revision rejects has no date', () => {
   const { state, stragglers } = progress({ cluster: { rejectedTemplates: ['shop/StatefulSet/db'] } });
   assert.deepEqual([state, stragglers[0]?.because], ['late', 'template-rejected']);

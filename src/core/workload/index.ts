@@ -70,6 +70,7 @@ export {
 } from './membership.ts';
 export { mergesMetrics, rootNamespaceOf } from './mesh-config.ts';
 export {
+  admitHint,
   adoptHint,
   type OverridingLabel,
   overridingKeys,

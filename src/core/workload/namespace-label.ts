@@ -65,3 +65,8 @@ export function setTagCommand(tag: string, isAutomatic: boolean): string {
   const flag = isAutomatic && tag === 'default' ? ' --auto-inject-namespaces' : '';
   return `istioctl tag set ${tag} --revision REVISION --overwrite${flag}`;
 }
+
+/** For a namespace whose Pod Security level, LimitRange or quota rejects the sidecar of a revision. */
+export function admitHint(revision: string): string {
+  return `first let the namespace accept the sidecar of ${revision}: check its resources and the value pilot.cni.enabled`;
+}

@@ -153,7 +153,10 @@ function checkKey(name: string): void {
 function isNetwork(text: string): boolean {
   const [address = '', length = '', ...rest] = text.split('/');
   const bits = { 0: -1, 4: 32, 6: 128 }[isIP(address)] ?? -1;
-  return rest.length === 0 && /^\d{1,3}$/.test(length) && Number(length) <= bits;
+  const isValid = rest.length === 0 && /^\d{1,3}$/.test(length) && Number(length) <= bits;
+  // The API server rejects 10.0.0.5/24, because it can mean an address or a network.
+  const number = bits === 32 ? address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0) : 0;
+  return isValid && number % 2 ** (bits - Number(length)) === 0;
 }
 
 /** The file becomes part of objects that many accounts can read. */

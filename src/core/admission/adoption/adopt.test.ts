@@ -158,6 +158,7 @@ const rows: readonly (readonly [
     { templates: [labelled], rejectedTemplates: [labelled.workload] },
     'repair',
   ],
+  ['a sidecar that the namespace rejects', enabled, { templates: [labelled], rejectingNamespaces: ['shop'] }, 'admit'],
   [
     'an annotation that the next revision rejects',
     enabled,

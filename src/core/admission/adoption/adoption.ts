@@ -42,6 +42,8 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly manualGateways?: readonly ManualGateway[];
   /** The workloads whose injection templates their next revision rejects. */
   readonly rejectedTemplates?: readonly string[];
+  /** The namespaces that reject the sidecar of their next revision. */
+  readonly rejectingNamespaces?: readonly string[];
 }
 
 /**
@@ -49,7 +51,7 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
  * `configure`: change Istio's objects that the next revision would ignore. `unpin`: change proxy images that would not start with it.
  * `copy`: add copies of the Gateways that it would ignore. `repair`: correct the annotations or templates that it rejects.
- * `keep-classic`, `keep-native`: annotate workloads that do not work with its kind of sidecar.
+ * `admit`: let the namespace accept its sidecar. `keep-classic`, `keep-native`: annotate workloads that do not work with its kind of sidecar.
  * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
  */
 export type Step =
@@ -63,6 +65,7 @@ export type Step =
   | 'copy'
   | 'unpin'
   | 'repair'
+  | 'admit'
   | 'keep-classic'
   | 'keep-native'
   | 'remove'

@@ -3,6 +3,7 @@ import { unpinHint } from '../../rollout/reach/index.ts';
 import { listNames } from '../../std/list-names.ts';
 import { shellWord } from '../../std/shell-flag.ts';
 import {
+  admitHint,
   dataplaneModeKey,
   injectKey,
   kindAnnotationHint,
@@ -19,6 +20,7 @@ export function nextCommand(adoption: Adoption): string {
   const names = adoption.affected.map((key) => key.slice(namespace.length + 1));
   const keys = namespaceLabels.map((label) => `${label.split('=')[0]}-`).join(' ');
   const revision = namespaceLabels.find((label) => label.startsWith(revisionKey)) ?? '';
+  const next = adoption.after.find((each) => !adoption.now.includes(each)) ?? '';
   const texts: Readonly<Record<Step, string>> = {
     ambient: `choose sidecars or the ambient mode: remove the label ${dataplaneModeKey}${ambientChoice(names, namespaceLabels)}`,
     label: `deploy with their own label: ${listNames(names)}`,
@@ -27,8 +29,9 @@ export function nextCommand(adoption: Adoption): string {
     select: reselectHint(adoption.affected),
     cover: coverage.kind === 'covered' ? '' : coverage.remedy,
     configure: `first make these objects apply to ${adoption.after.join(', ')} too: ${listNames(adoption.affected)}`,
-    copy: `${listNames(names)}: ${manualGatewayText(adoption.after.find((each) => !adoption.now.includes(each)) ?? '').hint}`,
+    copy: `${listNames(names)}: ${manualGatewayText(next).hint}`,
     repair: `first correct the annotations or injection templates of ${listNames(names)}; \`fairway doctor\` shows why their pods would be rejected`,
+    admit: admitHint(next),
     unpin: unpinHint(names),
     'keep-classic': kindAnnotationHint(names, false),
     'keep-native': kindAnnotationHint(names, true),

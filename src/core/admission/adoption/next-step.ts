@@ -89,9 +89,10 @@ export function withRejections(
   next: NextStep,
   templates: readonly PodTemplate[],
   { name, labels, revisionsNow, revisionsThen }: Change,
-  { rules, injectors, manualGateways = [], rejectedTemplates = [] }: AdoptionFacts,
+  { rules, injectors, manualGateways = [], rejectedTemplates = [], rejectingNamespaces }: AdoptionFacts,
 ): NextStep {
   if (next.step !== 'remove') return next;
+  if (rejectingNamespaces?.includes(name)) return { step: 'admit', affected: [] };
   const { versionOf } = rules ?? proxyVersions(undefined);
   const changes = templates
     .map((each) => ({ ...each, from: revisionsNow(each)[0] ?? '', to: revisionsThen(each)[0] ?? '' }))

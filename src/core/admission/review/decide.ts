@@ -18,6 +18,8 @@
 //   the last deploy is unknown                        keep, with a warning
 //   the last deploy was more than remutateAfter ago   set
 //   otherwise                                         keep: an owner who deploys an old build has rolled back
+//
+// A gateway does not keep a current or young label with which it has no routes, if it has them with another revision.
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned, Assignment } from '../../rollout/spec/index.ts';
@@ -95,6 +97,15 @@ interface Context {
 
 /** Decides about one pod. `note` becomes a warning for the client that creates the pod. */
 export function decide(pod: NewPod, context: Context): Verdict {
+  const verdict = decideByRules(pod, context);
+  const { label } = pod;
+  if (label === undefined || (verdict.because !== 'current' && verdict.because !== 'young')) return verdict;
+  // After a rollback, the label of a gateway's template can be one that its Gateway has left.
+  const isHarmed = pod.harmOf?.(label)?.harmsOwnLabel === true && selectionOf(pod, context.selectors) === undefined;
+  return (isHarmed ? avoidHarm(pod, context, label) : undefined) ?? verdict;
+}
+
+function decideByRules(pod: NewPod, context: Context): Verdict {
   const { rules, served, holds } = context;
   const { namespace, label, isOutside } = pod;
   const assignment = rules.assignmentOf(namespace);

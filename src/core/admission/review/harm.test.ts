@@ -95,5 +95,16 @@ test('an annotation that the new revision is known to reject counts only for the
   assert.equal(verdictOf(newest, 'sidecar'), 'label forced 1-26-0');
 });
 
+for (const [what, changes] of [
+  ['is current again', { assignmentOf: (namespace: string) => assigned(namespace, '1-25-2') }],
+  ['is young', { remutateAfterMs: () => 1 }],
+] as const)
+  test(`a gateway whose label ${what} stays with its Gateway`, () => {
+    const served = { revisions: new Set(['1-25-2', '1-26-0']), tags: new Set<string>() };
+    const context = { served, rules: { ...rules, ...changes } };
+    assert.equal(verdictOf({ ...context, ...gateways('1-26-0') }), 'label gateway-revision 1-26-0');
+    assert.match(verdictOf({ ...context, ...gateways('1-25-2', '1-26-0') }), /^leave (?:current|young)/);
+  });
+
 test('a rejected gateway does not fall back to a revision that ignores its Gateway', () =>
   assert.equal(verdictOf({ ...unserved('1-24-5'), ...gateways('1-26-0') }), 'label unserved 1-26-0'));

@@ -30,7 +30,7 @@ const causes: readonly (readonly [message: string, counts: boolean])[] = [
   ['pods "x" is forbidden: violates PodSecurity "baseline:latest": privileged (container "app" must not …)', false],
   ['admission webhook "rev.object.inject.fairway.dev" denied the request: no', true],
   ['admission webhook "validate.kyverno.svc-fail" denied the request: timeout', false],
-  ['pods "x" is forbidden: maximum cpu usage per Container is 1, but limit is 2', false],
+  ['pods "x" is forbidden: maximum cpu usage per Container is 1, but limit is 2', true],
   ['pods "x" is forbidden: exceeded quota: q, requested: pods=1, used: pods=2, limited: pods=2', false],
   ['Internal error occurred: failed calling webhook "rev.object.sidecar-injector.istio.io"', false],
 ];
@@ -55,6 +55,10 @@ test('an Event that follows no new label does not count', () => {
 
 test('the new revision is tried again if pods fail with their own label too', () =>
   assert.equal(after([50, event()], [2600, event('failed calling webhook')]).has(of(), 'b-2', 2700), false));
+
+for (const message of [invalid, 'pods "x" is forbidden: exceeded quota: q'])
+  test(`a rejection still counts after "${message}", which may be about a pod of another replica`, () =>
+    assert.equal(after([50, event()], [9000, event(message)]).has(of(), 'b-2', 9100), true));
 
 test('only the latest 10,000 controllers are kept', () => {
   const rejections = after([50, event()]);

@@ -7,12 +7,10 @@ export const failedCreations = 'reason=FailedCreate';
 
 /** Causes that come from the injection. Full quotas, policies and webhooks that are down can end by themselves, or affect every revision. */
 const injectionCause =
-  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-|must specify .*istio-/;
+  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-|must specify .*istio-|maximum \w+ usage per /;
 
 /** The time from a review to the Event about its pod, at most. */
 const eventDelayMs = 60_000;
-/** Earlier Events can still be about pods with the new label, because a controller tries again within milliseconds. */
-const settleMs = 2000;
 /** Longer than the longest back-off of a controller, which is 1,000 s. */
 const retryAfterMs = 1_200_000;
 const maxControllers = 10_000;
@@ -48,14 +46,22 @@ export class Rejections {
     this.#attempts.set(key, { templateHash, revision, isRejected: false, sinceMs: nowMs });
   }
 
-  /** Takes a new or changed Event of `failedCreations`. If pods fail without the new revision too, for any cause, it is tried again. */
+  /**
+   * Takes a new or changed Event of `failedCreations`. If pods then fail for another cause, their own revision may be broken, so the
+   * new one is tried again. Further rejections by the injection do not show that: another replica may have labelled those pods.
+   */
   failed(event: unknown, nowMs: number): void {
     const { metadata, involvedObject } = asObject(event);
     const key = `${textAt(asObject(metadata), 'namespace')}/${textAt(asObject(involvedObject), 'uid')}`;
     const attempt = this.#attempts.get(key);
     if (attempt === undefined) return;
-    if (nowMs - attempt.sinceMs > (attempt.isRejected ? settleMs : eventDelayMs)) this.#attempts.delete(key);
-    else if (!attempt.isRejected && injectionCause.test(textAt(asObject(event), 'message')?.slice(0, 2000) ?? ''))
+    const message = textAt(asObject(event), 'message')?.slice(0, 2000) ?? '';
+    const isInjection = injectionCause.test(message);
+    const isOver = attempt.isRejected
+      ? !isInjection && !message.includes('exceeded quota')
+      : nowMs - attempt.sinceMs > eventDelayMs;
+    if (isOver) this.#attempts.delete(key);
+    else if (isInjection && !attempt.isRejected)
       this.#attempts.set(key, { ...attempt, isRejected: true, sinceMs: nowMs });
   }
 

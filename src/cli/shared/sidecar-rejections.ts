@@ -1,0 +1,81 @@
+// Tries by dry run whether namespaces accept the sidecar of their next revision. The label of a namespace chooses its injector, so
+// the sidecar is injected in another namespace, and then sent to this one as part of the pod.
+import type { Problem } from '../../core/std/errors.ts';
+import type { JsonObject } from '../../core/std/json.ts';
+import { listNames } from '../../core/std/list-names.ts';
+import { admitHint, type Labels, revisionKey } from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { dryRunSidecar, dryRunWith, enforcesPodSecurity } from './dry-run-pod.ts';
+import { inBatches } from './in-batches.ts';
+import { freeNamespaces } from './template-rejections.ts';
+
+/** The revisions of a namespace's pods; not tags. */
+export type RevisionChange = Readonly<Record<'namespace' | 'from' | 'to', string>>;
+type Namespaces = readonly { readonly name: string; readonly labels: Labels }[];
+
+export interface SidecarRejections {
+  /** The namespaces that accept their present sidecar, but not the next one. */
+  readonly namespaces: readonly string[];
+  /** Errors for these, and a warning for namespaces with Pod Security that could not be tried. */
+  readonly problems: readonly Problem[];
+}
+
+const code = 'sidecar-rejected';
+const mostNamespaces = 4;
+/** Other errors prove nothing, because the pod is not a real one. */
+const ownFailure = /violates PodSecurity|(?:usage|ratio) per (?:Container|Pod)|must specify /;
+
+/** @param all the namespaces of the cluster */
+export async function readSidecarRejections(
+  cluster: ApiServer,
+  changes: readonly RevisionChange[],
+  all: Namespaces,
+): Promise<SidecarRejections> {
+  const sidecarOf = sidecarReader(cluster, all);
+  const open = new Map(
+    changes.filter(({ from, to }) => from !== to).map((each) => [`${each.namespace} ${each.to}`, each]),
+  );
+  const results = await inBatches([...open.values()], async ({ namespace, from, to }) => {
+    const sidecar = await sidecarOf(to);
+    if (sidecar === undefined) return { namespace, to, isUntried: true };
+    const cause = await dryRunWith(cluster, namespace, sidecar);
+    if (cause === undefined || !ownFailure.test(cause)) return { namespace, to };
+    const isNew = (await dryRunWith(cluster, namespace, (await sidecarOf(from)) ?? {})) === undefined;
+    return isNew ? { namespace, to, cause } : { namespace, to };
+  });
+  const rejecting = results.filter(({ cause }) => cause !== undefined);
+  const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
+  const untried = new Set(results.filter(({ isUntried }) => isUntried).map(({ namespace }) => namespace));
+  const strict = all.filter(({ name, labels }) => untried.has(name) && enforcesPodSecurity(labels));
+  return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...untriedWarning(strict)] };
+}
+
+/** The function makes its dry runs once for each revision. */
+function sidecarReader(cluster: ApiServer, all: Namespaces): (revision: string) => Promise<JsonObject | undefined> {
+  const known = new Map<string, Promise<JsonObject | undefined>>();
+  const read = async (revision: string): Promise<JsonObject | undefined> => {
+    const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
+    for (const namespace of [...labelled.slice(0, 1), ...freeNamespaces(all)].slice(0, mostNamespaces)) {
+      const sidecar = await dryRunSidecar(cluster, namespace, revision);
+      if (sidecar !== undefined) return sidecar;
+    }
+    return undefined;
+  };
+  return (revision) => {
+    const sidecar = known.get(revision) ?? read(revision);
+    known.set(revision, sidecar);
+    return sidecar;
+  };
+}
+
+function rejection(namespace: string, to: string, cause: string): Problem {
+  const message = `the namespace rejects pods with the sidecar of ${to}: ${cause}`;
+  return { code, severity: 'error', path: namespace, message, hint: admitHint(to) };
+}
+
+function untriedWarning(namespaces: Namespaces): readonly Problem[] {
+  if (namespaces.length === 0) return [];
+  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because no dry-run pod got it`;
+  const hint = 'the account must be able to create pods in a namespace that has no revision label and no Pod Security';
+  return [{ code, severity: 'warning', message, hint }];
+}
