@@ -6,6 +6,7 @@ import {
   type Labels,
   overridingLabel,
   relabelHint,
+  requestedByNamespace,
   revisionKey,
   revisionName,
   revisionTagKey,
@@ -49,13 +50,19 @@ function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof UsageError || error instanceof TransientError)) throw error;
 }
 
-/** Whether `revision` is a tag: new pods with it get the proxy of another revision, and pods with an unserved label get none. */
+/**
+ * Whether `revision` is a tag, given that new pods with it get the proxy of another revision. If the account may not list tags,
+ * the namespace names it, or pods with an unserved label get no proxy.
+ */
 export async function isTag(
   cluster: Cluster,
   pod: Pod,
   injected: Pod,
-  { namespace, revision }: Wanted,
+  { namespace, revision }: Wanted & { readonly revision: string },
 ): Promise<boolean> {
+  const tagged = await readTaggedRevision(cluster, revision);
+  if (tagged !== undefined) return tagged === injectedRevision(injected.metadata);
+  if (requestedByNamespace((await readNamespaceLabels(cluster, namespace)) ?? {}) === revision) return true;
   if (injected.metadata.labels?.[revisionKey] !== revision) return false;
   const other = await newPod(cluster, pod, { namespace, revision: noInjector });
   return other === undefined || destinationOf(other) === undefined;

@@ -188,6 +188,15 @@ test('a selector of another namespace stops a move, but is only a warning on the
   assert.equal(back.warnings[0]?.path, 'db/NetworkPolicy/x');
 });
 
+for (const [to, namespaceLabels] of [
+  ['prod', { 'istio.io/rev': 'prod' }],
+  ['default', { 'istio-injection': 'enabled' }],
+] as const)
+  test(`a pod moves to the revision of the tag ${to}, which its namespace names`, async () => {
+    const prepared = await prepare(old, 'b-2', { to, isBack: false, namespaceLabels });
+    assert.equal(prepared.kind === 'moves' && prepared.move.destination.revision, 'b-2');
+  });
+
 test('a pod moves to the revision of a tag', async () => {
   const prepared = await prepare(old, 'b-2', { to: 'prod', isBack: false, tag: 'prod' });
   assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));

@@ -76,7 +76,10 @@ test('status gives no date to a gateway that Krispr keeps with its Gateway', asy
   };
   const edge = { ...set('shop/edge', 'RollingUpdate'), spec: { template: { metadata, spec: { containers: [] } } } };
   const { code, stdout } = await status([gateway, edge, pod('shop/edge-0', 'StatefulSet/edge', '1-25-2')], 1);
-  assert.match(stdout, /shop\/StatefulSet\/edge .* gateway-revision +Gateway\/web: before its pods move, add a copy/);
+  assert.match(
+    stdout,
+    /shop\/StatefulSet\/edge .* gateway-revision +new pods get no routes, unless .*Gateway\/web: before its pods move, add a copy/,
+  );
   assert.equal(code, 1);
 });
 

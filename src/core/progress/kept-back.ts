@@ -1,4 +1,4 @@
-// Workloads whose pods would be rejected or have no routes with their next revision. Krispr keeps them on the old one.
+// Workloads whose pods would be rejected or have no routes with their next revision. Krispr's webhook keeps them on the old one, but its policy does not.
 import { proxyVersions } from '../rollout/fleet/index.ts';
 import { resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { listNames } from '../std/list-names.ts';
@@ -7,18 +7,23 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Remaining, Straggler } from './schema.ts';
 import type { Counted } from './workloads.ts';
 
+const unless = "unless Krispr's webhook keeps them back";
+
 export function keptBackReason(
   { remaining, isGateway }: Counted,
   cluster: ClusterState,
-): Pick<Straggler, 'because' | 'remedy'> | undefined {
+): Pick<Straggler, 'because' | 'message' | 'remedy'> | undefined {
   const { rejectedTemplates = [], manualGateways = [] } = cluster;
   const key = workloadKey(remaining);
   const forTemplates = templateStep(rejectedTemplates.includes(key) ? [key] : [], remaining.to);
-  if (forTemplates !== undefined) return { because: 'template-rejected', remedy: forTemplates };
+  if (forTemplates !== undefined)
+    return { because: 'template-rejected', message: `new pods are rejected, ${unless}`, remedy: forTemplates };
   if (isGateway !== true) return undefined;
   const gateways = manualGateways.filter(({ namespace }) => namespace === remaining.namespace);
   const remedy = manualGatewayStep(gateways, remaining, cluster);
-  return remedy === undefined ? undefined : { because: 'gateway-revision', remedy };
+  return remedy === undefined
+    ? undefined
+    : { because: 'gateway-revision', message: `new pods get no routes, ${unless}`, remedy };
 }
 
 /** What to do before pods can get the revision. Undefined if its istiod serves all these Gateways of the namespace. */

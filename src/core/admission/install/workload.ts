@@ -66,9 +66,9 @@ function disruptionBudget({ namespace }: InstallOptions): KubeObject {
 
 /**
  * By default everyone reaches the webhooks. A policy cannot select API servers, and one that excludes them by mistake
- * would stop the creation of pods.
+ * would stop the creation of pods. The port is open in policy mode too, because replicas with webhooks serve until the switch has ended.
  */
-function networkPolicy({ namespace, mode, apiServers }: InstallOptions): KubeObject {
+function networkPolicy({ namespace, apiServers }: InstallOptions): KubeObject {
   const from = apiServers.length === 0 ? {} : { from: apiServers.map((cidr) => ({ ipBlock: { cidr } })) };
   const open = (port: number): KubeObject => ({ ports: [{ port, protocol: 'TCP' }] });
   return {
@@ -78,7 +78,7 @@ function networkPolicy({ namespace, mode, apiServers }: InstallOptions): KubeObj
     spec: {
       podSelector: { matchLabels: selector },
       policyTypes: ['Ingress'],
-      ingress: [...(mode === 'webhook' ? [{ ...open(ports.webhook), ...from }] : []), open(ports.metrics)],
+      ingress: [{ ...open(ports.webhook), ...from }, open(ports.metrics)],
     },
   };
 }

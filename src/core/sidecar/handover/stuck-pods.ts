@@ -18,7 +18,8 @@ export function readyOrStuck(pods: readonly Pod[], nowMs: number): readonly Pod[
     const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
     return nowMs - (parseTimestamp(since ?? metadata.creationTimestamp) ?? nowMs) > stuckMs;
   };
-  const lasting = pods.filter((pod) => !hasEnded(pod) && !isDeleted(pod) && (isPodReady(pod) || isStuck(pod)));
+  // The pods of a lost node stay for hours after their deletion.
+  const lasting = pods.filter((pod) => !hasEnded(pod) && (isPodReady(pod) ? !isDeleted(pod) : isStuck(pod)));
   return lasting.every(isPodReady) ? undefined : lasting;
 }
 

@@ -372,6 +372,9 @@ spec:
     - Ingress
   ingress:
     - ports:
+        - port: 8443
+          protocol: TCP
+    - ports:
         - port: 9090
           protocol: TCP
 ---
