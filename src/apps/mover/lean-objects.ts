@@ -1,7 +1,7 @@
 // The parts of listed objects that moves read. A tenant can fill the other parts with megabytes.
 import type { ListedSet } from '../../core/progress/replace/index.ts';
 import type { Pod, Service, ServiceEntry } from '../../core/sidecar/handover/index.ts';
-import { asList, asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
+import { asList, asObject, type JsonObject, objectAt, objectsAt } from '../../core/std/json.ts';
 import { textMap } from '../../core/workload/index.ts';
 
 /** What `restartPermission`, `hasRunningBridge` and `countOthers` read of other pods. */
@@ -17,9 +17,16 @@ export function leanPod(pod: JsonObject): Pod {
     status: {
       phase: status['phase'],
       conditions: pickEach(status['conditions'], ['type', 'status', 'lastTransitionTime']),
+      containerStatuses: objectsAt(status, 'containerStatuses')
+        .filter(({ restartCount }) => restartCount !== 0)
+        .map(leanRestart),
       ephemeralContainerStatuses: asList(status['ephemeralContainerStatuses']).map(leanStatus),
     },
   } as unknown as Pod;
+}
+
+function leanRestart(status: JsonObject): object {
+  return { ...pick(status, ['name', 'restartCount']), state: pick(status['state'], ['running']) };
 }
 
 /** The message of a container that has ended can be long. */

@@ -12,7 +12,7 @@ import {
   revisionTagKey,
   switchesInjectionOff,
 } from '../../core/workload/index.ts';
-import type { Cluster } from '../../ports/cluster.ts';
+import type { ApiServer, Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-context.ts';
 import { sendTo } from './pod-client.ts';
 import { injectionOff, notServed } from './refusals.ts';
@@ -134,7 +134,7 @@ function workloadSource(label: string | undefined): Refusal & { readonly hint: s
 }
 
 /** Undefined if the user may not read the namespace. */
-async function readNamespaceLabels(cluster: Cluster, namespace: string): Promise<Labels | undefined> {
+export async function readNamespaceLabels(cluster: ApiServer, namespace: string): Promise<Labels | undefined> {
   const { status, body } = await cluster.send({ method: 'GET', path: `/api/v1/namespaces/${namespace}` });
   return status === 200 ? ((body as Partial<Pod>).metadata?.labels ?? {}) : undefined;
 }

@@ -28,7 +28,7 @@ function problemsIn(
     revisionBehind: (label: string) => revisionBehind(injectors, label),
     versionOf: facts.rules.versionOf,
   };
-  return [...new Set([mesh.revisionBehind(desired), ...runningIn(namespace, facts)])].flatMap((revision) =>
+  return [...new Set([desired, ...revisionsIn(namespace, facts)].map(mesh.revisionBehind))].flatMap((revision) =>
     gatewaysWithoutRoutes(gateways, revision, mesh).map(
       ({ name }): Problem => ({
         code: 'gateway-revision',
@@ -40,10 +40,10 @@ function problemsIn(
   );
 }
 
-/** The revisions of the running pods of the namespace's gateways. */
-function runningIn(namespace: string, { workloads, proxies }: Facts): readonly string[] {
-  const keys = new Set(
-    workloads.filter((each) => each.isGateway && each.namespace === namespace).map(({ key }) => key),
-  );
-  return proxies.filter(({ workload }) => keys.has(workload)).map(({ revision }) => revision);
+/** The revisions of the namespace's gateways: those of their running pods, and of their templates. */
+function revisionsIn(namespace: string, { workloads, proxies }: Facts): readonly string[] {
+  const gateways = workloads.filter((each) => each.isGateway && each.namespace === namespace);
+  const keys = new Set(gateways.map(({ key }) => key));
+  const running = proxies.filter(({ workload }) => keys.has(workload));
+  return [...running, ...gateways].flatMap(({ revision }) => revision ?? []);
 }

@@ -1,4 +1,5 @@
 // Finds the Gateways that the istiod of a held revision ignores.
+import { readNamespaceLabels } from '../../apps/mover/new-pod.ts';
 import { injectorsOf, revisionBehind } from '../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
@@ -47,6 +48,7 @@ async function readIgnored(cluster: ApiServer, { namespace, revision }: Hold): P
   const gateways = await readManualGateways(cluster, namespace).catch(noneIfForbidden);
   const injectors = injectorsOf(await configurationsOf(cluster).catch(noneIfForbidden));
   const { versionOf } = proxyVersions(undefined, await readIstiodImages(cluster));
-  const mesh = { labels: {}, versionOf, revisionBehind: (label: string) => revisionBehind(injectors, label) };
+  const labels = await readNamespaceLabels(cluster, namespace);
+  const mesh = { labels, versionOf, revisionBehind: (label: string) => revisionBehind(injectors, label) };
   return gatewaysWithoutRoutes(gateways, revision, mesh).map(({ name }) => name);
 }

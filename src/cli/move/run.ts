@@ -28,6 +28,7 @@ import type { MoveFlags } from './flags.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
 import { Report } from './report.ts';
 import { type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
+import { unreadRootWarner } from './unread-root.ts';
 
 interface Candidate {
   readonly pod: Pod;
@@ -41,7 +42,8 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const connection = await connectCluster(flags, io);
   const { signal, onInterrupt, done } = interruptions();
   try {
-    const shared = { proven: new ProvenProxies(), readSelectors: revisionSelectors(connection, io.nowMs) };
+    const readSelectors = revisionSelectors(connection, io.nowMs, undefined, unreadRootWarner(io));
+    const shared = { proven: new ProvenProxies(), readSelectors };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);
   } finally {
     done();

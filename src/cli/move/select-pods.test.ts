@@ -52,3 +52,18 @@ test('the selector of a ReplicationController can lose pods', async () => {
   const [found] = await revisionSelectors({ send, follow: () => assert.fail() }, () => 0)('shop');
   assert.equal(found?.kind, 'ReplicationController');
 });
+
+test('a root namespace that the account may not read is reported', async () => {
+  const send = ({ path }: { readonly path: string }) => {
+    const isForbidden = path.includes('/namespaces/istio-system/authorizationpolicies');
+    return Promise.resolve({ status: isForbidden ? 403 : 200, body: { items: [] } });
+  };
+  const unread: string[] = [];
+  await revisionSelectors(
+    { send, follow: () => assert.fail() },
+    () => 0,
+    undefined,
+    (root) => unread.push(root),
+  )('shop');
+  assert.deepEqual(unread, ['istio-system']);
+});

@@ -110,11 +110,12 @@ export function revisionSelectors(
   cluster: Cluster,
   nowMs: () => number,
   read: typeof readConfigurationFor = readSelectingFor,
+  onUnread?: (root: string) => void,
 ): ReadSelectors {
   let last: { readonly untilMs: number; readonly objects: ReturnType<typeof readMeshWide> } | undefined;
   const readShared = (): ReturnType<typeof readMeshWide> => {
     if (last === undefined || nowMs() >= last.untilMs)
-      last = { untilMs: nowMs() + meshWideLifeMs, objects: readMeshWide(cluster) };
+      last = { untilMs: nowMs() + meshWideLifeMs, objects: readMeshWide(cluster, onUnread) };
     return last.objects.catch((error: unknown) => {
       last = undefined;
       throw error;

@@ -95,15 +95,24 @@ export async function readConfigurationFor(
   return unique([...own, ...shared.filter((each) => each.namespace !== namespace)]);
 }
 
-/** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
-export async function readMeshWide(cluster: ApiServer): Promise<readonly Selecting[]> {
+/**
+ * Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them.
+ * @param onUnread gets each root namespace whose configuration the account may not read
+ */
+export async function readMeshWide(
+  cluster: ApiServer,
+  onUnread?: (root: string) => void,
+): Promise<readonly Selecting[]> {
   const { roots, discovery } = await readControlPlanes(cluster);
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = (): void => {};
   const lists = [
     readTypes(cluster, [...boundKinds, ...typesOf('DestinationRule')], { query: labelled, onForbidden }),
     readTypes(cluster, typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), { onForbidden }),
-    ...roots.map((namespace) => readConfiguration(cluster, { namespace, onForbidden })),
+    ...roots.flatMap((namespace) => [
+      readTypes(cluster, configuringTypes, { namespace, onForbidden: () => onUnread?.(namespace) }),
+      readTypes(cluster, boundKinds, { namespace, query: labelled, onForbidden }),
+    ]),
   ];
   return withRoots([...(await Promise.all(lists)).flat(), ...discovery], roots);
 }

@@ -6,12 +6,16 @@ import { shellWord } from '../std/shell-flag.ts';
 /** Label of the pods that istiod creates for a Gateway: its name. */
 export const gatewayNameKey = 'gateway.networking.k8s.io/gateway-name';
 
+/** Istio has its own kind of this name. */
+export function isApiGateway(object: JsonObject): boolean {
+  return (
+    object['kind'] === 'Gateway' && textAt(object, 'apiVersion')?.startsWith('gateway.networking.k8s.io/') === true
+  );
+}
+
 /** Whether an istiod manages the object. Istio's own classes are called `istio` and `istio-…`; what other classes mean is not known here. */
 export function isIstioGateway(object: JsonObject): boolean {
-  const { kind, spec } = object;
-  if (kind !== 'Gateway' || textAt(object, 'apiVersion')?.startsWith('gateway.networking.k8s.io/') !== true)
-    return false;
-  return /^istio(?:-|$)/.test(textAt(asObject(spec), 'gatewayClassName') ?? '');
+  return isApiGateway(object) && /^istio(?:-|$)/.test(textAt(asObject(object['spec']), 'gatewayClassName') ?? '');
 }
 
 /** Gives Gateways of one namespace their own label, so that they no longer follow the namespace. `gateways` are namespace/Gateway/name. */

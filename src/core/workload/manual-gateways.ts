@@ -1,7 +1,7 @@
 // Gateways of the Gateway API whose `addresses` name the Service of an ordinary Deployment. istiod creates no pods for them
 // (istio/istio pilot/pkg/config/kube/gateway, IsManaged). Some istiods ignore those of other revisions (istio/istio#56321).
 import { asObject, type JsonObject, objectsAt, textAt } from '../std/json.ts';
-import { isIstioGateway } from './gateway-api.ts';
+import { isApiGateway, isIstioGateway } from './gateway-api.ts';
 import { defaultRevision, type Labels, revisionKey } from './labels.ts';
 
 export interface ManualGateway {
@@ -18,13 +18,16 @@ export function manualGatewayOf(object: JsonObject): ManualGateway | undefined {
   const isManual = addresses.length > 1 || addresses.some((each) => (each['type'] ?? 'IPAddress') !== 'IPAddress');
   // Such a Gateway describes the gateway of another network.
   const isRemote = textAt(asObject(object['spec']), 'gatewayClassName') === 'istio-remote';
-  if (!isManual || isRemote || !isIstioGateway(object)) return undefined;
   const where = addresses.map((each) => textAt(each, 'value')).join();
+  const label = textAt(asObject(metadata['labels']), revisionKey);
+  // A class of istiod can have any name. Other controllers use neither the label nor the name of a Service.
+  const isIstios = isIstioGateway(object) || (isApiGateway(object) && (label !== undefined || /\.svc\b/.test(where)));
+  if (!isManual || isRemote || !isIstios) return undefined;
   const listeners = objectsAt(asObject(object['spec']), 'listeners');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     name: textAt(metadata, 'name') ?? '',
-    label: textAt(asObject(metadata['labels']), revisionKey),
+    label,
     listeners: listeners.map((each) => [where, Number(each['port']), textAt(each, 'hostname')].join(' ')),
   };
 }

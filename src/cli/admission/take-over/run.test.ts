@@ -6,7 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { switchedOff } from '../../../core/admission/injectors/index.ts';
 import { capture } from '../../testing/capture.ts';
+import { serveCluster } from '../../testing/serve-cluster.ts';
 
 const istiods = { metadata: { name: 'istio-sidecar-injector-a', labels: { 'istio.io/rev': 'a' } }, webhooks: [] };
 const own = (revision: string, webhooks: readonly object[]): object => ({
@@ -41,3 +43,20 @@ for (const [what, configuration, expected] of rows)
     assert.equal(code, 0, stderr);
     assert.match(stderr, expected);
   });
+
+test('give-back also switches a tag on that was moved while it was off', async (t) => {
+  const enabled = { 'istio-injection': 'enabled' };
+  const tag = {
+    metadata: { name: 'istio-revision-tag-default', labels: { 'istio.io/rev': 'b', 'istio.io/tag': 'default' } },
+    webhooks: [
+      { name: 'x', namespaceSelector: { matchLabels: { ...enabled, ...switchedOff.namespaceSelector.matchLabels } } },
+    ],
+  };
+  const options = await serveCluster(
+    t,
+    (_, response) => void response.end(JSON.stringify({ metadata: {}, items: [tag] })),
+    {},
+  );
+  const { stdout, stderr } = await capture(['admission', 'give-back', 'default', '--context', 'a'], options);
+  assert.equal(stdout, 'istio-revision-tag-default: changed\n', stderr);
+});

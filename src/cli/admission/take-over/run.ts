@@ -1,6 +1,12 @@
 // `fairway admission take-over` and `give-back`: patch the webhook configurations of istiod's injector.
 
-import { type Configuration, findUncovered, injectorsOf, isAlias } from '../../../core/admission/injectors/index.ts';
+import {
+  type Configuration,
+  findUncovered,
+  injectorsOf,
+  isAlias,
+  isSwitchedOff,
+} from '../../../core/admission/injectors/index.ts';
 import {
   giveBack,
   injectConfigurationName,
@@ -9,7 +15,7 @@ import {
 } from '../../../core/admission/install/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import { shellFlag } from '../../../core/std/shell-flag.ts';
-import { revisionKey } from '../../../core/workload/index.ts';
+import { revisionKey, revisionTagKey } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import type { ClusterAccess } from '../../shared/cluster-flags.ts';
 import { connectCluster } from '../../shared/connect-cluster.ts';
@@ -35,7 +41,7 @@ export async function switchInjector(
   const cluster = await connectCluster(flags, io);
   try {
     const all = await list<Configuration>(cluster, collection);
-    const istiods = all.filter((each) => isIstiods(each, revision));
+    const istiods = all.filter((each) => (what === 'give-back' ? isRestored : isIstiods)(each, revision));
     if (istiods.length === 0) throw noIstiod(revision);
     if (what === 'take-over') {
       await requireTemplates(cluster, revision);
@@ -55,6 +61,13 @@ export async function switchInjector(
 /** The configurations of revision tags are left out: they select pods by other labels. */
 function isIstiods(configuration: Configuration, revision: string): boolean {
   return configuration.metadata.labels?.[revisionKey] === revision && !isAlias(configuration);
+}
+
+/** This includes a tag that was switched off while it stood for the revision of its name. A merge that moves it keeps it off. */
+function isRestored(configuration: Configuration, revision: string): boolean {
+  const { metadata, webhooks = [] } = configuration;
+  const isNamed = [revisionTagKey, revisionKey].some((key) => metadata.labels?.[key] === revision);
+  return isIstiods(configuration, revision) || (isNamed && webhooks.some(isSwitchedOff));
 }
 
 function ownOf(all: readonly Configuration[], revision: string): Configuration | undefined {

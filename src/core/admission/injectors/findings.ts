@@ -9,6 +9,7 @@ import {
   type Labels,
   namespaceNameKey,
   revisionKey,
+  revisionTagKey,
 } from '../../workload/index.ts';
 import { classes, findUncovered } from './classes.ts';
 import { type Configuration, type Injector, injectConfigurationName, injectorsOf, matching } from './configuration.ts';
@@ -75,7 +76,7 @@ function unreplaced({ metadata: { name, labels = {} } }: Configuration, uncovere
     severity: 'error',
     path: name,
     message: `this injector is switched off, and no other injector selects ${uncovered}`,
-    hint: `switch it on again: fairway admission give-back ${labels[revisionKey] ?? 'REVISION'}`,
+    hint: `switch it on again: fairway admission give-back ${labels[revisionTagKey] ?? labels[revisionKey] ?? 'REVISION'}`,
   };
 }
 

@@ -19,7 +19,7 @@
 //   the last deploy was more than remutateAfter ago   set
 //   otherwise                                         keep: an owner who deploys an old build has rolled back
 //
-// A gateway does not keep a current or young label with which it has no routes, if it has them with another revision.
+// A gateway does not keep a label with which it has no routes, if it has them with another revision and no selector needs the label.
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned, Assignment } from '../../rollout/spec/index.ts';
@@ -99,10 +99,12 @@ interface Context {
 export function decide(pod: NewPod, context: Context): Verdict {
   const verdict = decideByRules(pod, context);
   const { label } = pod;
-  if (label === undefined || (verdict.because !== 'current' && verdict.because !== 'young')) return verdict;
-  // After a rollback, the label of a gateway's template can be one that its Gateway has left.
-  const isHarmed = pod.harmOf?.(label)?.harmsOwnLabel === true && selectionOf(pod, context.selectors) === undefined;
-  return (isHarmed ? avoidHarm(pod, context, label) : undefined) ?? verdict;
+  if (label === undefined || verdict.kind === 'label' || ['outside', 'pinned-image'].includes(verdict.because))
+    return verdict;
+  // After a rollback or a restart, a gateway's template can have a revision that its Gateway has left.
+  if (pod.harmOf?.(label)?.harmsOwnLabel !== true) return verdict;
+  const selection = selectionOf(pod, context.selectors)?.kind;
+  return (selection === 'selects' || selection === 'unread' ? undefined : avoidHarm(pod, context, label)) ?? verdict;
 }
 
 function decideByRules(pod: NewPod, context: Context): Verdict {

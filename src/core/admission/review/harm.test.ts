@@ -106,5 +106,15 @@ for (const [what, changes] of [
     assert.match(verdictOf({ ...context, ...gateways('1-25-2', '1-26-0') }), /^leave (?:current|young)/);
   });
 
+test('a gateway whose new ReplicaSet is not cached yet stays with its Gateway', () => {
+  const context: Partial<ReviewContext> = {
+    served: { revisions: new Set(['1-25-2', '1-26-0']), tags: new Set() },
+    rules: { ...rules, remutateAfterMs: () => 1 },
+    ownersOf: () => ({ chain: [], end: { kind: 'missing', reference: { ...owner, group: 'apps' } } }),
+  };
+  assert.equal(verdictOf(context), 'leave owner-unknown');
+  assert.equal(verdictOf({ ...context, ...gateways('1-26-0') }), 'label gateway-revision 1-26-0');
+});
+
 test('a rejected gateway does not fall back to a revision that ignores its Gateway', () =>
   assert.equal(verdictOf({ ...unserved('1-24-5'), ...gateways('1-26-0') }), 'label unserved 1-26-0'));

@@ -1,6 +1,7 @@
 // What the restart of a pod's proxy depends on in the other pods of its namespace.
+import { parseTimestamp } from '../../std/rfc3339.ts';
 import { revisionKey } from '../../workload/index.ts';
-import { hasEnded, isDeleted, isPodReady, type Pod } from './pod.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod, proxyName } from './pod.ts';
 import { recordOf } from './record.ts';
 
 export interface PodsState {
@@ -29,9 +30,21 @@ export function peersOf({ metadata }: Pod, { pods, restarting, nowMs }: PodsStat
     pod,
     name: pod.metadata.name,
     isBusy: restarting.has(pod.metadata.name) || isRestarting(pod, nowMs),
-    isServing: isPodReady(pod) && !isDeleted(pod),
+    isServing: isPodReady(pod) && !isDeleted(pod) && recentCrashes(pod, nowMs) === 0,
     hasSameLabels: shared.every(([key, value]) => pod.metadata.labels?.[key] === value),
   }));
+}
+
+/** A container in a crash loop is ready for a moment after each start. */
+const steadyMs = 60_000;
+
+/** How often a container of the application has restarted, if it has not run for a minute since. Moves restart the proxy, so that does not count. */
+export function recentCrashes({ status }: Pod, nowMs: number): number {
+  const counts = (status?.containerStatuses ?? []).map(({ name, restartCount = 0, state }) => {
+    const startedMs = parseTimestamp(state?.running?.startedAt) ?? nowMs;
+    return name !== proxyName && Math.abs(nowMs - startedMs) < steadyMs ? restartCount : 0;
+  });
+  return Math.max(0, ...counts);
 }
 
 /** Labels in which interchangeable replicas differ. The name and the index of a StatefulSet's pod are not listed, because subsets select by them. */

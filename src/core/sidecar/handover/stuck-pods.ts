@@ -1,5 +1,6 @@
 // Whether a pod that does not get ready will prevent the restart of another pod's proxy.
 import { parseTimestamp } from '../../std/rfc3339.ts';
+import { recentCrashes } from './peers.ts';
 import { hasEnded, isDeleted, isPodReady, type Pod } from './pod.ts';
 import { restartPermission, type Service } from './restart.ts';
 
@@ -11,15 +12,22 @@ export interface StuckPods {
 
 /** Most pods start faster. */
 const stuckMs = 5 * 60_000;
+/** With the kubelet's back-off, these restarts take more than a minute. */
+const crashLoop = 4;
 
-/** The pods of a namespace that are ready or stuck. Undefined if none is stuck. */
+/** The pods of a namespace that are ready or stuck; those in a crash loop without their status. Undefined if none is stuck. */
 export function readyOrStuck(pods: readonly Pod[], nowMs: number): readonly Pod[] | undefined {
   const isStuck = ({ metadata, status }: Pod): boolean => {
     const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
     return nowMs - (parseTimestamp(since ?? metadata.creationTimestamp) ?? nowMs) > stuckMs;
   };
-  // The pods of a lost node stay for hours after their deletion.
-  const lasting = pods.filter((pod) => !hasEnded(pod) && (isPodReady(pod) ? !isDeleted(pod) : isStuck(pod)));
+  const lasting = pods
+    .filter((pod) => !hasEnded(pod))
+    .flatMap((pod) => {
+      if (recentCrashes(pod, nowMs) >= crashLoop && !isDeleted(pod)) return { ...pod, status: {} };
+      // The pods of a lost node stay for hours after their deletion.
+      return (isPodReady(pod) ? !isDeleted(pod) : isStuck(pod)) ? pod : [];
+    });
   return lasting.every(isPodReady) ? undefined : lasting;
 }
 
@@ -29,6 +37,6 @@ export function stuckObstacle(pod: Pod, { pods, services }: StuckPods): string |
   if (permission.kind !== 'alone') return undefined;
   const { service, other } = permission;
   return pods.some((each) => each.metadata.name === other && !isPodReady(each))
-    ? `no other pod of ${service} can take its requests, and ${other} has not been ready for minutes`
+    ? `no other pod of ${service} can take its requests, and ${other} keeps crashing or has not been ready for minutes`
     : undefined;
 }
