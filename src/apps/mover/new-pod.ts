@@ -52,7 +52,7 @@ function ignoreRefusal(error: unknown): undefined {
 
 /**
  * Whether `revision` is a tag, given that new pods with it get the proxy of another revision. If the account may not list tags,
- * the namespace names it, or pods with an unserved label get no proxy.
+ * it counts as one when the namespace names it, or when pods with an unserved label get no proxy.
  */
 export async function isTag(
   cluster: Cluster,

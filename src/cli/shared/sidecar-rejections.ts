@@ -36,12 +36,11 @@ export async function readSidecarRejections(
     changes.filter(({ from, to }) => from !== to).map((each) => [`${each.namespace} ${each.to}`, each]),
   );
   const results = await inBatches([...open.values()], async ({ namespace, from, to }) => {
-    const sidecar = await sidecarOf(to);
-    if (sidecar === undefined) return { namespace, to, isUntried: true };
-    const cause = await dryRunWith(cluster, namespace, sidecar);
-    if (cause === undefined || !ownFailure.test(cause)) return { namespace, to };
-    const isNew = (await dryRunWith(cluster, namespace, (await sidecarOf(from)) ?? {})) === undefined;
-    return isNew ? { namespace, to, cause } : { namespace, to };
+    const [before, after] = [await sidecarOf(from), await sidecarOf(to)];
+    if (before === undefined || after === undefined) return { namespace, to, isUntried: true };
+    const cause = await dryRunWith(cluster, namespace, after);
+    if (cause === undefined || !ownFailure.test(cause)) return { namespace, to, isUntried: cause !== undefined };
+    return (await dryRunWith(cluster, namespace, before)) === undefined ? { namespace, to, cause } : { namespace, to };
   });
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
@@ -50,12 +49,12 @@ export async function readSidecarRejections(
   return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...untriedWarning(strict)] };
 }
 
-/** The function makes its dry runs once for each revision. */
+/** The function makes its dry runs once for each revision. It prefers the same namespace for all, whose LimitRange can add defaults. */
 function sidecarReader(cluster: ApiServer, all: Namespaces): (revision: string) => Promise<JsonObject | undefined> {
   const known = new Map<string, Promise<JsonObject | undefined>>();
   const read = async (revision: string): Promise<JsonObject | undefined> => {
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
-    for (const namespace of [...labelled.slice(0, 1), ...freeNamespaces(all)].slice(0, mostNamespaces)) {
+    for (const namespace of [...freeNamespaces(all).slice(0, mostNamespaces), ...labelled.slice(0, 1)]) {
       const sidecar = await dryRunSidecar(cluster, namespace, revision);
       if (sidecar !== undefined) return sidecar;
     }
@@ -75,7 +74,8 @@ function rejection(namespace: string, to: string, cause: string): Problem {
 
 function untriedWarning(namespaces: Namespaces): readonly Problem[] {
   if (namespaces.length === 0) return [];
-  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because no dry-run pod got it`;
-  const hint = 'the account must be able to create pods in a namespace that has no revision label and no Pod Security';
+  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because its dry run failed`;
+  const hint =
+    'the account must be able to create pods there, and in a namespace without a revision label and Pod Security';
   return [{ code, severity: 'warning', message, hint }];
 }

@@ -20,7 +20,7 @@ export function manualGatewayOf(object: JsonObject): ManualGateway | undefined {
   const isRemote = textAt(asObject(object['spec']), 'gatewayClassName') === 'istio-remote';
   const where = addresses.map((each) => textAt(each, 'value')).join();
   const label = textAt(asObject(metadata['labels']), revisionKey);
-  // A class of istiod can have any name. Other controllers use neither the label nor the name of a Service.
+  // A class of istiod can have any name. The label and the name of a Service are signs of one.
   const isIstios = isIstioGateway(object) || (isApiGateway(object) && (label !== undefined || /\.svc\b/.test(where)));
   if (!isManual || isRemote || !isIstios) return undefined;
   const listeners = objectsAt(asObject(object['spec']), 'listeners');

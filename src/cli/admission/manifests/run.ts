@@ -83,7 +83,7 @@ function checkNames({ image, namespace, inject, apiServers }: ManifestFlags): vo
   for (const network of apiServers)
     if (!isNetwork(network))
       throw new UsageError(`--api-servers ${JSON.stringify(network)} is not a network`, {
-        hint: 'for example 10.0.0.0/28, or 10.0.0.7/32 for one address',
+        hint: 'write the first address of the network, for example 10.0.0.0/28, or 10.0.0.7/32 for one address',
       });
   checkRevisions(inject, undefined);
 }

@@ -23,7 +23,7 @@
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned, Assignment } from '../../rollout/spec/index.ts';
-import { brokenAgentText } from '../../workload/index.ts';
+import { brokenAgentText, versionOfRevision } from '../../workload/index.ts';
 import { ageMs, lastDeploy } from './deploy-age.ts';
 import { type SelectedPod, type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
@@ -98,13 +98,16 @@ interface Context {
 /** Decides about one pod. `note` becomes a warning for the client that creates the pod. */
 export function decide(pod: NewPod, context: Context): Verdict {
   const verdict = decideByRules(pod, context);
-  const { label } = pod;
-  if (label === undefined || verdict.kind === 'label' || ['outside', 'pinned-image'].includes(verdict.because))
-    return verdict;
-  // After a rollback or a restart, a gateway's template can have a revision that its Gateway has left.
-  if (pod.harmOf?.(label)?.harmsOwnLabel !== true) return verdict;
-  const selection = selectionOf(pod, context.selectors)?.kind;
-  return (selection === 'selects' || selection === 'unread' ? undefined : avoidHarm(pod, context, label)) ?? verdict;
+  return (verdict.kind === 'leave' && verdict.because !== 'outside' ? withRoutes(pod, context) : undefined) ?? verdict;
+}
+
+/** After a rollback or a restart, a gateway's template can have a revision that its Gateway has left. A guess about the version does not override that label. */
+function withRoutes(pod: NewPod, context: Context): Verdict | undefined {
+  const [{ label }, { versionOf = versionOfRevision }] = [pod, context.rules];
+  if (label === undefined || pod.harmOf?.(label)?.harmsOwnLabel !== true) return undefined;
+  if (versionOf(label) === undefined || context.served?.tags.has(label) === true) return undefined;
+  const verdict = selectionOf(pod, context.selectors) === undefined ? avoidHarm(pod, context, label) : undefined;
+  return verdict?.kind === 'label' && pod.breaksWith?.(verdict.revision) !== true ? verdict : undefined;
 }
 
 function decideByRules(pod: NewPod, context: Context): Verdict {

@@ -16,7 +16,7 @@ function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway', apiVe
   const annotations = { 'inject.istio.io/templates': templates, 'prometheus.io/port': 'metrics' };
   const metadata = {
     name: 'p',
-    labels: { 'istio.io/rev': '1-25-2' },
+    labels: { 'istio.io/rev': '1-25-2', 'pod-template-hash': '1' },
     annotations,
     ownerReferences: [{ ...owner, apiVersion }],
   };
@@ -103,6 +103,8 @@ for (const [what, changes] of [
     const served = { revisions: new Set(['1-25-2', '1-26-0']), tags: new Set<string>() };
     const context = { served, rules: { ...rules, ...changes } };
     assert.equal(verdictOf({ ...context, ...gateways('1-26-0') }), 'label gateway-revision 1-26-0');
+    const unknown = { ...context.rules, versionOf: () => undefined };
+    assert.match(verdictOf({ served, rules: unknown, ...gateways('1-26-0') }), /^leave (?:current|young)/);
     assert.match(verdictOf({ ...context, ...gateways('1-25-2', '1-26-0') }), /^leave (?:current|young)/);
   });
 

@@ -60,6 +60,12 @@ for (const message of [invalid, 'pods "x" is forbidden: exceeded quota: q'])
   test(`a rejection still counts after "${message}", which may be about a pod of another replica`, () =>
     assert.equal(after([50, event()], [9000, event(message)]).has(of(), 'b-2', 9100), true));
 
+test('the new revision is tried again after more rejections than other replicas explain', () => {
+  const events = [50, 3000, 6000, 12_000, 24_000, 48_000].map((atMs) => [atMs, event()] as const);
+  assert.equal(after(...events.slice(0, -1)).has(of(), 'b-2', 50_000), true);
+  assert.equal(after(...events).has(of(), 'b-2', 50_000), false);
+});
+
 test('only the latest 10,000 controllers are kept', () => {
   const rejections = after([50, event()]);
   for (let i = 0; i < 10_000; i++) rejections.labelled(of(`other-${i}`), 'b-2', 60);

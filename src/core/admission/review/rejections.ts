@@ -11,6 +11,10 @@ const injectionCause =
 
 /** The time from a review to the Event about its pod, at most. */
 const eventDelayMs = 60_000;
+/** Earlier Events can still be about pods with the new label, because a controller tries again within milliseconds. */
+const settleMs = 2000;
+/** Each other replica of the server labels a pod too, before it knows of the rejection. */
+const mostRepeats = 4;
 /** Longer than the longest back-off of a controller, which is 1,000 s. */
 const retryAfterMs = 1_200_000;
 const maxControllers = 10_000;
@@ -31,6 +35,8 @@ interface Attempt {
   readonly revision: string;
   readonly isRejected: boolean;
   readonly sinceMs: number;
+  /** Rejections by the injection since the first one. */
+  readonly repeats?: number;
 }
 
 /** All times are those of the server's clock. */
@@ -46,23 +52,15 @@ export class Rejections {
     this.#attempts.set(key, { templateHash, revision, isRejected: false, sinceMs: nowMs });
   }
 
-  /**
-   * Takes a new or changed Event of `failedCreations`. If pods then fail for another cause, their own revision may be broken, so the
-   * new one is tried again. Further rejections by the injection do not show that: another replica may have labelled those pods.
-   */
+  /** Takes a new or changed Event of `failedCreations`. */
   failed(event: unknown, nowMs: number): void {
     const { metadata, involvedObject } = asObject(event);
     const key = `${textAt(asObject(metadata), 'namespace')}/${textAt(asObject(involvedObject), 'uid')}`;
     const attempt = this.#attempts.get(key);
     if (attempt === undefined) return;
-    const message = textAt(asObject(event), 'message')?.slice(0, 2000) ?? '';
-    const isInjection = injectionCause.test(message);
-    const isOver = attempt.isRejected
-      ? !isInjection && !message.includes('exceeded quota')
-      : nowMs - attempt.sinceMs > eventDelayMs;
-    if (isOver) this.#attempts.delete(key);
-    else if (isInjection && !attempt.isRejected)
-      this.#attempts.set(key, { ...attempt, isRejected: true, sinceMs: nowMs });
+    const next = afterFailure(attempt, textAt(asObject(event), 'message')?.slice(0, 2000) ?? '', nowMs);
+    if (next === undefined) this.#attempts.delete(key);
+    else this.#attempts.set(key, next);
   }
 
   /** Whether such a pod was rejected with this revision in the last 20 minutes. */
@@ -71,4 +69,16 @@ export class Rejections {
     if (attempt?.isRejected !== true || nowMs - attempt.sinceMs >= retryAfterMs) return false;
     return attempt.revision === revision && attempt.templateHash === templateHash;
   }
+}
+
+/** Undefined: the new revision is tried again, because pods fail with their own revision too. A full quota does not show that. */
+function afterFailure(attempt: Attempt, message: string, nowMs: number): Attempt | undefined {
+  const [ageMs, isInjection] = [nowMs - attempt.sinceMs, injectionCause.test(message)];
+  if (!attempt.isRejected) {
+    if (ageMs > eventDelayMs) return undefined;
+    return isInjection ? { ...attempt, isRejected: true, sinceMs: nowMs } : attempt;
+  }
+  if (ageMs <= settleMs || message.includes('exceeded quota')) return attempt;
+  const { repeats = 0 } = attempt;
+  return isInjection && repeats < mostRepeats ? { ...attempt, repeats: repeats + 1 } : undefined;
 }

@@ -12,10 +12,10 @@ export interface StuckPods {
 
 /** Most pods start faster. */
 const stuckMs = 5 * 60_000;
-/** With the kubelet's back-off, these restarts take more than a minute. */
+/** A container with this many restarts, the last of them just now, is probably in a crash loop. */
 const crashLoop = 4;
 
-/** The pods of a namespace that are ready or stuck; those in a crash loop without their status. Undefined if none is stuck. */
+/** The pods of a namespace that are ready or stuck. One in a crash loop gets an empty status, so that it is not ready. Undefined if none is stuck. */
 export function readyOrStuck(pods: readonly Pod[], nowMs: number): readonly Pod[] | undefined {
   const isStuck = ({ metadata, status }: Pod): boolean => {
     const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
@@ -37,6 +37,6 @@ export function stuckObstacle(pod: Pod, { pods, services }: StuckPods): string |
   if (permission.kind !== 'alone') return undefined;
   const { service, other } = permission;
   return pods.some((each) => each.metadata.name === other && !isPodReady(each))
-    ? `no other pod of ${service} can take its requests, and ${other} keeps crashing or has not been ready for minutes`
+    ? `no other pod of ${service} can take its requests, and ${other} has just restarted again, or has not been ready for minutes`
     : undefined;
 }
