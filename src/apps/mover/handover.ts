@@ -123,7 +123,9 @@ export class Handover {
     if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
     const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod) : undefined;
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
-    if (permission?.kind === 'blocked') return { kind: 'stopped', because: permission.because };
+    // In a rescue, the other pod often does not start because of the revision that the workload leaves.
+    if (permission?.kind === 'blocked')
+      return { kind: this.#move.isRescue === true ? 'stays' : 'stopped', because: permission.because };
     const start = { ...this.#move, nowMs: this.#context.nowMs() };
     const until = permission?.kind === 'later' ? permission.until : this.#context.starts.begin(step, pod, start);
     if (until !== undefined) {

@@ -222,6 +222,17 @@ test('the wait for a replica that is not ready is long, so that a hold can move 
   assert.ok(steps.some((step) => step.kind === 'wait' && step.until.startsWith('web-2') && step.isLong));
 });
 
+for (const [what, isRescue, expected] of [
+  ['stops an upgrade', false, 'stopped'],
+  ['leaves the bridge in a hold, so that the mover tries again', true, 'stays'],
+] as const)
+  test(`a replica that never starts ${what}`, async () => {
+    const pod = new SimulatedPod({});
+    const context = pod.context();
+    context.gate.enter = () => Promise.resolve({ kind: 'blocked', because: 'web-2 is still starting' });
+    assert.equal((await movePod(context, { ...pod.move, isRescue }, () => {})).kind, expected);
+  });
+
 test('a pod whose own proxy does not start again keeps the record of its unfinished move', async () => {
   const pod = new SimulatedPod({ isOwnBroken: true });
   const { kind } = await movePod(pod.context(), pod.move, () => {});

@@ -6,7 +6,7 @@ import { readSidecarRejections } from '../shared/sidecar-rejections.ts';
 
 export async function readNextSidecarProblems(
   cluster: ApiServer,
-  { configurations, namespaces, proxies = [], rules }: Snapshot,
+  { configurations, namespaces, proxies, rules }: Snapshot,
 ): Promise<readonly Problem[]> {
   const injectors = injectorsOf(configurations);
   const changes = proxies.flatMap(({ workload, revision: from }) => {

@@ -141,6 +141,6 @@ function held(
   return {
     because: 'held',
     message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}${isBridged ? `; ${bridged.message}` : ''}`,
-    remedy: `wait, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
+    remedy: `${hasArrived || isMachines ? 'wait' : 'delete pods that do not start and wait'}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
   };
 }

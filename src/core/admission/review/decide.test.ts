@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
-import { decide, type NewPod, type Rules, type Verdict } from './decide.ts';
+import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { Selectors } from './selection.ts';
+import type { NewPod, Rules, Verdict } from './verdict.ts';
 
 const day = 86_400_000;
 const now = 1000 * day;

@@ -10,7 +10,7 @@ import {
 } from '../../rollout/mutate/index.ts';
 import { asObject } from '../../std/json.ts';
 import { type Labels, revisionKey } from '../../workload/index.ts';
-import type { Rules } from './decide.ts';
+import type { Rules } from './verdict.ts';
 
 export interface Guarded {
   readonly patch: readonly PatchOperation[];

@@ -11,9 +11,9 @@ import {
   startsRejecting,
   versionOfRevision,
 } from '../../workload/index.ts';
-import type { Harm, Rules } from './decide.ts';
 import type { OwnerReference } from './owner.ts';
 import type { Origin, Rejections } from './rejections.ts';
+import type { Harm, Rules } from './verdict.ts';
 
 export interface HarmContext {
   readonly rules: Rules;

@@ -1,6 +1,6 @@
 // Public API of review: Krispr's decisions about new pods.
 
-export { isServed, type Rules } from './decide.ts';
+export { isServed } from './decide.ts';
 export { lastDeploy } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
@@ -17,3 +17,4 @@ export {
   templateHashKeys,
 } from './selection.ts';
 export { type Served, servedBy, servedByAll } from './served.ts';
+export type { Rules } from './verdict.ts';

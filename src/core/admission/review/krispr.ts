@@ -11,7 +11,7 @@ import {
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { breaksAgent, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
-import { decide, type Verdict } from './decide.ts';
+import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
 import { type GuardContext, guardPod } from './guard.ts';
@@ -22,6 +22,7 @@ import type { Origin } from './rejections.ts';
 import type { Selectors } from './selection.ts';
 import type { Served } from './served.ts';
 import { keepSidecarKind } from './sidecar-kind.ts';
+import type { Verdict } from './verdict.ts';
 
 /** What the server has read before the review. All lookups are in memory. */
 export interface ReviewContext extends GuardContext, HarmContext {

@@ -21,7 +21,7 @@ import {
 } from '../../rollout/index.ts';
 import { isNewer } from '../../rollout/plan/index.ts';
 import { createResolver, type Resolver } from '../../rollout/spec/index.ts';
-import type { Rules } from './decide.ts';
+import type { Rules } from './verdict.ts';
 
 /** The texts of rollouts.yml, fairway.yml and rollouts.lock by file name. Only rollouts.yml is required. */
 export type RuleFiles = Readonly<Record<string, string>>;

@@ -14,8 +14,8 @@ import {
   templatesKey,
   versionOfRevision,
 } from '../../workload/index.ts';
-import type { Rules } from './decide.ts';
 import type { Served } from './served.ts';
+import type { Rules } from './verdict.ts';
 
 const path = ['metadata', 'annotations', nativeSidecarKey];
 

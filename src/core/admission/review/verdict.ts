@@ -1,0 +1,61 @@
+// The inputs and the result of Krispr's decision about one pod.
+import type { Assignment } from '../../rollout/spec/index.ts';
+import type { SelectedPod } from './selection.ts';
+
+/** The parts of rollouts.yml and fairway.yml that admission needs. */
+export interface Rules {
+  readonly assignmentOf: (namespace: string) => Assignment;
+  /** The age limit for a namespace's bucket and a pod's revision, in milliseconds. With 0 every pod gets the current revision. */
+  readonly remutateAfterMs: (bucket: string, revision: string) => number;
+  readonly isRetired: (revision: string) => boolean;
+  readonly unlabelled: (namespace: string) => 'leave' | 'label';
+  /** Whether the first revision is newer than the second. */
+  readonly isNewer: (revision: string, than: string) => boolean;
+  /** The version of Istio. Default: the one in the name. */
+  readonly versionOf?: (revision: string) => string | undefined;
+}
+
+/** What the decision depends on. */
+export interface NewPod extends SelectedPod {
+  /** The pod is not in the mesh. */
+  readonly isOutside: boolean;
+  /** Whether the agent in its pinned image starts with its label, but not with this revision. */
+  readonly breaksWith?: (revision: string) => boolean;
+  /** Whether an injector selects it with its own labels, or with this revision. */
+  readonly isInjected?: (revision?: string) => boolean;
+  readonly harmOf?: (revision: string) => Harm | undefined;
+}
+
+export interface Harm {
+  readonly because: 'rejected' | 'gateway-revision';
+  readonly why: string;
+  /** The pod's own label has the same harm, so keeping it does not help. */
+  readonly harmsOwnLabel?: boolean;
+  /** A revision without this harm, if one is known. */
+  readonly instead?: string | undefined;
+}
+
+export type Verdict =
+  | { readonly kind: 'leave'; readonly because: LeaveReason; readonly note?: string }
+  | {
+      readonly kind: 'label';
+      readonly because: LabelReason;
+      readonly revision: string;
+      readonly from: string | undefined;
+      readonly movesBack: boolean;
+      readonly note?: string;
+    };
+
+export type LeaveReason =
+  | 'outside'
+  | 'unlabelled'
+  | 'current'
+  | 'unresolved'
+  | 'wanted-unserved'
+  | 'tag'
+  | 'selector'
+  | 'owner-unknown'
+  | 'pinned-image'
+  | Harm['because']
+  | 'young';
+export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age' | Harm['because'];
