@@ -12,9 +12,13 @@ export class DefectCheck {
     this.#ports = ports;
   }
 
-  /** Checks only while the pod's old proxy serves. After that, the pod could leave the bridge only by a restart. */
-  async check(bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
-    const defect = await this.#find(bridge, own.isNew ? undefined : own);
+  /**
+   * Checks only while an old proxy serves: the pod's own, or the bridge of an earlier move. After that, the pod could leave the new bridge only by a restart.
+   * @param all the pod's own proxy, and then its bridges
+   */
+  async check(bridge: ProxyFacts, all: readonly ProxyFacts[]): Promise<ProxyFacts> {
+    const old = all.find(serves);
+    const defect = await this.#find(bridge, old?.isNew === false ? old : undefined);
     return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
   }
 

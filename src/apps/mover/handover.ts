@@ -1,24 +1,13 @@
 // Observes a pod that moves, and performs the next step of its handover.
 import {
-  bridgeFor,
-  bridgeStatusOf,
-  drainedMetadata,
-  finishedMetadata,
   type HandoverPolicy,
-  isOriginal,
   isOver,
   isPodReady,
   isProxyLeftOver,
-  type Metadata,
-  movedMetadata,
   nextStep,
   type Pod,
-  presentMetadata,
   proxyName,
-  proxyOf,
   recordOf,
-  recoveringMetadata,
-  restartedMetadata,
   restartFailure,
   type Step,
   stepKey,
@@ -26,10 +15,10 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { Claim } from './claim.ts';
 import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './move-context.ts';
-import { adminPortOf } from './observe.ts';
+import { PodChanges } from './pod-changes.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
-import { endProxy, quit, restartProxy, retire } from './proxy-requests.ts';
+import { quit } from './proxy-requests.ts';
 
 const pollMs = 500;
 
@@ -38,12 +27,9 @@ export class Handover {
   readonly #move: PodMove;
   readonly #pod: PodClient;
   readonly #claim: Claim;
+  readonly #changes: PodChanges;
   readonly #watch: PodWatch;
   readonly #began = new Map<string, number>();
-  /** The last bridge that this call has started. */
-  #started: string | undefined;
-  /** The pod's metadata and the image of its own proxy before this call changed them. */
-  #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
   #trialMs: number | undefined;
   #wasClosed = false;
 
@@ -52,6 +38,7 @@ export class Handover {
     this.#move = move;
     this.#pod = new PodClient(context, move);
     this.#claim = new Claim(this.#pod);
+    this.#changes = new PodChanges(this.#pod, this.#claim, move, context.nowMs);
     this.#watch = new PodWatch((...request) => this.#pod.request(...request), context, move);
     this.#began.set('call', context.nowMs());
   }
@@ -63,7 +50,7 @@ export class Handover {
     if (pod === undefined || isOver(pod)) return outcomeOfEnd(pod);
     // The application of a Job ends its proxy with one request, which is lost during the restart.
     if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
-    this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
+    this.#changes.remember(pod);
     if (this.#claim.isLost(pod)) {
       gate.disown(this.#move.name);
       return { kind: 'taken-over' };
@@ -78,7 +65,7 @@ export class Handover {
 
   async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate, proven, nowMs } = this.#context;
-    const facts = await this.#watch.observe(pod, { started: this.#started, began: this.#began });
+    const facts = await this.#watch.observe(pod, { started: this.#changes.started, began: this.#began });
     const { own } = facts;
     this.#forgetClosing(own.isOpen);
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
@@ -89,11 +76,12 @@ export class Handover {
     this.#recordTrial(step, pod);
     if (step.kind === 'failed') {
       proven.delete(this.#move.destination);
-      await this.#undo(pod);
+      await this.#changes.undo(pod);
     }
+    if (step.kind === 'stopped' && step.keepsEarlier === true) await this.#changes.keepEarlier(pod);
     const hasSettled = own.isNew && own.readyMs >= clock.policy.settleMs && isPodReady(pod);
     if (hasSettled) await gate.leave(this.#move.name);
-    if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#finish(pod) };
+    if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#changes.finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
   }
 
@@ -133,63 +121,9 @@ export class Handover {
       return await pause(this.#context);
     }
     await this.#claim.confirm(pod);
-    await this.#act(step, pod);
+    await this.#changes.act(step, pod);
     this.#began.set(stepKey(step), this.#context.nowMs());
     return undefined;
-  }
-
-  async #act(step: Step, pod: Pod): Promise<void> {
-    switch (step.kind) {
-      case 'start-bridge':
-        return await this.#startBridge(pod);
-      case 'restart':
-        return await restartProxy(this.#pod, pod, {
-          image: this.#move.destination.image,
-          metadata: this.#claim.guard(restartedMetadata(pod, this.#context.nowMs())),
-        });
-      case 'recover':
-        return await this.#recover(pod);
-      case 'drain':
-      case 'close':
-        if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
-        return await retire(this.#pod, step.kind, adminPortOf(step.proxy));
-      case 'end':
-        return await endProxy(this.#pod, pod, step.proxy);
-      default:
-    }
-  }
-
-  /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
-  async #startBridge(pod: Pod): Promise<void> {
-    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id, this.#move.isRescue));
-    const bridge = bridgeFor(pod, this.#move.injected);
-    await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
-    this.#started = bridge.name;
-  }
-
-  /** Nothing serves the pod, so this waits for no other pod of its Services. */
-  async #recover(pod: Pod): Promise<void> {
-    const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
-    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recoveringMetadata(metadata)) });
-  }
-
-  /** The pod's own proxy serves, so only the bridge and the metadata have to go. */
-  async #undo(pod: Pod): Promise<void> {
-    if (this.#before !== undefined) await this.#release(pod, this.#before.metadata);
-    const bridge = bridgeStatusOf(pod, this.#started ?? '');
-    if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
-  }
-
-  /** Returns whether the pod can go back. */
-  async #finish(pod: Pod): Promise<boolean> {
-    const metadata = finishedMetadata(pod, this.#move.destination);
-    if (metadata !== undefined) await this.#release(pod, metadata);
-    return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
-  }
-
-  async #release(pod: Pod, metadata: Metadata): Promise<void> {
-    await this.#claim.confirm(pod);
-    await this.#pod.patch({ metadata: this.#claim.release(metadata) });
   }
 }
 

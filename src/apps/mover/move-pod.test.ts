@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasUnfinishedCall, recordOf, type Step, stepKey } from '../../core/sidecar/handover/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
@@ -185,6 +186,25 @@ test('the bridge stays if the restarted proxy cannot download a Wasm module, and
   });
   assert.match(JSON.stringify(outcome), /stopped.*Wasm module/);
   assert.deepEqual(pod.open, [bridgeAdminPort]);
+  assert.deepEqual([(await movePod(pod.context(), pod.move, () => {})).kind, pod.open], ['done', [ownAdminPort]]);
+});
+
+test('the way back keeps an earlier bridge that has a Wasm module which no new proxy gets', async () => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  await assert.rejects(movePod(context, pod.move, ({ kind }) => assert.notEqual(kind, 'restart')));
+  const podHttp: PodHttp = async (request) => {
+    if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
+    const isLacking = request.path.includes('ecds') && request.port !== bridgeAdminPort;
+    return isLacking ? { status: 200, body: '.rbac.v3.RBAC"' } : await context.podHttp(request);
+  };
+  const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
+  const back = { ...pod.move, destination, injected: injectedPod('old'), isRescue: true };
+  assert.match(
+    JSON.stringify(await movePod({ ...context, podHttp }, back, () => {})),
+    /stopped.*last move.*Wasm module/,
+  );
+  assert.deepEqual([pod.open, recordOf(pod)?.revision, hasUnfinishedCall(pod)], [[bridgeAdminPort], 'new', true]);
   assert.deepEqual([(await movePod(pod.context(), pod.move, () => {})).kind, pod.open], ['done', [ownAdminPort]]);
 });
 

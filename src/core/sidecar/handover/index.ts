@@ -82,6 +82,7 @@ export {
   type MoveRecord,
   movedMetadata,
   presentMetadata,
+  recordedMetadata,
   recordKey,
   recordOf,
   recoveringMetadata,

@@ -99,8 +99,18 @@ function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { policy }: Clock): Ste
 function giveUp(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges } = facts;
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
-  if (!own.isOpen || !own.isReady) return { kind: 'recover' };
+  if (!own.isOpen || !own.isReady) return keepEarlierBridge(facts, clock) ?? { kind: 'recover' };
   return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
+}
+
+/** The bridge of an earlier move may have a certificate or configuration that a new proxy no longer gets. Undefined if none serves. */
+function keepEarlierBridge(facts: HandoverFacts, clock: Clock): Step | undefined {
+  const { earlier = [], failing = [] } = Object.groupBy(facts.bridges, ({ isNew }) => (isNew ? 'failing' : 'earlier'));
+  const serves = ({ name, isOpen, isReady, silentMs }: ProxyFacts): boolean =>
+    isOpen && isReady && silentMs === undefined && !clock.began.has(`close ${name}`);
+  if (!earlier.some(serves)) return undefined;
+  const because = `the second proxy of its last move still serves the pod, because ${reasonOf(facts, clock)}`;
+  return endServing(failing, clock) ?? { kind: 'stopped', because, keepsEarlier: true };
 }
 
 /** The pod's own proxy restarts as it was before the move, because the new one does not start, or the bridge has ended. */

@@ -162,6 +162,15 @@ export function presentMetadata(pod: Pod): Metadata {
   };
 }
 
+/** The metadata of the move that the pod records, with this call. Undefined if it records none. */
+export function recordedMetadata(pod: Pod, call: string): Metadata | undefined {
+  const record = recordOf(pod);
+  if (record === undefined) return undefined;
+  const address = pod.metadata.annotations?.[addressKey] ?? '';
+  const { labels, annotations } = movedMetadata(pod, { ...record, address }, call, record.isRescue);
+  return { labels, annotations: { ...annotations, [startKey]: null } };
+}
+
 /** The metadata to restore while the old proxy restarts. The record is not restored yet, because the pod still depends on its bridge. */
 export function recoveringMetadata({
   labels,

@@ -16,8 +16,11 @@ export type Step =
   | { readonly kind: 'stays'; readonly because: string }
   /** The pod's own proxy serves as before. */
   | { readonly kind: 'failed'; readonly because: string }
-  /** The pod or its own proxy does not get ready, so other pods must not follow. `isFinal`: repeating the move would not help. */
-  | { readonly kind: 'stopped'; readonly because: string; readonly isFinal?: true };
+  /**
+   * The pod or its own proxy does not get ready, so other pods must not follow. `isFinal`: repeating the move would not help.
+   * `keepsEarlier`: the bridge of an earlier move serves the pod.
+   */
+  | { readonly kind: 'stopped'; readonly because: string; readonly isFinal?: true; readonly keepsEarlier?: true };
 
 /** Start times. The keys are those of `stepKey` and `trialMarks`, and `call` for the call itself. */
 export type Began = ReadonlyMap<string, number>;

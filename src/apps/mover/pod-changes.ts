@@ -1,0 +1,119 @@
+// The changes that a handover makes to its pod, and what it needs to undo them.
+import {
+  bridgeFor,
+  bridgeStatusOf,
+  drainedMetadata,
+  finishedMetadata,
+  isOriginal,
+  type Metadata,
+  movedMetadata,
+  type Pod,
+  presentMetadata,
+  proxyName,
+  proxyOf,
+  recordedMetadata,
+  recordOf,
+  recoveringMetadata,
+  restartedMetadata,
+  type Step,
+} from '../../core/sidecar/handover/index.ts';
+import { Claim } from './claim.ts';
+import { type PodMove } from './move-context.ts';
+import { adminPortOf } from './observe.ts';
+import { PodClient } from './pod-client.ts';
+import { endProxy, restartProxy, retire } from './proxy-requests.ts';
+
+export class PodChanges {
+  readonly #pod: PodClient;
+  readonly #claim: Claim;
+  readonly #move: PodMove;
+  readonly #nowMs: () => number;
+  #started: string | undefined;
+  /** The pod's metadata and the image of its own proxy before this call changed them. */
+  #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
+  /** The metadata of an earlier move that has left a bridge. */
+  #earlier: Metadata | undefined;
+
+  constructor(pod: PodClient, claim: Claim, move: PodMove, nowMs: () => number) {
+    this.#pod = pod;
+    this.#claim = claim;
+    this.#move = move;
+    this.#nowMs = nowMs;
+  }
+
+  /** The last bridge that this call has started. */
+  get started(): string | undefined {
+    return this.#started;
+  }
+
+  /** Call it before the first change. */
+  remember(pod: Pod): void {
+    this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
+  }
+
+  async act(step: Step, pod: Pod): Promise<void> {
+    switch (step.kind) {
+      case 'start-bridge':
+        return await this.#startBridge(pod);
+      case 'restart':
+        return await restartProxy(this.#pod, pod, {
+          image: this.#move.destination.image,
+          metadata: this.#claim.guard(restartedMetadata(pod, this.#nowMs())),
+        });
+      case 'recover':
+        return await this.#recover(pod);
+      case 'drain':
+      case 'close':
+        if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
+        return await retire(this.#pod, step.kind, adminPortOf(step.proxy));
+      case 'end':
+        return await endProxy(this.#pod, pod, step.proxy);
+      default:
+    }
+  }
+
+  /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
+  async #startBridge(pod: Pod): Promise<void> {
+    this.#earlier ??= recordedMetadata(pod, this.#claim.id);
+    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id, this.#move.isRescue));
+    const bridge = bridgeFor(pod, this.#move.injected);
+    await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
+    this.#started = bridge.name;
+  }
+
+  /** Nothing serves the pod, so this waits for no other pod of its Services. */
+  async #recover(pod: Pod): Promise<void> {
+    const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
+    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recoveringMetadata(metadata)) });
+  }
+
+  /** The pod's own proxy serves, so only the bridge and the metadata have to go. */
+  async undo(pod: Pod): Promise<void> {
+    if (this.#before !== undefined) await this.#release(pod, this.#before.metadata);
+    await this.#endBridge(pod);
+  }
+
+  /** A later call may finish the earlier move, and needs its control plane in the metadata. */
+  async keepEarlier(pod: Pod): Promise<void> {
+    await this.#claim.confirm(pod);
+    if (this.#earlier !== undefined) await this.#claim.patch(this.#earlier);
+    await this.#endBridge(pod);
+  }
+
+  async #endBridge(pod: Pod): Promise<void> {
+    const bridge = bridgeStatusOf(pod, this.#started ?? '');
+    if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
+  }
+
+  /** Returns whether the pod can go back. */
+  async finish(pod: Pod): Promise<boolean> {
+    const metadata = finishedMetadata(pod, this.#move.destination);
+    if (metadata !== undefined) await this.#release(pod, metadata);
+    return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
+  }
+
+  async #release(pod: Pod, metadata: Metadata): Promise<void> {
+    await this.#claim.confirm(pod);
+    await this.#pod.patch({ metadata: this.#claim.release(metadata) });
+  }
+}
