@@ -12,13 +12,10 @@ export class DefectCheck {
     this.#ports = ports;
   }
 
-  /**
-   * Checks only while an old proxy serves: the pod's own, or the bridge of an earlier move. After that, the pod could leave the new bridge only by a restart.
-   * @param all the pod's own proxy, and then its bridges
-   */
-  async check(bridge: ProxyFacts, all: readonly ProxyFacts[]): Promise<ProxyFacts> {
-    const old = all.find(serves);
-    const defect = await this.#find(bridge, old?.isNew === false ? old : undefined);
+  /** Checks only while an old proxy serves: the pod's own, or the bridge of an earlier move. After that, the pod could leave the new bridge only by a restart. */
+  async check(bridge: ProxyFacts, own: ProxyFacts, bridges: readonly ProxyFacts[]): Promise<ProxyFacts> {
+    const old = own.isNew ? undefined : [own, ...bridges].find((each) => !each.isNew && serves(each));
+    const defect = await this.#find(bridge, old);
     return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
   }
 

@@ -107,7 +107,13 @@ export class SimulatedPod {
       ephemeralContainerStatuses: bridges,
     };
     const metadata = { ...this.metadata, resourceVersion: String(this.#version) };
-    return structuredClone({ ...this.#object, metadata, status });
+    // A strategic merge puts new containers first.
+    const { ephemeralContainers } = this.#object.spec;
+    const spec = {
+      ...this.#object.spec,
+      ...(ephemeralContainers && { ephemeralContainers: ephemeralContainers.toReversed() }),
+    };
+    return structuredClone({ ...this.#object, metadata, spec, status });
   }
 
   #answer({ method, path, body }: ClusterRequest): ClusterResponse {
