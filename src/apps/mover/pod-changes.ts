@@ -17,10 +17,10 @@ import {
   restartedMetadata,
   type Step,
 } from '../../core/sidecar/handover/index.ts';
-import { Claim } from './claim.ts';
+import type { Claim } from './claim.ts';
 import { type PodMove } from './move-context.ts';
 import { adminPortOf } from './observe.ts';
-import { PodClient } from './pod-client.ts';
+import type { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
 export class PodChanges {
