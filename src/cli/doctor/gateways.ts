@@ -1,4 +1,4 @@
-// Finds the Gateways whose Deployment has no routes with the revision of its pods, or with that of rollouts.yml.
+// Finds the Gateways whose Deployment has no routes with the revision of its pods, of its template, or of rollouts.yml.
 import { type Injector, injectorsOf, revisionBehind, type Snapshot } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { gatewaysWithoutRoutes, type ManualGateway, manualGatewayText } from '../../core/workload/index.ts';

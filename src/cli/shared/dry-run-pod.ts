@@ -1,4 +1,4 @@
-// Creates a pod by server-side dry run, and returns the revision label and the proxy that it got.
+// Creates pods by server-side dry run, to see which revision and sidecar they get, and whether a namespace accepts them.
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { asObject, isObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
@@ -34,7 +34,7 @@ export async function dryRunPod(cluster: ApiServer, namespace: string, labels: L
     : ({ kind: 'rejected', message: reasonOf(answer) } as const);
 }
 
-/** What admission checks of the containers that a revision adds, as part of a pod's spec. Undefined if the pod does not get that revision. */
+/** The containers of a pod that this revision has injected, with only the fields that admission checks. Undefined if the pod does not get that revision. */
 export async function dryRunSidecar(cluster: ApiServer, namespace: string, revision: string) {
   const { status, body } = await create(cluster, namespace, {
     labels: { [revisionKey]: revision },

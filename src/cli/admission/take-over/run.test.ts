@@ -44,7 +44,7 @@ for (const [what, configuration, expected] of rows)
     assert.match(stderr, expected);
   });
 
-test('give-back also switches a tag on that was moved while it was off', async (t) => {
+test('give-back restores a tag that was moved after take-over', async (t) => {
   const enabled = { 'istio-injection': 'enabled' };
   const tag = {
     metadata: { name: 'istio-revision-tag-default', labels: { 'istio.io/rev': 'b', 'istio.io/tag': 'default' } },

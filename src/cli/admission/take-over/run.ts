@@ -63,7 +63,7 @@ function isIstiods(configuration: Configuration, revision: string): boolean {
   return configuration.metadata.labels?.[revisionKey] === revision && !isAlias(configuration);
 }
 
-/** This includes a tag that was switched off while it stood for the revision of its name. It stays off when `kubectl apply` moves it. */
+/** What `give-back` restores. `take-over default` also switches the tag `default` off, and that stays off when `kubectl apply` moves it. */
 function isRestored(configuration: Configuration, revision: string): boolean {
   const { metadata, webhooks = [] } = configuration;
   const isNamed = [revisionTagKey, revisionKey].some((key) => metadata.labels?.[key] === revision);

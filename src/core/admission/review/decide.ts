@@ -19,7 +19,7 @@
 //   the last deploy was more than remutateAfter ago   set
 //   otherwise                                         keep: an owner who deploys an old build has rolled back
 //
-// A gateway does not keep a label with which it has no routes, if it has them with another revision and no selector needs the label.
+// After these rules, a gateway that would have no routes with its label gets the revision of its Gateway (`withRoutes`).
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned } from '../../rollout/spec/index.ts';
@@ -44,7 +44,7 @@ export function decide(pod: NewPod, context: Context): Verdict {
   return (verdict.kind === 'leave' && verdict.because !== 'outside' ? withRoutes(pod, context) : undefined) ?? verdict;
 }
 
-/** After a rollback or a restart, a gateway's template can have a revision that its Gateway has left. A guess about the version does not override that label. */
+/** After a rollback or a restart, a gateway's template can have a revision that its Gateway has left. The label stays if its version is unknown. */
 function withRoutes(pod: NewPod, context: Context): Verdict | undefined {
   const [{ label }, { versionOf = versionOfRevision }] = [pod, context.rules];
   if (label === undefined || pod.harmOf?.(label)?.harmsOwnLabel !== true) return undefined;

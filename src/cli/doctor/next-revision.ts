@@ -1,0 +1,12 @@
+// The revision that the dry runs of `fairway doctor` try for a namespace.
+import { injectorsOf, revisionBehind, type Snapshot } from '../../core/admission/injectors/index.ts';
+
+/** The function returns the revision of rollouts.yml, never a tag. Undefined if that is not installed, which another finding reports. */
+export function nextRevisionFinder({ configurations, rules }: Snapshot): (namespace: string) => string | undefined {
+  const injectors = injectorsOf(configurations);
+  return (namespace) => {
+    const desired = rules?.revisionOf(namespace);
+    const next = desired === undefined ? undefined : revisionBehind(injectors, desired);
+    return injectors.some(({ revision }) => revision === next) ? next : undefined;
+  };
+}
