@@ -1,8 +1,10 @@
 // Requests about one pod: to the API server, and through it to the pod's ports.
+
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
+import { loginHint } from '../shared/login-hint.ts';
 
 export interface Access {
   readonly cluster: Cluster;
@@ -78,6 +80,7 @@ export function bodyOf(request: ClusterRequest, { status, body }: ClusterRespons
   const { message = `${request.method} ${request.path}: HTTP ${status}` } = (body ?? {}) as {
     readonly message?: string;
   };
+  if (status === 401) throw new TransientError(message, { hint: loginHint });
   if (status === 409 || status === 429 || status >= 500) throw new TransientError(message);
   throw new UsageError(message);
 }

@@ -1,4 +1,5 @@
 // Lists of a cluster's objects, in pages.
+import { loginHint } from '../../apps/shared/login-hint.ts';
 import { Pager } from '../../apps/shared/pager.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { asList, asObject, textAt } from '../../core/std/json.ts';
@@ -115,7 +116,7 @@ export function failedRead(path: string, status: number, body: unknown): Transie
   const message = textAt(asObject(body), 'message');
   const hint =
     status === 401
-      ? 'log in again: the credentials in the kubeconfig are not valid'
+      ? loginHint
       : status === 403
         ? 'the account needs the right to list it'
         : status === 410 || status === 429 || status >= 500
