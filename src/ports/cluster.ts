@@ -50,6 +50,8 @@ export interface Follower {
   readonly synced: () => boolean;
   /** Whether the server did not have this resource at the last list request. The request is repeated. */
   readonly absent: () => boolean;
+  /** Whether any request has failed since the start. */
+  readonly hasFailed: () => boolean;
   /** How many objects had a change or deletion that the server did not report; found by checks. */
   readonly missed: () => number;
   /** Time since the last data from the server. */

@@ -132,6 +132,7 @@ test('a resource is absent until the server serves it', async () => {
   await done;
   follower.stop();
   assert.deepEqual([absences.includes(true), follower.absent(), follower.synced()], [true, false, true]);
+  assert.equal(follower.hasFailed(), true);
 });
 
 const closing: (() => void)[] = [];

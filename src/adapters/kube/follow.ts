@@ -35,6 +35,7 @@ export function followResource(
   return {
     synced: () => follower.state.synced,
     absent: () => follower.absent,
+    hasFailed: () => follower.hasFailed,
     missed: () => follower.missed,
     silentMs: () => Math.max(0, options.nowMs() - follower.state.lastMessageMs),
     stop: () => follower.feed({ kind: 'stop' }),
@@ -50,6 +51,7 @@ interface ReceivedObject {
 class ResourceFollower {
   state: State;
   absent = false;
+  hasFailed = false;
   missed = 0;
   private readonly policy: Policy;
   private timer: NodeJS.Timeout | undefined;
@@ -210,6 +212,7 @@ class ResourceFollower {
 
   /** @param wasTooLong the answer is longer than this client accepts */
   private fail({ status, retryAfterMs, message }: Extract<StreamEnd, { kind: 'failed' }>, wasTooLong = false): void {
+    this.hasFailed = true;
     if (status === 404) this.absent = true;
     this.options.log('failed', { resource: this.resource.plural, message, status });
     this.feed({

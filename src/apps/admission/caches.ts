@@ -19,7 +19,7 @@ import type { Labels } from '../../core/workload/index.ts';
 import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
-import { followGateways } from './follow-gateways.ts';
+import { followGateways, gatewayResource } from './follow-gateways.ts';
 import { followHolds } from './follow-holds.ts';
 import { followKinds } from './follow-kinds.ts';
 import { type Follow, type FollowedInjectors, followConfigurations, followLabels } from './follow-mesh.ts';
@@ -125,7 +125,7 @@ export function startCaches(options: Options): Caches {
     version: () =>
       [synced(), meshVersion, holds.version(), syncedKinds(), ...Array.from(index.selecting(), selectingKeys)].join(),
     onChange: (callback) => void (onChange = callback),
-    synced,
+    synced: () => synced() && !isPending(followings.get(keyOf(gatewayResource))),
     stop: async () => {
       await kinds.stop();
       for (const following of followings.values()) following.stop();
@@ -133,6 +133,11 @@ export function startCaches(options: Options): Caches {
       await firstSeen.stop();
     },
   };
+}
+
+/** Whether the first list has neither arrived nor failed. */
+function isPending(follower: Follower | undefined): boolean {
+  return follower !== undefined && !follower.synced() && !follower.hasFailed();
 }
 
 function meshLookups(

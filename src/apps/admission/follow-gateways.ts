@@ -4,10 +4,12 @@ import { type ManualGateway, manualGatewayOf } from '../../core/workload/index.t
 import type { Follow } from './follow-mesh.ts';
 import { LimitedCopies } from './limited-copies.ts';
 
+export const gatewayResource = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'gateways' };
+
 /** Returns those of a namespace. Only reviews of gateways ask for them. */
 export function followGateways(follow: Follow): (namespace: string) => readonly ManualGateway[] {
   const byUid = new LimitedCopies<ManualGateway>((gateway) => ({ ...gateway, listeners: [gateway.name] }));
-  follow({ group: 'gateway.networking.k8s.io', version: 'v1', plural: 'gateways' }, 'objects', {
+  follow(gatewayResource, 'objects', {
     put: (object) => {
       const uid = textAt(objectAt(asObject(object), 'metadata'), 'uid') ?? '';
       const gateway = manualGatewayOf(asObject(object));

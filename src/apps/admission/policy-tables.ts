@@ -7,6 +7,8 @@ import {
   type PolicyTable,
   type StoredTable,
   shards,
+  tableLabel,
+  tableLabelValue,
   type Write,
 } from '../../core/admission/policy-table/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -141,6 +143,7 @@ interface Table {
     readonly uid?: string;
     readonly name?: string;
     readonly resourceVersion?: string;
+    readonly labels?: Readonly<Record<string, string>>;
   };
   readonly spec?: unknown;
 }
@@ -166,8 +169,8 @@ export function followTables(cluster: Cluster): FollowedTables {
   };
   const following = cluster.follow(tableResource, 'objects', {
     put: (object) => {
-      const { metadata: { uid = '', name = '', resourceVersion = '' } = {}, spec } = object as Table;
-      byUid.set(uid, { name, resourceVersion, spec });
+      const { metadata: { uid = '', name = '', resourceVersion = '', labels } = {}, spec } = object as Table;
+      byUid.set(uid, { name, resourceVersion, spec, lacksLabel: labels?.[tableLabel] !== tableLabelValue });
       changed();
     },
     remove: (uid) => {

@@ -6,8 +6,10 @@ export interface FakeCluster extends Cluster {
   /** `resource` is the plural name, or "plural/name" for a watch of one object. */
   readonly put: (resource: string, object: object) => void;
   readonly remove: (resource: string, uid: string) => void;
-  /** Completes the first list of every watch. */
-  readonly sync: () => void;
+  /** Completes the first list of every watch, except for these resources. */
+  readonly sync: (...except: readonly string[]) => void;
+  /** Fails the first list of a resource. */
+  readonly fail: (resource: string) => void;
   readonly sent: readonly ClusterRequest[];
   readonly followed: readonly string[];
 }
@@ -17,7 +19,8 @@ export function fakeCluster(
 ): FakeCluster {
   const sinks = new Map<string, Sink>();
   const sent: ClusterRequest[] = [];
-  let synced = false;
+  const failed = new Set<string>();
+  let unsynced: readonly string[] | undefined;
   return {
     sent,
     get followed() {
@@ -25,9 +28,8 @@ export function fakeCluster(
     },
     put: (resource, object) => sinks.get(resource)?.put(object),
     remove: (resource, uid) => sinks.get(resource)?.remove(uid),
-    sync: () => {
-      synced = true;
-    },
+    sync: (...except) => void (unsynced = except),
+    fail: (resource) => void failed.add(resource),
     send: (request) => {
       sent.push(request);
       return Promise.resolve(answer(request));
@@ -36,7 +38,8 @@ export function fakeCluster(
       const key = name === undefined ? plural : `${plural}/${name}`;
       sinks.set(key, sink);
       return {
-        synced: () => synced,
+        synced: () => unsynced?.includes(key) === false,
+        hasFailed: () => failed.has(key),
         absent: () => false,
         missed: () => 2,
         silentMs: () => 0,

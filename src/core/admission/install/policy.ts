@@ -4,7 +4,7 @@
 // objects. This file creates the policy, its binding, and the definition of the tables.
 import { localConfigKey } from '../../rollout/mutate/index.ts';
 import { dataplaneModeKey, injectedKeys, injectKey, revisionKey } from '../../workload/index.ts';
-import { requestingSuffix, tableLabel } from '../policy-table/index.ts';
+import { requestingSuffix, tableLabel, tableLabelValue } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
 import { createPods, krisprConfigurationName, krisprSelectors } from './webhooks.ts';
@@ -21,7 +21,7 @@ const labels = { ...ownLabels, 'app.kubernetes.io/component': 'krispr' };
 /** One table as an object of the API server. */
 export function tableObject(name: string, spec: object, resourceVersion?: string): KubeObject {
   const version = resourceVersion === undefined ? {} : { resourceVersion };
-  return { ...tableKind, metadata: { name, labels: { ...labels, [tableLabel]: 'krispr' }, ...version }, spec };
+  return { ...tableKind, metadata: { name, labels: { ...labels, [tableLabel]: tableLabelValue }, ...version }, spec };
 }
 
 export function tableDefinition(): KubeObject {
@@ -100,7 +100,7 @@ export function policyBinding(): KubeObject {
     metadata: { name: policyName, labels },
     spec: {
       policyName,
-      paramRef: { selector: { matchLabels: { [tableLabel]: 'krispr' } }, parameterNotFoundAction: 'Allow' },
+      paramRef: { selector: { matchLabels: { [tableLabel]: tableLabelValue } }, parameterNotFoundAction: 'Allow' },
     },
   };
 }

@@ -7,6 +7,7 @@ import type { PolicyTable } from './table.ts';
 
 /** The label by which the policy's binding finds the objects. */
 export const tableLabel = 'fairway.dev/policy';
+export const tableLabelValue = 'krispr';
 
 /** For the JSON of one object's table. The API server adds a few hundred bytes, because the maps are atomic. */
 const defaultLimitBytes = 900 * 1024;

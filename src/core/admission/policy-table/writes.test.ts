@@ -107,3 +107,12 @@ test('old tables are deleted also while others keep changing', () => {
   const writes = missingWrites([table({ a: 'b-2' })], stored).map(({ kind, name }) => `${kind} ${name}`);
   assert.deepEqual(writes, ['replace krispr-1-0', 'delete krispr-2-0']);
 });
+
+test('a table that has lost its label is written again, because the policy cannot find it', () => {
+  const desired = [table({ shop: 'b-2' })];
+  const stored = apply([], missingWrites(desired, [])).map((each) => ({ ...each, lacksLabel: true }));
+  assert.deepEqual(
+    missingWrites(desired, stored).map(({ kind }) => kind),
+    ['replace'],
+  );
+});

@@ -8,6 +8,8 @@ export interface StoredTable {
   readonly name: string;
   readonly resourceVersion: string;
   readonly spec: unknown;
+  /** The label by which the policy finds its tables is missing or has another value. */
+  readonly lacksLabel?: boolean;
 }
 
 export type Write =
@@ -27,7 +29,7 @@ export function missingWrites(desired: readonly PolicyTable[], stored: readonly 
 function writeOf(name: string, spec: PolicyTable, stored: ReadonlyMap<string, StoredTable>): readonly Write[] {
   const current = stored.get(name);
   if (current === undefined) return [{ kind: 'create', name, spec }];
-  if (isSameTable(current.spec, spec)) return [];
+  if (current.lacksLabel !== true && isSameTable(current.spec, spec)) return [];
   return [{ kind: 'replace', name, spec, resourceVersion: current.resourceVersion }];
 }
 
