@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
+import { goEnvironment, goFlags } from './go-settings.ts';
 
 export interface Job {
   readonly template?: string;
@@ -36,7 +37,8 @@ export function ask(jobs: readonly Job[]): readonly Answer[] {
 
 function build(): string {
   const file = join(folder, 'gotemplate');
-  const result = spawnSync('go', ['build', '-o', file, '.'], {
+  const result = spawnSync('go', ['build', ...goFlags, '-o', file, '.'], {
+    env: goEnvironment,
     cwd: join(import.meta.dirname, 'gotemplate'),
     encoding: 'utf8',
   });

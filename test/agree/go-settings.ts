@@ -1,0 +1,6 @@
+// How the tests build their Go programs. The flags are those of ../rig/build.ts, so that Go compiles each package only once per machine.
+
+/** Linking is much faster without symbols. */
+export const goFlags = ['-trimpath', '-ldflags', '-s -w'] as const;
+
+export const goEnvironment = { ...process.env, CGO_ENABLED: '0' };
