@@ -18,6 +18,7 @@ import { maySelectByRevision, type WatchedType, watchedTypes } from '../../core/
 import type { Labels } from '../../core/workload/index.ts';
 import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
+import { measureCaches } from './cache-metrics.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
 import { followGateways, gatewayResource } from './follow-gateways.ts';
 import { followHolds } from './follow-holds.ts';
@@ -108,7 +109,7 @@ export function startCaches(options: Options): Caches {
     [...customTypes].flatMap(([key, { group, kind }]) => (followings.get(key)?.synced() ? `${group}/${kind}` : []));
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
-  measure(metrics, followings, () => index.size);
+  measureCaches(metrics, followings, () => index.size);
   return {
     ...(owners === 'all' && followHarms(follow, options.nowMs)),
     ...meshLookups(labels, mesh, synced),
@@ -188,18 +189,4 @@ function keyOf({ plural, group }: Resource): string {
 
 function unknownOwners(controller: OwnerReference | undefined): ReturnType<ReviewContext['ownersOf']> {
   return { chain: [], end: controller === undefined ? { kind: 'top' } : { kind: 'missing', reference: controller } };
-}
-
-function measure(metrics: Metrics, followings: ReadonlyMap<string, Follower>, size: () => number): void {
-  metrics.beforeScrape(() => {
-    metrics.owners.set(size());
-    metrics.cacheMissed.reset();
-    for (const [resource, following] of followings) {
-      // Many clusters have no Gateway API.
-      if (following.absent() && !following.synced()) continue;
-      metrics.cacheMissed.inc({ resource }, following.missed());
-      metrics.cacheSynced.set({ resource }, following.synced() ? 1 : 0);
-      metrics.cacheSilence.set({ resource }, following.silentMs() / 1000);
-    }
-  });
 }

@@ -1,0 +1,17 @@
+// The metrics of the caches, computed at each scrape.
+import type { Follower } from '../../ports/cluster.ts';
+import type { Metrics } from './metrics.ts';
+
+export function measureCaches(metrics: Metrics, followings: ReadonlyMap<string, Follower>, size: () => number): void {
+  metrics.beforeScrape(() => {
+    metrics.owners.set(size());
+    metrics.cacheMissed.reset();
+    for (const [resource, following] of followings) {
+      // Many clusters have no Gateway API.
+      if (following.absent() && !following.synced()) continue;
+      metrics.cacheMissed.inc({ resource }, following.missed());
+      metrics.cacheSynced.set({ resource }, following.synced() ? 1 : 0);
+      metrics.cacheSilence.set({ resource }, following.silentMs() / 1000);
+    }
+  });
+}
