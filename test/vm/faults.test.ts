@@ -41,7 +41,9 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     assert.throws(() => writeFileSync(join(disk, 'full'), Buffer.alloc(diskBytes)), /ENOSPC/);
     machine.setTag('1-26-0');
     await machine.logs(/cannot write the state/);
-    assert.deepEqual(machine.report(), { requested: '1-25-2', serving: '1-25-2', isIdle: true });
+    const { downloadError = '', ...rest } = machine.report();
+    assert.deepEqual(rest, { requested: '1-25-2', serving: '1-25-2', isIdle: true });
+    assert.match(downloadError, /ENOSPC/);
   },
   'metadata with a wrong signature is not used': async ({ site, machine, disk }) => {
     const file = join(site.folder, 'store/metadata/timestamp.json');

@@ -10,7 +10,7 @@ const stateFile = '/var/lib/mxagent/state.json';
 const downloadError = '/var/lib/mxagent/versions/1-27-0/start.sh does not exist';
 
 /** A machine whose tag asks for another revision. `status` is what its proxies answer to a readiness check. */
-function machine({ isFull = false, status = 200, interceptCode = 0 }) {
+function machine({ isFull = false, status = 200, interceptCode = 0, mayRemove = true }) {
   const disk = { isFull };
   const fake = fakeHost({
     files: {
@@ -29,7 +29,11 @@ function machine({ isFull = false, status = 200, interceptCode = 0 }) {
     ...(program.args[2]?.endsWith('intercept.sh') && { ended: Promise.resolve({ kind: 'code', code: interceptCode }) }),
   });
   const processes = { ...fake.processes, spawn };
-  const host = { ...fake, files: { ...fake.files, write }, processes };
+  const host = {
+    ...fake,
+    files: { ...fake.files, write, remove: mayRemove ? fake.files.remove : () => {} },
+    processes,
+  };
   const start = (env: Readonly<Record<string, string>> = {}, ...args: readonly string[]): Promise<number> =>
     runMxagent({ args, env, host, self: ['mxagent'], openStore: () => assert.fail('no store is configured') });
   return { fake, disk, start };
@@ -42,6 +46,7 @@ test('on a full disk the state and the proxy stay as they are, until there is sp
   assert.equal(fake.written.get(stateFile), onOld);
   assert.equal(fake.lines.filter((line) => line.includes('no space left')).length, 1);
   assert.ok(!fake.ran.some((command) => command.includes('unshare')));
+  assert.match(String((await fake.ask({ path: '/status' }))?.body), /"downloadError":".*no space left/);
   disk.isFull = false;
   await fake.advance(9000);
   assert.ok(fake.ran.some((command) => command.includes('unshare') && command.includes('try 1-26-0')));
@@ -87,6 +92,13 @@ test('a pin replaces the tag', async () => {
   assert.equal(await start({}, 'unpin'), 0);
   await fake.advance(9000);
   assert.notEqual(fake.written.get(stateFile), onOld);
+});
+
+test('unpin fails if the pin stays', async () => {
+  const { fake, start } = machine({ mayRemove: false });
+  await start({}, 'pin', '1-27-0');
+  assert.equal(await start({}, 'unpin'), 69);
+  assert.match(fake.errorLines.join(), /cannot remove .*pin; run the command as root/);
 });
 
 test('the report shows the revisions and the pin, and can only be read', async () => {

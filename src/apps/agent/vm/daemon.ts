@@ -66,7 +66,7 @@ export class Daemon {
     void this.#ensureRules();
     this.#feed({ kind: 'resume' });
     void this.#followTag();
-    void serveReport(() => reportHost(this.#state, this.#pinned), this.#context);
+    void serveReport(() => reportHost(this.#state, { pinned: this.#pinned, diskError: this.#problem }), this.#context);
     for (;;) {
       const pauseMs = await this.#proxies.poll();
       const tickAtMs = dueAtMs(usualHostPolicy, this.#state) ?? Number.POSITIVE_INFINITY;
@@ -125,12 +125,12 @@ export class Daemon {
   /** Keeps the last written state, as if the daemon had been killed before this input, and continues from there later. */
   #keepState(problem: string): void {
     const { host, log } = this.#context;
+    const { serving } = this.#state;
+    // After a boot or a crash, the rules would otherwise block all traffic until the disk has space.
+    if (serving !== undefined && this.#proxies.areClosed()) this.#proxies.start(serving);
     if (this.#problem !== undefined) return;
     this.#problem = problem;
     log('error', 'cannot write the state, so the proxy stays as it is', { problem });
-    const { serving } = this.#state;
-    // After a boot, the rules would otherwise block all traffic until the disk has space.
-    if (serving !== undefined && this.#proxies.revisions().length === 0) this.#proxies.start(serving);
     host.clock.after(writeAgainMs, () => {
       this.#problem = undefined;
       this.#feed({ kind: 'resume' });

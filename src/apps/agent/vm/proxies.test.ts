@@ -3,21 +3,36 @@ import { test } from 'node:test';
 import { answer, fakeHost } from '../testing/fake-host.ts';
 import { Proxies } from './proxies.ts';
 
+function machine() {
+  const agent = { status: 200 };
+  const fake = fakeHost({ fetch: () => answer(agent.status) });
+  const running: number[] = [];
+  const killed: number[] = [];
+  const spawn: typeof fake.processes.spawn = (program) => ({
+    ...fake.processes.spawn(program),
+    pid: running.push(1) - 1,
+  });
+  const host = {
+    ...fake,
+    processes: {
+      ...fake.processes,
+      spawn,
+      kill: (pid: number) => void killed.push(pid),
+      startTicks: (pid: number) => running[pid],
+    },
+  };
+  const fed: string[] = [];
+  const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
+  const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
+  return { proxies, running, killed, fed, agent };
+}
+
 for (const [what, revisions, inputs] of [
   ['at once beside the old one, which must not drain', ['a', 'b'], ['ready a', 'ready b', 'exited b']],
   ['later if it is the only one, so that it does not start in a loop', ['b'], ['ready b']],
 ] as const)
   test(`a proxy that ends just after it got ready is reported ${what}`, async () => {
-    const fake = fakeHost({ fetch: () => answer(200) });
-    const running: number[] = [];
-    const spawn: typeof fake.processes.spawn = (program) => ({
-      ...fake.processes.spawn(program),
-      pid: running.push(1) - 1,
-    });
-    const host = { ...fake, processes: { ...fake.processes, spawn, startTicks: (pid: number) => running[pid] } };
-    const fed: string[] = [];
-    const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
-    const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
+    const { proxies, running, fed } = machine();
     for (const revision of revisions) proxies.start(revision);
     await proxies.poll();
     running.pop();
@@ -25,3 +40,15 @@ for (const [what, revisions, inputs] of [
     await proxies.poll();
     assert.deepEqual(fed, inputs);
   });
+
+test('a proxy that another process has asked to end counts as ended, and continues its drain', async () => {
+  const { proxies, killed, fed, agent } = machine();
+  proxies.start('a');
+  for (const status of [503, 200, 200, 503, 503]) {
+    agent.status = status;
+    await proxies.poll();
+  }
+  assert.deepEqual([fed, killed, proxies.areClosed()], [['ready a', 'exited a'], [], true]);
+  proxies.start('a');
+  assert.deepEqual([proxies.revisions(), proxies.areClosed()], [['a', 'a'], false]);
+});

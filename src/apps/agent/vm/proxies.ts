@@ -12,6 +12,7 @@ import {
   markDraining,
   type Running,
   readAdmin,
+  readReadiness,
   startProxy,
 } from './running.ts';
 
@@ -19,6 +20,8 @@ interface Watched extends Running {
   readonly sinceMs: number;
   /** Whether it was reported as ready. */
   readonly isReported: boolean;
+  /** Whether this daemon has seen it ready. */
+  readonly wasReady?: boolean;
 }
 
 const pollMs = 200;
@@ -46,6 +49,11 @@ export class Proxies {
 
   revisions(): readonly string[] {
     return [...this.#watched.values()].map(({ revision }) => revision);
+  }
+
+  /** Whether all proxies drain, or none runs. */
+  areClosed(): boolean {
+    return [...this.#watched.values()].every(({ isDraining }) => isDraining);
   }
 
   /** Where the proxy of a revision runs that does not drain. */
@@ -119,9 +127,18 @@ export class Proxies {
       this.#watched.delete(proxy.pid);
       if (isDraining) this.#registerServing();
       this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });
-    } else if (!proxy.isReported && !isDraining && (await isReady(this.#host, proxy.slot))) {
-      await this.#report(proxy);
+    } else if (!isDraining) {
+      const status = await readReadiness(this.#host, proxy.slot);
+      if (status === 200 && !proxy.isReported) await this.#report(proxy);
+      else if (status === 503 && proxy.wasReady === true) this.#replace(proxy);
     }
+  }
+
+  /** Another process has sent SIGTERM. The proxy closes its ports soon, but may run for minutes. A second signal would end its drain. */
+  #replace(proxy: Watched): void {
+    if (this.#serving(proxy.revision)?.pid !== proxy.pid) return;
+    this.#watch({ ...proxy, ...markDraining(this.#host, this.#folders, proxy) });
+    this.#feed({ kind: 'exited', revision: proxy.revision, because: 'its agent is shutting down' });
   }
 
   async #report(proxy: Watched): Promise<void> {
@@ -132,7 +149,7 @@ export class Proxies {
     // null: the proxy did not answer, so the next poll asks again. It may also have been drained during the requests.
     if (because === null || this.#watched.get(proxy.pid) !== proxy) return;
     if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
-    this.#watch({ ...proxy, isReported: true });
+    this.#watch({ ...proxy, isReported: true, wasReady: true });
     this.#endOrphans();
     this.#feed({ kind: 'ready', revision });
   }

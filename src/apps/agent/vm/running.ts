@@ -87,10 +87,15 @@ export function proxyEnvironment(folders: Folders, revision: string, slot: numbe
   };
 }
 
-export async function isReady({ net }: Host, slot: number): Promise<boolean> {
+export async function isReady(host: Host, slot: number): Promise<boolean> {
+  return (await readReadiness(host, slot)) === 200;
+}
+
+/** The HTTP status of the agent's readiness check; undefined without an answer. An agent that was ready answers 503 only while it ends. */
+export async function readReadiness({ net }: Host, slot: number): Promise<number | undefined> {
   const at = { host: '127.0.0.1', port: portsOf(slot).status, path: '/healthz/ready' };
   const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 2000 });
-  return response.kind === 'answer' && response.status === 200;
+  return response.kind === 'answer' ? response.status : undefined;
 }
 
 export function readAdmin(host: Host, slot: number): ReadAdmin {

@@ -35,5 +35,5 @@ export function readPin({ files }: Host, folders: Folders): string | undefined {
 export function writePin({ files }: Host, folders: Folders, revision: string | undefined): string | undefined {
   if (revision !== undefined) return files.write(pinPath(folders), revision, { flush: true });
   files.remove(pinPath(folders));
-  return undefined;
+  return files.exists(pinPath(folders)) ? `cannot remove ${pinPath(folders)}; run the command as root` : undefined;
 }

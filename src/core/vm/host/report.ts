@@ -11,14 +11,18 @@ export interface HostReport {
   readonly serving?: string | undefined;
   /** False from the start of a download until the change has ended or failed. */
   readonly isIdle: boolean;
-  /** Why the last attempt of a download failed. It is repeated. */
+  /** Why the last attempt of a download failed, or why none can begin. It is repeated. */
   readonly downloadError?: string | undefined;
   readonly failed?: Failure | undefined;
   /** The revision of `mxagent pin`. The tag has no effect while there is one. */
   readonly pinned?: string | undefined;
 }
 
-export function reportHost({ requested, serving, phase, failed }: HostState, pinned: string | undefined): HostReport {
-  const downloadError = phase.at === 'downloading' ? phase.downloadError : undefined;
+/** `diskError` is why the state cannot be written. No download begins then. */
+export function reportHost(
+  { requested, serving, phase, failed }: HostState,
+  { pinned, diskError }: Readonly<Record<'pinned' | 'diskError', string | undefined>>,
+): HostReport {
+  const downloadError = diskError ?? (phase.at === 'downloading' ? phase.downloadError : undefined);
   return { requested, serving, isIdle: phase.at === 'idle', downloadError, failed, pinned };
 }
