@@ -33,9 +33,9 @@ const noCollectors: Collectors = { clusters: new Set() };
 const slowMs = 1000;
 
 /** A proxy whose traffic is not known may have connections, so it gets all the time that these would get. */
-const unknownTraffic = { active: 1, quietMs: 0 };
+const unknownTraffic = { active: 1, quietMs: 0, isUnread: true };
 
-type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs' | 'isSending'>;
+type TrafficFacts = Pick<ProxyFacts, 'active' | 'quietMs' | 'isSending' | 'isUnread'>;
 
 export class TrafficWatch {
   readonly #get: Get;

@@ -21,6 +21,8 @@ export interface ProxyFacts {
   readonly isOpen: boolean;
   /** Requests, and connections that are not HTTP; known when the proxy is closed. */
   readonly active: number;
+  /** Its list of requests could not be read, so `active` is a guess. */
+  readonly isUnread?: boolean;
   /** How long no request has begun; known when the proxy is closed. */
   readonly quietMs: number;
   /** Whether it may still have responses in its buffers; known when the proxy is closed. */

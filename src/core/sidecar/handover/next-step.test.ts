@@ -170,3 +170,12 @@ for (const [problem, hasServed, expected] of [
     const began = new Map(['restart', ...(hasServed ? ['close istio-proxy'] : [])].map((step) => [step, 0]));
     assert.equal(nextStep(facts, { began, policy: usualPolicy, nowMs: 1000 }).kind, expected);
   });
+
+test('a proxy that does not list its connections is waited for, and no number is made up', () => {
+  const pod = podWithOldProxy();
+  const bridge = { ...pod.own, name: 'fairway-proxy-1', isNew: true };
+  const own = { ...pod.own, isOpen: false, active: 1, isUnread: true };
+  const began = new Map(['close istio-proxy', 'drain istio-proxy'].map((key) => [key, 0]));
+  const step = nextStep({ own, bridges: [bridge] }, { began, policy: usualPolicy, nowMs: 20_000 });
+  assert.deepEqual(step, { kind: 'wait', until: 'the closed proxy has reported its connections', isLong: true });
+});

@@ -177,6 +177,8 @@ function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
   if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
   if (!isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
+  if (proxy.isUnread === true)
+    return { kind: 'wait', until: 'the closed proxy has reported its connections', isLong: true };
   if (active > 0) return { kind: 'wait', until: `the last connections have ended (${active})`, isLong: true };
   if (!isSending) return undefined;
   // A proxy with idle connections needs up to `drainMs` to show that it sends nothing.
