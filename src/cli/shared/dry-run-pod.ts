@@ -4,6 +4,7 @@ import { TransientError } from '../../core/std/errors.ts';
 import { asObject, isObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
 import { injectKey, type Labels, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
+import { injectedResources } from './injected-resources.ts';
 import { notAnApiServer } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
@@ -35,7 +36,11 @@ export async function dryRunPod(cluster: ApiServer, namespace: string, labels: L
 }
 
 /** The containers of a pod that this revision has injected, with only the fields that admission checks. Undefined if the pod does not get that revision. */
-export async function dryRunSidecar(cluster: ApiServer, namespace: string, revision: string) {
+export async function dryRunSidecar(
+  cluster: ApiServer,
+  namespace: string,
+  revision: string,
+): Promise<Sidecar | undefined> {
   const { status, body } = await create(cluster, namespace, {
     labels: { [revisionKey]: revision },
     annotations: pastKrispr,
@@ -43,15 +48,20 @@ export async function dryRunSidecar(cluster: ApiServer, namespace: string, revis
   const injected = status === 201 ? labelsOf(body, pathOf(namespace)).injected : undefined;
   if (injected === undefined || revisionName(injected) !== revision) return undefined;
   const checked = (list: string) =>
-    objectsAt(objectAt(asObject(body), 'spec'), list).map(
-      ({ name, image, resources, securityContext, restartPolicy }) =>
-        name === container.name ? container : { name, image, resources, securityContext, restartPolicy },
-    );
-  return { initContainers: checked('initContainers'), containers: checked('containers') } as JsonObject;
+    objectsAt(objectAt(asObject(body), 'spec'), list).map((each): JsonObject => {
+      const { name, image, securityContext, restartPolicy } = each;
+      const resources = injectedResources(each, objectAt(asObject(body), 'metadata'));
+      return name === container.name
+        ? container
+        : ({ name, image, resources, securityContext, restartPolicy } as JsonObject);
+    });
+  return { initContainers: checked('initContainers'), containers: checked('containers') };
 }
 
+export type Sidecar = Readonly<Record<'initContainers' | 'containers', readonly JsonObject[]>>;
+
 /** Why the namespace rejects a pod with this result of `dryRunSidecar`. Undefined if it does not. */
-export async function dryRunWith(cluster: ApiServer, namespace: string, sidecar: JsonObject) {
+export async function dryRunWith(cluster: ApiServer, namespace: string, sidecar: Sidecar) {
   const metadata = { labels: { [injectKey]: 'false' }, annotations: { [injectKey]: 'false', ...pastKrispr } };
   const answer = await create(cluster, namespace, metadata, sidecar);
   return answer.status === 201 ? undefined : reasonOf(answer);
@@ -61,7 +71,7 @@ function create(
   cluster: ApiServer,
   namespace: string,
   { labels, annotations }: { readonly labels: Labels; readonly annotations: Labels | undefined },
-  more?: JsonObject,
+  more?: Sidecar,
 ): Promise<ClusterResponse> {
   // An injector with the policy `disabled` needs this annotation. Unlike the label, it does not decide which injector is called.
   const metadata = { generateName: 'fairway-doctor-', labels, annotations: { [injectKey]: 'true', ...annotations } };

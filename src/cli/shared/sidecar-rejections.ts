@@ -1,11 +1,10 @@
 // Tries by dry run whether namespaces accept the sidecar of their next revision. The label of a namespace chooses its injector, so
 // the sidecar is injected in another namespace, and then sent to this one as part of the pod.
 import type { Problem } from '../../core/std/errors.ts';
-import type { JsonObject } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import { admitHint, type Labels, revisionKey } from '../../core/workload/index.ts';
+import { admitHint, type Labels, limitRangeFailure, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunSidecar, dryRunWith, enforcesPodSecurity } from './dry-run-pod.ts';
+import { dryRunSidecar, dryRunWith, enforcesPodSecurity, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 import { freeNamespaces } from './template-rejections.ts';
 
@@ -23,7 +22,7 @@ export interface SidecarRejections {
 const code = 'sidecar-rejected';
 const mostNamespaces = 4;
 /** Other errors prove nothing, because the pod is not a real one. */
-const ownFailure = /violates PodSecurity|(?:usage|ratio) per (?:Container|Pod)|must specify /;
+const ownFailure = new RegExp(`violates PodSecurity|must specify |${limitRangeFailure.source}`);
 
 /** @param all the namespaces of the cluster */
 export async function readSidecarRejections(
@@ -35,13 +34,11 @@ export async function readSidecarRejections(
   const open = new Map(
     changes.filter(({ from, to }) => from !== to).map((each) => [`${each.namespace} ${each.to}`, each]),
   );
-  const results = await inBatches([...open.values()], async ({ namespace, from, to }) => {
-    const [before, after] = [await sidecarOf(from), await sidecarOf(to)];
-    if (before === undefined || after === undefined) return { namespace, to, isUntried: true };
-    const cause = await dryRunWith(cluster, namespace, after);
-    if (cause === undefined || !ownFailure.test(cause)) return { namespace, to, isUntried: cause !== undefined };
-    return (await dryRunWith(cluster, namespace, before)) === undefined ? { namespace, to, cause } : { namespace, to };
-  });
+  const results = await inBatches([...open.values()], async ({ namespace, from, to }) => ({
+    namespace,
+    to,
+    ...(await tryChange(cluster, namespace, [await sidecarOf(from), await sidecarOf(to)])),
+  }));
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
   const untried = new Set(results.filter(({ isUntried }) => isUntried).map(({ namespace }) => namespace));
@@ -49,10 +46,47 @@ export async function readSidecarRejections(
   return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...untriedWarning(strict)] };
 }
 
-/** The function makes its dry runs once for each revision. It prefers the same namespace for all, whose LimitRange can add defaults. */
-function sidecarReader(cluster: ApiServer, all: Namespaces): (revision: string) => Promise<JsonObject | undefined> {
-  const known = new Map<string, Promise<JsonObject | undefined>>();
-  const read = async (revision: string): Promise<JsonObject | undefined> => {
+interface Result {
+  /** Why only the next sidecar is rejected. */
+  readonly cause?: string;
+  readonly isUntried?: boolean;
+}
+
+/** If a LimitRange rejects both sidecars, the workloads have annotations for the size of their proxy. Pod Security may still reject one. */
+async function tryChange(
+  cluster: ApiServer,
+  namespace: string,
+  [before, after]: readonly (Sidecar | undefined)[],
+): Promise<Result> {
+  if (before === undefined || after === undefined) return { isUntried: true };
+  const unsized = { before: withoutResources(before), after: withoutResources(after) };
+  return (
+    (await compare(cluster, namespace, { before, after })) ??
+    (await compare(cluster, namespace, unsized)) ?? { isUntried: true }
+  );
+}
+
+/** Undefined if the namespace rejects both sidecars. */
+async function compare(
+  cluster: ApiServer,
+  namespace: string,
+  { before, after }: Readonly<Record<'before' | 'after', Sidecar>>,
+): Promise<Result | undefined> {
+  const cause = await dryRunWith(cluster, namespace, after);
+  if (cause === undefined || !ownFailure.test(cause)) return { isUntried: cause !== undefined };
+  return (await dryRunWith(cluster, namespace, before)) === undefined ? { cause } : undefined;
+}
+
+/** The LimitRange then sets its defaults. */
+function withoutResources({ initContainers, containers }: Sidecar): Sidecar {
+  const strip = (list: Sidecar['containers']) => list.map((each) => ({ ...each, resources: {} }));
+  return { initContainers: strip(initContainers), containers: strip(containers) };
+}
+
+/** The function makes its dry runs once for each revision. */
+function sidecarReader(cluster: ApiServer, all: Namespaces): (revision: string) => Promise<Sidecar | undefined> {
+  const known = new Map<string, Promise<Sidecar | undefined>>();
+  const read = async (revision: string): Promise<Sidecar | undefined> => {
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
     for (const namespace of [...freeNamespaces(all).slice(0, mostNamespaces), ...labelled.slice(0, 1)]) {
       const sidecar = await dryRunSidecar(cluster, namespace, revision);

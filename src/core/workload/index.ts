@@ -72,6 +72,7 @@ export { mergesMetrics, rootNamespaceOf } from './mesh-config.ts';
 export {
   admitHint,
   adoptHint,
+  limitRangeFailure,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,

@@ -31,6 +31,8 @@ const causes: readonly (readonly [message: string, counts: boolean])[] = [
   ['admission webhook "rev.object.inject.fairway.dev" denied the request: no', true],
   ['admission webhook "validate.kyverno.svc-fail" denied the request: timeout', false],
   ['pods "x" is forbidden: maximum cpu usage per Container is 1, but limit is 2', true],
+  ['pods "x" is forbidden: minimum cpu usage per Container is 50m, but request is 10m', true],
+  ['pods "x" is forbidden: cpu max limit to request ratio per Container is 25, but provided ratio is 200.0', true],
   ['pods "x" is forbidden: exceeded quota: q, requested: pods=1, used: pods=2, limited: pods=2', false],
   ['Internal error occurred: failed calling webhook "rev.object.sidecar-injector.istio.io"', false],
 ];

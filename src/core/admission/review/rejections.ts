@@ -1,13 +1,14 @@
 // Finds the controllers whose pods the API server rejects after Krispr has changed their label. No roll-out keeps the old pods then, so
 // their workload would lose one pod after the other. Controllers report each rejection in an Event.
 import { asObject, textAt } from '../../std/json.ts';
+import { limitRangeFailure } from '../../workload/index.ts';
 
 /** The field selector of these Events. */
 export const failedCreations = 'reason=FailedCreate';
 
 /** Causes that come from the injection. Full quotas, policies and webhooks that are down can end by themselves, or affect every revision. */
 const injectionCause =
-  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-|must specify .*istio-|maximum \w+ usage per /;
+  / is invalid: |webhook "[^"]*(?:sidecar-injector\.istio\.io|inject\.fairway\.dev)" denied|violates PodSecurity .*"istio-|must specify .*istio-/;
 
 /** The time from a review to the Event about its pod, at most. */
 const eventDelayMs = 60_000;
@@ -73,7 +74,10 @@ export class Rejections {
 
 /** Undefined: the new revision is tried again, because pods fail with their own revision too. A full quota does not show that. */
 function afterFailure(attempt: Attempt, message: string, nowMs: number): Attempt | undefined {
-  const [ageMs, isInjection] = [nowMs - attempt.sinceMs, injectionCause.test(message)];
+  const [ageMs, isInjection] = [
+    nowMs - attempt.sinceMs,
+    injectionCause.test(message) || limitRangeFailure.test(message),
+  ];
   if (!attempt.isRejected) {
     if (ageMs > eventDelayMs) return undefined;
     return isInjection ? { ...attempt, isRejected: true, sinceMs: nowMs } : attempt;

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { readSidecarRejections } from './sidecar-rejections.ts';
+
+const tooLarge = 'maximum cpu usage per Container is 1, but limit is 2';
+const privileged = 'violates PodSecurity "baseline:latest": container "istio-proxy"';
+const namespaces = [
+  { name: 'default', labels: {} },
+  { name: 'shop', labels: { 'istio.io/rev': 'a-1', 'pod-security.kubernetes.io/enforce': 'baseline' } },
+];
+
+/** The problems of a change from a-1 to b-2. `reject` gets the JSON of the containers that are sent to shop. */
+async function problemsWith(reject: (containers: string) => string | undefined): Promise<readonly string[]> {
+  const send: ApiServer['send'] = ({ path, body }) => {
+    const { metadata, spec } = body as { metadata: { labels: Record<string, string> }; spec: { containers: object[] } };
+    const message = path.includes('/shop/') ? reject(JSON.stringify(spec.containers)) : undefined;
+    if (message !== undefined) return Promise.resolve({ status: 403, body: { message } });
+    const revision = metadata.labels['istio.io/rev'];
+    const proxy = { name: 'istio-proxy', image: revision, resources: { limits: { cpu: '2' } } };
+    const annotations = { 'sidecar.istio.io/status': JSON.stringify({ revision }) };
+    const pod = { metadata: { ...metadata, annotations }, spec: { containers: [...spec.containers, proxy] } };
+    return Promise.resolve({ status: 201, body: pod });
+  };
+  const { problems } = await readSidecarRejections(
+    { send },
+    [{ namespace: 'shop', from: 'a-1', to: 'b-2' }],
+    namespaces,
+  );
+  return problems.map(({ severity, message }) => `${severity}: ${message}`);
+}
+
+test('Pod Security is also tried if a LimitRange rejects the usual size of both sidecars', async () => {
+  const sized = (containers: string) => (containers.includes('"cpu":"2"') ? tooLarge : undefined);
+  assert.deepEqual(await problemsWith(sized), []);
+  const strict = (containers: string) => sized(containers) ?? (containers.includes('b-2') ? privileged : undefined);
+  assert.deepEqual(await problemsWith(strict), [
+    `error: the namespace rejects pods with the sidecar of b-2: ${privileged}`,
+  ]);
+});
+
+test('a namespace that rejects every dry run gets a warning', async () => {
+  assert.match((await problemsWith(() => tooLarge)).join(), /^warning: it is not known whether Pod Security in shop/);
+});
