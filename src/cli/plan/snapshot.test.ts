@@ -45,6 +45,12 @@ test('plan warns of a revision that a cluster does not have', async () => {
   }
 });
 
+test('plan also warns of a missing revision if all its namespaces have a label', async () => {
+  const snapshot = await snapshotOf(namespace('shop', { 'istio.io/rev': '1-25-2' }));
+  const { stderr } = await run(`${plan} --snapshot -`, snapshot);
+  assert.match(stderr, /1-26-0.*do not change their labels yet: shop \[revision-unserved\]/);
+});
+
 test("plan warns of namespaces that the new revision's injector does not select", async () => {
   const limited = JSON.stringify(injectorOf('1-26-0')).replace(
     '{"key":"istio-injection"',

@@ -98,7 +98,7 @@ test('status names workloads that do not move by themselves, with the way out', 
   assert.equal(code, 1);
   assert.match(stdout, /^1-26-0: 0 of 2 pods, 0 %; late: 2 workloads do not move by themselves\n/);
   assert.match(stdout, /shop\/Pod\/tool .* run it as a Deployment, or change the label in its manifest\n/);
-  assert.match(stdout, /web\/StatefulSet\/app .*`fairway adopt` shows the next safe step/);
+  assert.match(stdout, /web\/StatefulSet\/app .*first install 1-26-0 in this cluster/);
 });
 
 test('status prints the command that changes the label of a namespace, if the new revision is installed', async () => {

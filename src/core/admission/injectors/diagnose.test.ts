@@ -520,7 +520,7 @@ const severities: readonly (readonly [name: string, changes: Partial<Snapshot>, 
   [
     'a missing revision, for a namespace that decides about the revision',
     { configurations: [krispr, injector], ...inShop({ 'istio.io/rev': 'a-1' }) },
-    ['warning label-shadowed'],
+    ['warning label-shadowed', 'warning revision-unserved'],
   ],
   ['running proxies of a revision that is gone', running('gone', ['a-1']), ['error proxy-left-behind']],
   ['running proxies without an injector', running('gone', ['a-1', 'gone']), ['warning proxy-left-behind']],

@@ -7,7 +7,7 @@ import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, resolveTag, workloadKey } from '../inventory/index.ts';
-import { injectorProblems, unassignedProblems, unreachedProblems } from '../reach/index.ts';
+import { injectorProblems, unassignedProblems, unreachedProblems, unservedBehindLabel } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import { hiddenDefault } from './hidden-default.ts';
 import { lostPodWarnings } from './lost-pods.ts';
@@ -93,7 +93,8 @@ function newlyExcluded(moves: readonly Move[]): Problem[] {
 }
 
 /** Only a warning, because the revision may have been installed after the snapshot. */
-export function unservedWarnings({ following, revisions }: Pick<Findings, 'following' | 'revisions'>): Problem[] {
+export function unservedWarnings(findings: Pick<Findings, 'following' | 'revisions'> & Partial<Findings>): Problem[] {
+  const { following, revisions, relabels = [] } = findings;
   if (revisions === undefined) return [];
   const served = [...revisions].flatMap(([name, { tags = [] }]) => [name, ...tags]);
   const assigned = [...following.values()].filter((one) => one.kind === 'assigned');
@@ -102,7 +103,18 @@ export function unservedWarnings({ following, revisions }: Pick<Findings, 'follo
     const skips = new Set(revisions.get(revision)?.skips);
     return injectorProblems(revision, names, served.includes(revision) ? (name) => skips.has(name) : undefined);
   });
-  return problems.map((problem) => ({ ...problem, severity: 'warning' }));
+  const waiting = relabels.filter(
+    ({ revision }) => !served.includes(revision) && !problems.some(({ path }) => path === revision),
+  );
+  const ofLabels = Array.from(
+    Map.groupBy(waiting, ({ revision }) => revision),
+    ([revision, some]) =>
+      unservedBehindLabel(
+        revision,
+        some.map(({ namespace }) => namespace),
+      ),
+  );
+  return [...problems, ...ofLabels].map((problem) => ({ ...problem, severity: 'warning' }));
 }
 
 /** One warning per revision. */

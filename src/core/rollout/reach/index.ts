@@ -15,5 +15,5 @@ export {
   unreachedProblems,
 } from './reach.ts';
 export { isMeshedOrGateway, isUnassigned, unassigned, unassignedProblems } from './unassigned.ts';
-export { injectorProblems, unservedProblem } from './unserved.ts';
+export { injectorProblems, unservedBehindLabel, unservedProblem } from './unserved.ts';
 export { isWatchedKind, maySelectByRevision, type WatchedType, watchedTypes } from './watched.ts';

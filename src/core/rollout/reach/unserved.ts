@@ -32,3 +32,12 @@ export function injectorProblems(
   const skipped = names.filter(skips);
   return skipped.length === 0 ? [] : [skippedProblem(revision, skipped)];
 }
+
+/** The same for namespaces with a label that decides about their pods. Only a warning, because these pods still get a proxy. */
+export function unservedBehindLabel(revision: string, names: readonly string[]): Problem {
+  return {
+    ...unservedProblem(revision, names),
+    severity: 'warning',
+    message: `rollouts.yml gives this revision to namespaces with a label, but no injector of the cluster serves it, so do not change their labels yet: ${listNames(names)}`,
+  };
+}
