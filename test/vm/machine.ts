@@ -73,7 +73,6 @@ export class Machine {
     mkdirSync(dirname(this.#tagFile), { recursive: true });
     const variables = Object.entries({
       ...environment,
-      INSTANCE_IP: this.address,
       MXAGENT_STATE_FOLDER: join(this.folder, 'state'),
       MXAGENT_RUN_FOLDER: join(this.folder, 'run'),
       MXAGENT_STORE: `http://${site.address}:${ports.store}`,

@@ -52,6 +52,14 @@ test('on a full disk the state and the proxy stay as they are, until there is sp
   assert.ok(fake.ran.some((command) => command.includes('unshare') && command.includes('try 1-26-0')));
 });
 
+test("the trial gets the machine's address, by which istiod finds its inbound configuration", async () => {
+  const { fake, start } = machine({});
+  void start({}, 'run');
+  await fake.advance(9000);
+  const trial = fake.ran.find((command) => command.includes('unshare'));
+  assert.ok(trial?.includes(`export INSTANCE_IP="$0"; exec "$@" ${fake.net.addresses([])[0]} unshare`), trial);
+});
+
 test('a second daemon ends with exit code 3 and changes nothing', async () => {
   const { fake, start } = machine({});
   fake.files.write('/run/mxagent/daemon.pid', '4711\n99\n');

@@ -48,6 +48,8 @@ export class Daemon {
   #lastMessage = '';
   /** Whether this daemon has written interception rules. */
   #hasRules = false;
+  /** When a proxy was last ready, or the state machine last learned that none is. */
+  #servedMs: number;
 
   constructor(options: DaemonOptions, context: Context) {
     const feed = (input: HostInput): void => this.#feed(input);
@@ -58,6 +60,7 @@ export class Daemon {
     this.#downloads = new Downloads(options, context, feed);
     this.#effects = new Queue(context);
     this.#rules = new Queue(context);
+    this.#servedMs = context.host.clock.nowMs();
     this.#state = readState(context.host, options.folders) ?? newHost;
   }
 
@@ -69,10 +72,19 @@ export class Daemon {
     void serveReport(() => reportHost(this.#state, { pinned: this.#pinned, diskError: this.#problem }), this.#context);
     for (;;) {
       const pauseMs = await this.#proxies.poll();
+      this.#watchOutage();
       const tickAtMs = dueAtMs(usualHostPolicy, this.#state) ?? Number.POSITIVE_INFINITY;
       if (this.#context.host.clock.nowMs() >= tickAtMs) this.#feed({ kind: 'tick' });
       await pause(this.#context.host, pauseMs);
     }
+  }
+
+  #watchOutage(): void {
+    const nowMs = this.#context.host.clock.nowMs();
+    if (this.#proxies.hasReady()) this.#servedMs = nowMs;
+    if (nowMs - this.#servedMs < usualHostPolicy.startMs) return;
+    this.#servedMs = nowMs;
+    this.#feed({ kind: 'unserved' });
   }
 
   /** A boot removes the rules. Without them, clients reach the application without any policy, so they do not wait for a ready proxy. */

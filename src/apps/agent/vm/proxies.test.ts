@@ -1,11 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { answer, fakeHost } from '../testing/fake-host.ts';
+import { portsOf } from './layout.ts';
 import { Proxies } from './proxies.ts';
 
 function machine() {
-  const agent = { status: 200 };
-  const fake = fakeHost({ fetch: () => answer(agent.status) });
+  const agent = { status: 200, rejectsAt: 0 };
+  const closed: number[] = [];
+  const fake = fakeHost({
+    fetch: ({ path, port }) => {
+      if (path === '/drain_listeners') closed.push(port);
+      const isRejected = port === agent.rejectsAt && path.includes('cds');
+      return isRejected ? answer(200, 'cluster_manager.cds.update_rejected: 1\n') : answer(agent.status);
+    },
+  });
   const running: number[] = [];
   const killed: number[] = [];
   const spawn: typeof fake.processes.spawn = (program) => ({
@@ -24,7 +32,7 @@ function machine() {
   const fed: string[] = [];
   const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
   const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
-  return { proxies, running, killed, fed, agent };
+  return { proxies, running, killed, closed, fed, agent };
 }
 
 for (const [what, revisions, inputs] of [
@@ -51,4 +59,15 @@ test('a proxy that another process has asked to end counts as ended, and continu
   assert.deepEqual([fed, killed, proxies.areClosed()], [['ready a', 'exited a'], [], true]);
   proxies.start('a');
   assert.deepEqual([proxies.revisions(), proxies.areClosed()], [['a', 'a'], false]);
+});
+
+test('a new proxy that has rejected its configuration closes its ports at once, although it never got ready', async () => {
+  const { proxies, closed, fed, agent } = machine();
+  proxies.start('a');
+  await proxies.poll();
+  proxies.start('b');
+  closed.length = 0;
+  Object.assign(agent, { status: 404, rejectsAt: portsOf(1).admin });
+  await proxies.poll();
+  assert.deepEqual([fed, closed.includes(agent.rejectsAt)], [['ready a', 'exited b'], true]);
 });

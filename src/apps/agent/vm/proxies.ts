@@ -1,7 +1,8 @@
 // Starts, watches and ends the proxies of this machine, as the state machine of core/vm/host requests.
 import type { HostInput } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import { findDefect } from '../../shared/proxy-defects.ts';
+import { findDefect, findRejection } from '../../shared/proxy-defects.ts';
+import { closePorts, endOrphans } from './end-envoys.ts';
 import { type Folders, portsOf, slotPath, slots } from './layout.ts';
 import {
   fetchAdmin,
@@ -28,8 +29,6 @@ const pollMs = 200;
 const quietPollMs = 1000;
 /** A proxy that ends earlier is reported only after this time, so that it does not start in a loop. */
 const shortestRunMs = 5000;
-/** How long an Envoy without an agent may finish its connections. */
-const orphanDrainMs = 60_000;
 
 export class Proxies {
   readonly #folders: Folders;
@@ -49,6 +48,10 @@ export class Proxies {
 
   revisions(): readonly string[] {
     return [...this.#watched.values()].map(({ revision }) => revision);
+  }
+
+  hasReady(): boolean {
+    return this.#ready() !== undefined;
   }
 
   /** Whether all proxies drain, or none runs. */
@@ -129,8 +132,8 @@ export class Proxies {
       this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });
     } else if (!isDraining) {
       const status = await readReadiness(this.#host, proxy.slot);
-      if (status === 200 && !proxy.isReported) await this.#report(proxy);
-      else if (status === 503 && proxy.wasReady === true) this.#replace(proxy);
+      if (status === 503 && proxy.wasReady === true) this.#replace(proxy);
+      else if (!proxy.isReported) await this.#examine(proxy, status === 200);
     }
   }
 
@@ -141,17 +144,27 @@ export class Proxies {
     this.#feed({ kind: 'exited', revision: proxy.revision, because: 'its agent is shutting down' });
   }
 
-  async #report(proxy: Watched): Promise<void> {
+  /** An Envoy that has rejected its configuration does not get ready, but it accepts connections. */
+  async #examine(proxy: Watched, hasStarted: boolean): Promise<void> {
     const { revision } = proxy;
-    const old = [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
+    const old = this.#ready();
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
-    const because = old && (await findDefect({ old: admin(old), fresh: admin(proxy) }).catch(() => null));
+    const find = hasStarted ? findDefect : findRejection;
+    const because = old && (await find({ old: admin(old), fresh: admin(proxy) }).catch(() => null));
     // null: the proxy did not answer, so the next poll asks again. It may also have been drained during the requests.
     if (because === null || this.#watched.get(proxy.pid) !== proxy) return;
-    if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
+    if (because !== undefined && this.stop(revision)) {
+      void fetchAdmin(this.#host, proxy.slot, closePorts);
+      return this.#feed({ kind: 'exited', revision, because });
+    }
+    if (!hasStarted) return;
     this.#watch({ ...proxy, isReported: true, wasReady: true });
-    this.#endOrphans();
+    endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
     this.#feed({ kind: 'ready', revision });
+  }
+
+  #ready(): Watched | undefined {
+    return [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
   }
 
   #watch(proxy: Watched): void {
@@ -160,22 +173,6 @@ export class Proxies {
 
   #serving(revision: string): Watched | undefined {
     return [...this.#watched.values()].find((each) => each.revision === revision && each.isDraining !== true);
-  }
-
-  /** If an agent was killed, its Envoy still serves. It drains when another proxy is ready. */
-  #endOrphans(): void {
-    const { clock } = this.#host;
-    const request = { method: 'POST', path: '/drain_listeners?graceful', timeoutMs: 2000 };
-    for (const slot of this.#unusedSlots()) {
-      void fetchAdmin(this.#host, slot, request).then(() =>
-        fetchAdmin(this.#host, slot, { ...request, path: '/drain_listeners' }),
-      );
-      clock.after(orphanDrainMs, () => this.#unusedSlots().includes(slot) && this.#killIn(slot));
-    }
-  }
-
-  #killIn(slot: number): void {
-    this.#host.processes.killIn(slotPath(this.#folders, slot));
   }
 
   #unusedSlots(): readonly number[] {
@@ -188,7 +185,7 @@ export class Proxies {
     const unused = this.#unusedSlots();
     const slot = unused.find((each) => each > this.#lastSlot) ?? unused[0] ?? 0;
     this.#lastSlot = slot;
-    this.#killIn(slot);
+    this.#host.processes.killIn(slotPath(this.#folders, slot));
     return slot;
   }
 

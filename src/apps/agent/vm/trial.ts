@@ -61,6 +61,7 @@ export class Trial {
     const flags = ['--state-folder', folders.state, '--run-folder', folders.run];
     const { status, stdout, stderr } = await host.processes.run('/bin/sh', [
       ...inNewFolder(folders),
+      ...asMachine(host),
       'unshare',
       ...namespaces,
       ...self,
@@ -94,6 +95,15 @@ function recordedAnswers(host: Host, folders: Folders): (path: string) => string
 /** The folder is new, because root would follow links that the last trial has left in it. */
 function inNewFolder(folders: Folders): readonly string[] {
   return ['-c', 'rm -rf "$0" && exec /bin/sh "$@"', slotPath(folders, trialSlot), ...inFolder(folders)];
+}
+
+/**
+ * istiod finds a machine's inbound configuration by its address, which the trial's namespace lacks. The umask lets the proxy's user read
+ * the trial's /etc/hosts.
+ */
+function asMachine({ net }: Host): readonly string[] {
+  const script = 'umask 022; [ -n "$INSTANCE_IP" ] || export INSTANCE_IP="$0"; exec "$@"';
+  return ['/bin/sh', '-c', script, net.addresses([])[0] ?? ''];
 }
 
 /** Arguments of a shell that runs a command in the trial's folder. `stop` finds the processes by that folder. */

@@ -88,6 +88,7 @@ function newMachine() {
       proxies = proxies.filter(({ isDraining }) => !isDraining);
       for (const { revision } of drained) feed({ kind: 'drained', revision });
     },
+    unserved: () => feed({ kind: 'unserved' }),
     wait: () => {
       nowMs = Math.max(nowMs, dueAtMs(usualHostPolicy, state) ?? nowMs);
       feed({ kind: 'tick' });
@@ -108,7 +109,7 @@ const event = fc.oneof(
   fc.record({ kind: fc.constant('getReady' as const) }),
   fc.record({ kind: fc.constant('intercept' as const), isGood: fc.boolean() }),
   fc.record({ kind: fc.constant('end' as const), index: fc.nat(3) }),
-  fc.record({ kind: fc.constant('wait' as const) }),
+  fc.record({ kind: fc.constantFrom('wait' as const, 'unserved' as const) }),
   fc.record({ kind: fc.constant('restart' as const), isMachine: fc.boolean() }),
 );
 

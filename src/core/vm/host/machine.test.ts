@@ -152,3 +152,11 @@ test('a machine without a proxy does not download a wrong artifact again', () =>
   const refused = { kind: 'fetch-failed', revision: '1-25-2', because: 'a device', isFinal: true } as const;
   assert.equal(dueAtMs(usualHostPolicy, run(newHost, tag('1-25-2'), refused, tag('1-25-2'), tick)[0]), undefined);
 });
+
+test('a revision that has failed is tried again if the old proxy does not get ready either', () => {
+  const failing = [tag('1-26-0'), fetched('1-26-0'), tick, exited('1-26-0')];
+  const [state, effects] = run(onOld, ...failing, { kind: 'unserved' }, ...toNew.slice(1), drained('1-25-2'));
+  assert.equal(effects[failing.length], 'fetch 1-26-0');
+  assert.deepEqual([state.serving, state.failed], ['1-26-0', undefined]);
+  assert.deepEqual(run(onOld, { kind: 'unserved' }), [onOld, ['']]);
+});

@@ -14,7 +14,16 @@
 // The old proxy serves until the new one has proved twice that it works. If the new one ends while the old one drains,
 // the old revision starts once more.
 import { revisionNameProblem } from '../../std/revision-name.ts';
-import { dueAtMs, type HostEffect, type HostInput, type HostPolicy, type HostState, type Phase } from './state.ts';
+import {
+  dueAtMs,
+  type HostEffect,
+  type HostInput,
+  type HostPolicy,
+  type HostState,
+  hasNewProxy,
+  isAt,
+  type Phase,
+} from './state.ts';
 
 export type Step = readonly [HostState, readonly HostEffect[]];
 type FetchInput = Extract<HostInput, { kind: 'downloaded' | 'fetched' | 'fetch-failed' }>;
@@ -45,6 +54,8 @@ function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: 
       return onDrained(state, input.revision);
     case 'exited':
       return onExit(state, input);
+    case 'unserved':
+      return onUnserved(state);
     case 'tick':
       return onTick(policy, state, nowMs);
     case 'resume':
@@ -118,7 +129,8 @@ function onIntercepted(state: HostState, revision: string, nowMs: number): Step 
 /** The new revision serves alone. */
 function finish(state: HostState, revision: string): Step {
   const kept = [...new Set([revision, state.serving ?? revision])];
-  return after(begin({ ...state, serving: revision, phase: idle }), [
+  const failed = state.failed?.revision === revision ? undefined : state.failed;
+  return after(begin({ ...state, serving: revision, failed, phase: idle }), [
     { kind: 'keep', revisions: kept },
     { kind: 'log', level: 'info', message: `${revision} serves` },
   ]);
@@ -149,6 +161,13 @@ function fail(state: HostState, because: string): Step {
   return after(begin(failed), [stop(revision), ...restore, { kind: 'log', level: 'error', message }]);
 }
 
+/** The old revision does not go on either, for example because its control plane was removed while the machine was off. */
+function onUnserved(state: HostState): Step {
+  const { phase, serving, requested, failed } = state;
+  const isStuck = phase.at === 'idle' && serving !== undefined && failed !== undefined && failed.revision === requested;
+  return isStuck ? download(state, failed.revision) : [state, []];
+}
+
 function onTick(policy: HostPolicy, state: HostState, nowMs: number): Step {
   const { phase } = state;
   if (nowMs < (dueAtMs(policy, state) ?? Number.POSITIVE_INFINITY)) return [state, []];
@@ -176,14 +195,6 @@ function onResume(state: HostState, nowMs: number): Step {
 }
 
 const idle: Phase = { at: 'idle' };
-
-function hasNewProxy(phase: Phase): phase is Phase & { at: 'testing' | 'joining' | 'draining' } {
-  return phase.at === 'testing' || phase.at === 'joining' || phase.at === 'draining';
-}
-
-function isAt({ phase }: HostState, at: Phase['at'], revision: string): boolean {
-  return phase.at === at && phase.at !== 'idle' && phase.revision === revision;
-}
 
 const start = (revision: string): HostEffect => ({ kind: 'start', revision });
 const stop = (revision: string): HostEffect => ({ kind: 'stop', revision });

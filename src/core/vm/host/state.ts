@@ -43,6 +43,8 @@ export type HostInput =
   | { readonly kind: 'exited'; readonly revision: string; readonly because: string }
   /** The proxy that `drain` has ended. */
   | { readonly kind: 'drained'; readonly revision: string }
+  /** No proxy has been ready for `startMs`. It is repeated. */
+  | { readonly kind: 'unserved' }
   | { readonly kind: 'tick' }
   /** The daemon has started with a state from the disk. */
   | { readonly kind: 'resume' };
@@ -89,4 +91,12 @@ export function dueAtMs(policy: HostPolicy, { phase }: HostState): number | unde
 /** Whose interception rules a machine needs while no proxy is ready; undefined on a new machine without a version. */
 export function revisionOfRules({ serving, phase }: HostState): string | undefined {
   return serving ?? (phase.at === 'staged' || phase.at === 'joining' ? phase.revision : undefined);
+}
+
+export function hasNewProxy(phase: Phase): phase is Phase & { at: 'testing' | 'joining' | 'draining' } {
+  return phase.at === 'testing' || phase.at === 'joining' || phase.at === 'draining';
+}
+
+export function isAt({ phase }: HostState, at: Phase['at'], revision: string): boolean {
+  return phase.at === at && phase.at !== 'idle' && phase.revision === revision;
 }
