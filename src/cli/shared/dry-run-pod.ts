@@ -14,6 +14,7 @@ export const unserved = 'fairway-doctor';
 /** Krispr skips a pod with these annotations, so its label reaches the injectors. */
 export const pastKrispr: Labels = { [localConfigKey]: 'true' };
 
+const seccompProfile = { type: 'RuntimeDefault' };
 /** The Pod Security Standard `restricted` requires this securityContext, and quotas require resources. */
 const container = {
   name: 'probe',
@@ -23,10 +24,11 @@ const container = {
     runAsNonRoot: true,
     allowPrivilegeEscalation: false,
     capabilities: { drop: ['ALL'] },
+    seccompProfile,
   },
 };
-/** Istio's containers have no profile of their own. */
-const spec = { securityContext: { seccompProfile: { type: 'RuntimeDefault' } }, containers: [container] };
+/** By default, Istio's containers have no profile of their own. */
+const spec = { securityContext: { seccompProfile }, containers: [container] };
 
 export async function dryRunPod(cluster: ApiServer, namespace: string, labels: Labels, annotations?: Labels) {
   const answer = await create(cluster, namespace, { labels, annotations });
@@ -58,7 +60,12 @@ export async function dryRunSidecar(
   return { initContainers: checked('initContainers'), containers: checked('containers') };
 }
 
-export type Sidecar = Readonly<Record<'initContainers' | 'containers', readonly JsonObject[]>>;
+/** Parts of a pod's spec. */
+export interface Sidecar {
+  readonly initContainers: readonly JsonObject[];
+  readonly containers: readonly JsonObject[];
+  readonly securityContext?: JsonObject;
+}
 
 /** Why the namespace rejects a pod with this result of `dryRunSidecar`. Undefined if it does not. */
 export async function dryRunWith(cluster: ApiServer, namespace: string, sidecar: Sidecar) {
@@ -101,5 +108,9 @@ function reasonOf({ status, body }: ClusterResponse): string {
 
 /** Pod Security rejects the sidecars of a revision that is installed without Istio's CNI plugin. */
 export function enforcesPodSecurity(namespaceLabels: Labels): boolean {
-  return (namespaceLabels['pod-security.kubernetes.io/enforce'] ?? 'privileged') !== 'privileged';
+  return podSecurityLevel(namespaceLabels) !== 'privileged';
+}
+
+export function podSecurityLevel(namespaceLabels: Labels): string {
+  return namespaceLabels['pod-security.kubernetes.io/enforce'] ?? 'privileged';
 }

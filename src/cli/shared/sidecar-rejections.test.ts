@@ -7,14 +7,14 @@ const tooLarge = 'maximum cpu usage per Container is 1, but limit is 2';
 const privileged = 'violates PodSecurity "baseline:latest": container "istio-proxy"';
 const namespaces = [
   { name: 'default', labels: {} },
-  { name: 'shop', labels: { 'istio.io/rev': 'a-1', 'pod-security.kubernetes.io/enforce': 'baseline' } },
+  { name: 'shop', labels: { 'istio.io/rev': 'a-1', 'pod-security.kubernetes.io/enforce': 'restricted' } },
 ];
 
-/** The problems of a change from a-1 to b-2. `reject` gets the JSON of the containers that are sent to shop. */
-async function problemsWith(reject: (containers: string) => string | undefined): Promise<readonly string[]> {
+/** The problems of a change from a-1 to b-2. `reject` gets the JSON of each spec that is sent to shop. */
+async function problemsWith(reject: (spec: string) => string | undefined): Promise<readonly string[]> {
   const send: ApiServer['send'] = ({ path, body }) => {
     const { metadata, spec } = body as { metadata: { labels: Record<string, string> }; spec: { containers: object[] } };
-    const message = path.includes('/shop/') ? reject(JSON.stringify(spec.containers)) : undefined;
+    const message = path.includes('/shop/') ? reject(JSON.stringify(spec)) : undefined;
     if (message !== undefined) return Promise.resolve({ status: 403, body: { message } });
     const revision = metadata.labels['istio.io/rev'];
     const proxy = { name: 'istio-proxy', image: revision, resources: { limits: { cpu: '2' } } };
@@ -31,9 +31,9 @@ async function problemsWith(reject: (containers: string) => string | undefined):
 }
 
 test('Pod Security is also tried if a LimitRange rejects the usual size of both sidecars', async () => {
-  const sized = (containers: string) => (containers.includes('"cpu":"2"') ? tooLarge : undefined);
+  const sized = (spec: string) => (spec.includes('"cpu":"2"') ? tooLarge : undefined);
   assert.deepEqual(await problemsWith(sized), []);
-  const strict = (containers: string) => sized(containers) ?? (containers.includes('b-2') ? privileged : undefined);
+  const strict = (spec: string) => sized(spec) ?? (spec.includes('b-2') ? privileged : undefined);
   assert.deepEqual(await problemsWith(strict), [
     `error: the namespace rejects pods with the sidecar of b-2: ${privileged}`,
   ]);
@@ -41,4 +41,10 @@ test('Pod Security is also tried if a LimitRange rejects the usual size of both 
 
 test('a namespace that rejects every dry run gets a warning', async () => {
   assert.match((await problemsWith(() => tooLarge)).join(), /^warning: it is not known whether Pod Security in shop/);
+});
+
+test('a sidecar that has lost its seccomp profile is rejected, because workloads may have none for the whole pod', async () => {
+  const reject = (spec: string) =>
+    spec.includes('"securityContext":{}') && spec.includes('b-2') ? privileged : undefined;
+  assert.match((await problemsWith(reject)).join(), /^error: .* sidecar of b-2/);
 });

@@ -4,7 +4,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { admitHint, type Labels, limitRangeFailure, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunSidecar, dryRunWith, enforcesPodSecurity, type Sidecar } from './dry-run-pod.ts';
+import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 import { freeNamespaces } from './template-rejections.ts';
 
@@ -34,10 +34,12 @@ export async function readSidecarRejections(
   const open = new Map(
     changes.filter(({ from, to }) => from !== to).map((each) => [`${each.namespace} ${each.to}`, each]),
   );
-  const results = await inBatches([...open.values()], async ({ namespace, from, to }) => ({
-    namespace,
-    to,
-    ...(await tryChange(cluster, namespace, [await sidecarOf(from), await sidecarOf(to)])),
+  const restricted = new Set(
+    all.filter(({ labels }) => podSecurityLevel(labels) === 'restricted').map(({ name }) => name),
+  );
+  const results = await inBatches([...open.values()], async (change) => ({
+    ...change,
+    ...(await tryChange(comparer(cluster, change, sidecarOf), restricted.has(change.namespace))),
   }));
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
@@ -52,39 +54,43 @@ interface Result {
   readonly isUntried?: boolean;
 }
 
-/** If a LimitRange rejects both sidecars, the workloads have annotations for the size of their proxy. Pod Security may still reject one. */
-async function tryChange(
-  cluster: ApiServer,
-  namespace: string,
-  [before, after]: readonly (Sidecar | undefined)[],
-): Promise<Result> {
-  if (before === undefined || after === undefined) return { isUntried: true };
-  const unsized = { before: withoutResources(before), after: withoutResources(after) };
-  return (
-    (await compare(cluster, namespace, { before, after })) ??
-    (await compare(cluster, namespace, unsized)) ?? { isUntried: true }
-  );
+/** Tries both sidecars in this variant of a pod. Undefined if the namespace rejects both. */
+type Compare = (variant: (sidecar: Sidecar) => Sidecar) => Promise<Result | undefined>;
+
+async function tryChange(compare: Compare, isRestricted: boolean): Promise<Result> {
+  for (const sized of [(sidecar: Sidecar) => sidecar, withoutResources]) {
+    const result = await compare(sized);
+    if (result === undefined) continue;
+    if (!isRestricted || result.isUntried !== false) return result;
+    // Many workloads have their seccomp profile on the container. They then depend on that of the sidecar.
+    return (await compare((sidecar) => ({ ...sized(sidecar), securityContext: {} }))) ?? result;
+  }
+  return { isUntried: true };
 }
 
-/** Undefined if the namespace rejects both sidecars. */
-async function compare(
-  cluster: ApiServer,
-  namespace: string,
-  { before, after }: Readonly<Record<'before' | 'after', Sidecar>>,
-): Promise<Result | undefined> {
-  const cause = await dryRunWith(cluster, namespace, after);
-  if (cause === undefined || !ownFailure.test(cause)) return { isUntried: cause !== undefined };
-  return (await dryRunWith(cluster, namespace, before)) === undefined ? { cause } : undefined;
+/** The present sidecar is read only if the next one is rejected, because in a rollback its injector may hang. */
+function comparer(cluster: ApiServer, { namespace, from, to }: RevisionChange, sidecarOf: ReadSidecar): Compare {
+  return async (variant) => {
+    const after = await sidecarOf(to);
+    if (after === undefined) return { isUntried: true };
+    const cause = await dryRunWith(cluster, namespace, variant(after));
+    if (cause === undefined || !ownFailure.test(cause)) return { isUntried: cause !== undefined };
+    const before = await sidecarOf(from);
+    if (before === undefined) return { isUntried: true };
+    return (await dryRunWith(cluster, namespace, variant(before))) === undefined ? { cause } : undefined;
+  };
 }
 
-/** The LimitRange then sets its defaults. */
+/** If a LimitRange rejects both sidecars, the workloads set the size of their proxy by annotation. Pod Security may still reject one. */
 function withoutResources({ initContainers, containers }: Sidecar): Sidecar {
   const strip = (list: Sidecar['containers']) => list.map((each) => ({ ...each, resources: {} }));
   return { initContainers: strip(initContainers), containers: strip(containers) };
 }
 
+type ReadSidecar = (revision: string) => Promise<Sidecar | undefined>;
+
 /** The function makes its dry runs once for each revision. */
-function sidecarReader(cluster: ApiServer, all: Namespaces): (revision: string) => Promise<Sidecar | undefined> {
+function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
   const known = new Map<string, Promise<Sidecar | undefined>>();
   const read = async (revision: string): Promise<Sidecar | undefined> => {
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
