@@ -456,6 +456,11 @@ const severities: readonly (readonly [name: string, changes: Partial<Snapshot>, 
     ['warning revision-in-use'],
   ],
   [
+    'an empty label, which Krispr does not correct',
+    { ...everywhere, workloads: workload('') },
+    ['error revision-in-use'],
+  ],
+  [
     'an unserved template whose label a Service selects',
     {
       ...everywhere,

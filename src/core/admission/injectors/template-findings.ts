@@ -87,7 +87,7 @@ function unusable(label: string, workload: WorkloadFacts, injection: Injection):
   const problem = { code: 'revision-in-use', severity: 'warning', message: state } as const;
   if (revision !== label)
     return [{ ...problem, hint: `Krispr keeps a tag, so a restart does not help: ${unreachedHint('tag')}` }];
-  if (isCorrected(workload, injection))
+  if (label === '' ? isLabelledByKrispr(workload, injection) : isCorrected(workload, injection))
     return [
       { ...problem, hint: 'Krispr corrects the label of new pods; the next deploy from CI corrects the template' },
     ];
@@ -127,7 +127,8 @@ export function injectorsFor(
 export function isLabelledByKrispr(workload: WorkloadFacts, injection: Injection): boolean {
   const { namespace, revision } = workload;
   if (membershipOf({ namespace: { labels: injection.labelsOf(namespace) } }).kind === 'out') return false;
-  const isInMesh = revision !== undefined || injection.rules?.labelsUnlabelled(namespace) === true;
+  // Krispr treats an empty label as a missing one.
+  const isInMesh = (revision ?? '') !== '' || injection.rules?.labelsUnlabelled(namespace) === true;
   return isInMesh && isCorrected(workload, injection);
 }
 
