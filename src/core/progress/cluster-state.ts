@@ -103,8 +103,27 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...lostPodWarnings(workloads, resolve),
     ...unservedWarnings({ following, revisions }),
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
+    ...silentWarnings(cluster),
   ];
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
+}
+
+/** Krispr keeps the label of a workload that was deployed recently, also after a rollback. */
+function silentWarnings(cluster: ClusterState): readonly Problem[] {
+  const { inventory, fleet, silent = [] } = cluster;
+  const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
+  return [...new Set(silent)].flatMap((down) => {
+    const leaving = inventory.workloads.filter(({ namespace, revision, injected }) => {
+      const assignment = resolve(namespace);
+      const leaves = assignment.kind === 'assigned' && assignment.revision !== down && !holds.has(namespace);
+      return leaves && revision === down && injected === down;
+    });
+    const { retired, remutateAfterMs } = fleet.revisions?.get(down) ?? {};
+    if (leaving.length === 0 || retired === true || remutateAfterMs === 0) return [];
+    const message = `the control plane or injector of ${down} is down, and new pods of ${listNames(leaving.map(workloadKey))} still request it`;
+    const hint = `before you restart them, set revisions.${down}.remutateAfter to 0 in fairway.yml, or deploy them again`;
+    return { code: 'injector-silent', severity: 'warning', message, hint };
+  });
 }
 
 /** Kinds that always have pods. */

@@ -10,6 +10,7 @@ import {
   type ClusterState,
   initContainerWarnings,
   type Progress,
+  planWarnings,
   progressOf,
   type Stop,
   uncountedProblems,
@@ -350,4 +351,16 @@ test("the image of its istiod shows that a revision such as canary rejects a wor
   const cluster = { images: new Map([['canary', 'pilot:1.31.0']]) };
   const { stragglers } = progress({ assigned: 'canary', workload, inventory, cluster });
   assert.match(stragglers[0]?.remedy ?? '', /^first correct the annotations/);
+});
+
+test('a workload that should leave a revision whose istiod is down gets a warning, because its new pods request it', () => {
+  const workload = { revision: '1-25-2', injected: '1-25-2' };
+  const codes = (scene: Case) => planWarnings(clusterOf({ workload, ...scene })).map(({ code }) => code);
+  const cluster = { silent: ['1-25-2'] };
+  assert.deepEqual([codes({ cluster }), codes({})], [['injector-silent'], []]);
+  const fleet = {
+    ...defaultFleet,
+    revisions: new Map([['1-25-2', { name: '1-25-2', retired: false, remutateAfterMs: 0 }]]),
+  };
+  assert.deepEqual(codes({ cluster: { ...cluster, fleet } }), []);
 });
