@@ -14,6 +14,7 @@ import type { Machine, MachineOptions } from '../vm/machine.ts';
 import { ports } from '../vm/ports.ts';
 import { assertNothingLost, startScript } from '../vm/scripts.ts';
 import { Site } from '../vm/site.ts';
+import { endAgent, failAfterTrial, failInTrial, isServed } from './faults.ts';
 
 /** istiod removes an entry 10 s after its proxy has disconnected. */
 const removalMs = 15_000;
@@ -47,11 +48,10 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await machine.serves('1-31-0');
   await eventually('the entry is healthy', () => list().items.map(summarize).join() === healthyAt('1-31-0'));
   // The proxy gets the ports of the Service only after its registration.
-  const curl = ['curl', '-sf', '--noproxy', '*', `http://${machine.address}:${ports.app}`];
-  await eventually('the proxy forwards HTTP', () => site.outside.run(...curl).status === 0);
+  await eventually('the proxy forwards HTTP', () => isServed(site, machine));
   const client = await site.startClient(100);
   const checks = await startScript(machine.inside, 'agent-client.ts', ports.envoyStatus, 'vm.shop.svc.cluster.local');
-  await failInTrial(mesh, machine);
+  await failInTrial({ site, mesh, machine });
   bindAddress(mesh, machine);
   for (const [revision, result, controllers] of changes) {
     const before = list();
@@ -70,27 +70,13 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await assertRenews(site);
   await assertNothingLost(t, client);
   await assertNothingLost(t, checks);
+  await failAfterTrial({ site, mesh, machine });
+  await endAgent({ site, mesh, machine });
+  await sleep(removalMs);
+  assert.equal(list().items.map(summarize).join(), healthyAt('1-32-0'));
   machine.app?.kill();
   await eventually('the entry is not healthy', () => list().items.map(summarize).join().endsWith(' False'));
 });
-
-/** Envoy rejects a static cluster whose endpoint is a name. Only the istiod of 1-32-0 sends it, and only to a proxy that reports its version. */
-async function failInTrial(mesh: Mesh, machine: Machine): Promise<void> {
-  const endpoint = { address: { socket_address: { address: 'a.test', port_value: 80 } } };
-  const load_assignment = { cluster_name: 'bad', endpoints: [{ lb_endpoints: [{ endpoint }] }] };
-  const patch = { operation: 'ADD', value: { name: 'bad', type: 'STATIC', load_assignment } };
-  mesh.apply({
-    apiVersion: 'networking.istio.io/v1alpha3',
-    kind: 'EnvoyFilter',
-    metadata: { name: 'bad', namespace: 'shop', labels: { 'istio.io/rev': '1-32-0' } },
-    spec: { configPatches: [{ applyTo: 'CLUSTER', match: { proxy: { proxyVersion: '^1\\.32' } }, patch }] },
-  });
-  machine.setTag('1-32-0');
-  await machine.logs(/1-32-0 failed: its proxy did not get ready: the new Envoy rejected/);
-  mesh.kubectl('-n', 'shop', 'delete', 'envoyfilter', 'bad');
-  machine.setTag('1-31-0');
-  await machine.reports('1-31-0');
-}
 
 /** Adds a listener on the machine's address, which the network namespace of a trial lacks. */
 function bindAddress(mesh: Mesh, { address }: Machine): void {
@@ -144,6 +130,7 @@ async function moveByRollouts(
   await machine.serves('1-32-0');
   const isFinished = (): boolean => readFileSync(join(tags, machine.name, 'mesh-updating-since'), 'utf8').trim() === '';
   await eventually('the mover has seen the new revision', isFinished);
+  mover.kill('SIGKILL');
 }
 
 function createWorkload(mesh: Mesh): void {

@@ -125,6 +125,8 @@ export class Site {
     this.#machines.push(machine);
     ip(this.outside, `link add ${name} up master site0 type veth peer name vm0 netns ${basename(machine.inside.path)}`);
     ip(machine.inside, `addr add ${address}/24 dev vm0`, 'link set vm0 up', 'route add 169.254.169.254 dev vm0');
+    // istioctl does not write the machine's address into its settings, so it must be the first one.
+    ip(machine.inside, 'addr flush dev pod0', 'route replace default dev vm0', 'addr add fd99::2/64 dev vm0 nodad');
     await machine.start();
     return machine;
   }

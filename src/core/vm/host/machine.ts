@@ -14,18 +14,9 @@
 // The old proxy serves until the new one has proved twice that it works. If the new one ends while the old one drains,
 // the old revision starts once more.
 import { revisionNameProblem } from '../../std/revision-name.ts';
-import {
-  dueAtMs,
-  type HostEffect,
-  type HostInput,
-  type HostPolicy,
-  type HostState,
-  hasNewProxy,
-  isAt,
-  type Phase,
-} from './state.ts';
+import { dueAtMs, type HostInput, type HostPolicy, type HostState, hasNewProxy, isAt, type Phase } from './state.ts';
+import { after, type Step, start, stop } from './step.ts';
 
-export type Step = readonly [HostState, readonly HostEffect[]];
 type FetchInput = Extract<HostInput, { kind: 'downloaded' | 'fetched' | 'fetch-failed' }>;
 
 export function transition(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {
@@ -195,10 +186,3 @@ function onResume(state: HostState, nowMs: number): Step {
 }
 
 const idle: Phase = { at: 'idle' };
-
-const start = (revision: string): HostEffect => ({ kind: 'start', revision });
-const stop = (revision: string): HostEffect => ({ kind: 'stop', revision });
-
-function after([state, effects]: Step, first: readonly HostEffect[]): Step {
-  return [state, [...first, ...effects]];
-}
