@@ -97,6 +97,10 @@ export function serverUrlOf(config: KubeConfig, context: string | undefined): UR
     throw new UsageError(`the kubeconfig has no context ${context}`, { hint: known });
   if (context !== undefined) config.setCurrentContext(context);
   const cluster = config.getCurrentCluster();
+  if (cluster === null && context !== undefined)
+    throw new UsageError(`the context ${context} names a cluster that the kubeconfig does not have`, {
+      hint: `add the cluster, or run: kubectl config delete-context ${context}`,
+    });
   if (cluster === null)
     throw new UsageError('the kubeconfig has no current context with a cluster', { hint: `set --context; ${known}` });
   return urlOf(cluster);

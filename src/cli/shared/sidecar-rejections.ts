@@ -44,8 +44,8 @@ export async function readSidecarRejections(
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
   const untried = new Set(results.filter(({ isUntried }) => isUntried).map(({ namespace }) => namespace));
-  const strict = all.filter(({ name, labels }) => untried.has(name) && enforcesPodSecurity(labels));
-  return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...untriedWarning(strict)] };
+  const warnings = untriedWarning(all.filter(({ name }) => untried.has(name)));
+  return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...warnings] };
 }
 
 interface Result {
@@ -112,10 +112,12 @@ function rejection(namespace: string, to: string, cause: string): Problem {
   return { code, severity: 'error', path: namespace, message, hint: admitHint(to) };
 }
 
-function untriedWarning(namespaces: Namespaces): readonly Problem[] {
+/** For those of the namespaces that have Pod Security. */
+export function untriedWarning(untried: Namespaces): readonly Problem[] {
+  const namespaces = untried.filter(({ labels }) => enforcesPodSecurity(labels));
   if (namespaces.length === 0) return [];
-  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because its dry run failed`;
+  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because no dry run was possible`;
   const hint =
-    'the account must be able to create pods there, and in a namespace without a revision label and Pod Security';
+    'run the command against the cluster, with the right to create pods there, and in a namespace without a revision label and Pod Security';
   return [{ code, severity: 'warning', message, hint }];
 }

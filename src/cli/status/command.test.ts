@@ -83,6 +83,17 @@ test('status gives no date to a gateway that Krispr keeps with its Gateway', asy
   assert.equal(code, 1);
 });
 
+test('with objects from files, status warns that it has not tried Pod Security before a label command', async () => {
+  const labels = { 'istio.io/rev': '1-25-2', 'pod-security.kubernetes.io/enforce': 'baseline' };
+  const web = [
+    namespace('web', labels),
+    set('web/app', 'RollingUpdate'),
+    pod('web/app-0', 'StatefulSet/app', '1-25-2'),
+  ];
+  const { stderr } = await status([injectorOf('1-26-0'), ...web], 1, '--label-commands');
+  assert.match(stderr, /not known whether Pod Security in web accepts the next sidecar/);
+});
+
 test('status names workloads that do not move by themselves, with the way out', async () => {
   const alone = { ...pod('shop/tool', 'StatefulSet/db', '1-25-2') } as { metadata: { ownerReferences?: object } };
   delete alone.metadata.ownerReferences;

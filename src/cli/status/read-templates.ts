@@ -3,7 +3,7 @@ import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progre
 import { resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { readSidecarRejections } from '../shared/sidecar-rejections.ts';
+import { readSidecarRejections, untriedWarning } from '../shared/sidecar-rejections.ts';
 import { freeNamespaces, readTemplateRejections } from '../shared/template-rejections.ts';
 
 export async function readTemplates(cluster: ApiServer, state: ClusterState) {
@@ -18,6 +18,12 @@ export async function readTemplates(cluster: ApiServer, state: ClusterState) {
 export async function readSidecars(cluster: ApiServer, state: ClusterState) {
   const changes = changesOf(state).filter(({ isLabelled }) => isLabelled);
   return await readSidecarRejections(cluster, changes, namespacesIn(state));
+}
+
+/** The warning for objects from files, which allow no dry run. */
+export function untriedSidecars(state: ClusterState) {
+  const changing = new Set(changesOf(state).flatMap(({ namespace, isLabelled }) => (isLabelled ? namespace : [])));
+  return untriedWarning(namespacesIn(state).filter(({ name }) => changing.has(name)));
 }
 
 /** The workloads whose new pods are to get another installed revision. */

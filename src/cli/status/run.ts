@@ -29,7 +29,7 @@ import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
-import { readSidecars, readTemplates } from './read-templates.ts';
+import { readSidecars, readTemplates, untriedSidecars } from './read-templates.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -142,7 +142,10 @@ function parseTime(text: string): number {
 
 async function readMore(cluster: ApiServer, state: ClusterState, flags: StatusFlags, io: Io) {
   const more = await readSelections(cluster, state, flags);
-  if (flags.manifests !== undefined) return more;
+  if (flags.manifests !== undefined) {
+    writeProblems(untriedSidecars({ ...state, ...more }), io);
+    return more;
+  }
   const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
   const sidecars = await readSidecars(cluster, { ...state, ...more });
   writeProblems([...problems, ...sidecars.problems], io);
