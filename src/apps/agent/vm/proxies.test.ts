@@ -5,13 +5,13 @@ import { portsOf } from './layout.ts';
 import { Proxies } from './proxies.ts';
 
 function machine() {
-  const agent = { status: 200, rejectsAt: 0 };
+  const agent = { status: 200, body: '', rejectsAt: 0 };
   const closed: number[] = [];
   const fake = fakeHost({
     fetch: ({ path, port }) => {
       if (path === '/drain_listeners') closed.push(port);
       const isRejected = port === agent.rejectsAt && path.includes('cds');
-      return isRejected ? answer(200, 'cluster_manager.cds.update_rejected: 1\n') : answer(agent.status);
+      return isRejected ? answer(200, 'cluster_manager.cds.update_rejected: 1\n') : answer(agent.status, agent.body);
     },
   });
   const running: number[] = [];
@@ -52,9 +52,15 @@ for (const [what, revisions, inputs] of [
 test('a proxy that another process has asked to end counts as ended, and continues its drain', async () => {
   const { proxies, killed, fed, agent } = machine();
   proxies.start('a');
-  for (const status of [503, 200, 200, 503, 503]) {
-    agent.status = status;
+  await proxies.poll();
+  for (const [body, inputs] of [
+    ['a certificate is missing\n', 1],
+    ['the proxy is shutting down\n', 2],
+  ] as const) {
+    Object.assign(agent, { status: 503, body });
     await proxies.poll();
+    await proxies.poll();
+    assert.equal(fed.length, inputs);
   }
   assert.deepEqual([fed, killed, proxies.areClosed()], [['ready a', 'exited a'], [], true]);
   proxies.start('a');
@@ -67,7 +73,7 @@ test('a new proxy that has rejected its configuration closes its ports at once, 
   await proxies.poll();
   proxies.start('b');
   closed.length = 0;
-  Object.assign(agent, { status: 404, rejectsAt: portsOf(1).admin });
+  Object.assign(agent, { status: 503, rejectsAt: portsOf(1).admin });
   await proxies.poll();
   assert.deepEqual([fed, closed.includes(agent.rejectsAt)], [['ready a', 'exited b'], true]);
 });

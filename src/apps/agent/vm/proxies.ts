@@ -1,8 +1,8 @@
 // Starts, watches and ends the proxies of this machine, as the state machine of core/vm/host requests.
 import type { HostInput } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import { findDefect, findRejection } from '../../shared/proxy-defects.ts';
 import { closePorts, endOrphans } from './end-envoys.ts';
+import { findJoiningDefect } from './joining-defect.ts';
 import { type Folders, portsOf, slotPath, slots } from './layout.ts';
 import {
   fetchAdmin,
@@ -21,8 +21,6 @@ interface Watched extends Running {
   readonly sinceMs: number;
   /** Whether it was reported as ready. */
   readonly isReported: boolean;
-  /** Whether this daemon has seen it ready. */
-  readonly wasReady?: boolean;
 }
 
 const pollMs = 200;
@@ -111,6 +109,7 @@ export class Proxies {
     if (proxy === undefined) return false;
     this.#watch({ ...proxy, ...markDraining(this.#host, this.#folders, proxy) });
     this.#host.processes.kill(proxy.pid, 'SIGTERM');
+    if (!proxy.isReported && this.hasReady()) void fetchAdmin(this.#host, proxy.slot, closePorts);
     return true;
   }
 
@@ -131,9 +130,9 @@ export class Proxies {
       if (isDraining) this.#registerServing();
       this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });
     } else if (!isDraining) {
-      const status = await readReadiness(this.#host, proxy.slot);
-      if (status === 503 && proxy.wasReady === true) this.#replace(proxy);
-      else if (!proxy.isReported) await this.#examine(proxy, status === 200);
+      const readiness = await readReadiness(this.#host, proxy.slot);
+      if (readiness === 'ending') this.#replace(proxy);
+      else if (!proxy.isReported) await this.#examine(proxy, readiness === 'ready');
     }
   }
 
@@ -144,21 +143,18 @@ export class Proxies {
     this.#feed({ kind: 'exited', revision: proxy.revision, because: 'its agent is shutting down' });
   }
 
-  /** An Envoy that has rejected its configuration does not get ready, but it accepts connections. */
   async #examine(proxy: Watched, hasStarted: boolean): Promise<void> {
     const { revision } = proxy;
     const old = this.#ready();
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
-    const find = hasStarted ? findDefect : findRejection;
-    const because = old && (await find({ old: admin(old), fresh: admin(proxy) }).catch(() => null));
+    const waitedMs = this.#host.clock.nowMs() - proxy.sinceMs;
+    const because =
+      old && (await findJoiningDefect({ old: admin(old), fresh: admin(proxy) }, { hasStarted, waitedMs }));
     // null: the proxy did not answer, so the next poll asks again. It may also have been drained during the requests.
     if (because === null || this.#watched.get(proxy.pid) !== proxy) return;
-    if (because !== undefined && this.stop(revision)) {
-      void fetchAdmin(this.#host, proxy.slot, closePorts);
-      return this.#feed({ kind: 'exited', revision, because });
-    }
+    if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
     if (!hasStarted) return;
-    this.#watch({ ...proxy, isReported: true, wasReady: true });
+    this.#watch({ ...proxy, isReported: true });
     endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
     this.#feed({ kind: 'ready', revision });
   }

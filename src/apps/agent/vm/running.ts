@@ -1,5 +1,6 @@
 // The proxies that run on this machine. Each has a file that describes it, because proxies continue when the daemon ends.
 
+import { shuttingDown } from '../../../core/sidecar/proxy/index.ts';
 import { asObject, parseObject } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { reportPort } from '../../../core/vm/host/index.ts';
@@ -88,14 +89,15 @@ export function proxyEnvironment(folders: Folders, revision: string, slot: numbe
 }
 
 export async function isReady(host: Host, slot: number): Promise<boolean> {
-  return (await readReadiness(host, slot)) === 200;
+  return (await readReadiness(host, slot)) === 'ready';
 }
 
-/** The HTTP status of the agent's readiness check; undefined without an answer. An agent that was ready answers 503 only while it ends. */
-export async function readReadiness({ net }: Host, slot: number): Promise<number | undefined> {
+export async function readReadiness({ net }: Host, slot: number): Promise<'ready' | 'unready' | 'ending'> {
   const at = { host: '127.0.0.1', port: portsOf(slot).status, path: '/healthz/ready' };
   const response = await net.fetch({ method: 'GET', ...at, timeoutMs: 2000 });
-  return response.kind === 'answer' ? response.status : undefined;
+  if (response.kind !== 'answer') return 'unready';
+  if (response.status === 200) return 'ready';
+  return new TextDecoder().decode(response.body).trim() === shuttingDown ? 'ending' : 'unready';
 }
 
 export function readAdmin(host: Host, slot: number): ReadAdmin {

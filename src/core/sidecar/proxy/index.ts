@@ -44,6 +44,7 @@ export {
   type Readiness,
   type ReadinessFacts,
   type StatsAnswer,
+  shuttingDown,
 } from './readiness.ts';
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
 export { countActive, countQuery, type OwnListeners, parseStats, type Reading } from './stats.ts';

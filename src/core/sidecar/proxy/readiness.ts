@@ -34,12 +34,15 @@ export const configTimeoutMs = 1000;
 export const liveTimeoutMs = 3000;
 export const noLatches: Latches = { configured: false, live: false };
 
+/** mxagent reads this reason, also from older and newer agents, so it must not change. */
+export const shuttingDown = 'the proxy is shutting down';
+
 /** The readiness and the new latches. */
 export function checkReadiness(latches: Latches, facts: ReadinessFacts): readonly [Readiness, Latches] {
   const configIssue = latches.configured ? undefined : configProblem(facts.config);
   if (configIssue !== undefined) return [{ ready: false, reason: configIssue }, latches];
   const configured: Latches = { ...latches, configured: true };
-  if (facts.terminating) return [{ ready: false, reason: 'the proxy is shutting down' }, configured];
+  if (facts.terminating) return [{ ready: false, reason: shuttingDown }, configured];
   const liveIssue = latches.live ? undefined : liveProblem(facts.live);
   if (liveIssue !== undefined) return [{ ready: false, reason: liveIssue }, configured];
   return [checkAgentReadiness(facts), { configured: true, live: true }];

@@ -109,9 +109,10 @@ function onReady(state: HostState, revision: string, nowMs: number): Step {
   return [state, needsRules ? [{ kind: 'intercept', revision }] : []];
 }
 
-function onIntercepted(state: HostState, revision: string, nowMs: number): Step {
-  if (!isAt(state, 'joining', revision)) return [state, []];
-  if (state.serving === undefined) return finish({ ...state, failed: undefined }, revision);
+function onIntercepted(before: HostState, revision: string, nowMs: number): Step {
+  if (!isAt(before, 'joining', revision)) return [before, []];
+  const state = { ...before, failed: undefined };
+  if (state.serving === undefined) return finish(state, revision);
   const effects = [{ kind: 'drain', revision: state.serving }] as const;
   if (state.requested !== revision) return after(finish(state, revision), effects);
   return [{ ...state, phase: { at: 'draining', revision, sinceMs: nowMs } }, effects];
@@ -120,8 +121,7 @@ function onIntercepted(state: HostState, revision: string, nowMs: number): Step 
 /** The new revision serves alone. */
 function finish(state: HostState, revision: string): Step {
   const kept = [...new Set([revision, state.serving ?? revision])];
-  const failed = state.failed?.revision === revision ? undefined : state.failed;
-  return after(begin({ ...state, serving: revision, failed, phase: idle }), [
+  return after(begin({ ...state, serving: revision, phase: idle }), [
     { kind: 'keep', revisions: kept },
     { kind: 'log', level: 'info', message: `${revision} serves` },
   ]);

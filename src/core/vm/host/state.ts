@@ -6,7 +6,7 @@ export interface HostState {
   readonly serving?: string | undefined;
   /** The last valid request. */
   readonly requested?: string | undefined;
-  /** The last revision that did not work here. While a proxy serves, it is not tried again until another one has been requested. */
+  /** The last revision that did not work here. While a proxy is ready, it is not tried again until another one has been requested. */
   readonly failed?: Failure | undefined;
   readonly phase: Phase;
 }

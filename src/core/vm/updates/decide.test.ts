@@ -44,6 +44,7 @@ const states = {
   },
   starting: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: false } },
   retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed } },
+  unserved: { tags: tagged('1-2', 1), report: { isIdle: false, serving: '1-1', failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
@@ -94,6 +95,13 @@ const cases: readonly (readonly [
   [
     'a group stays stopped while a first proxy is tried again',
     ['failed', 'retrying', 'old'],
+    limit(2),
+    '',
+    'group-stopped,machine-stuck,machine-stuck',
+  ],
+  [
+    'a group stays stopped while a machine whose old proxy is not ready tries again',
+    ['failed', 'unserved', 'old'],
     limit(2),
     '',
     'group-stopped,machine-stuck,machine-stuck',

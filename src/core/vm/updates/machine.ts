@@ -110,8 +110,8 @@ export function updateOf(machine: Machine): UpdateState {
   if (report === undefined) return 'silent';
   const revision = revisionOf(machine);
   const hasFailed = report.failed?.revision === revision;
-  // A machine without a proxy repeats its attempt. Its group must stay stopped meanwhile.
-  if (!report.isIdle) return hasFailed && report.serving === undefined ? 'failed' : 'running';
+  // A machine without a ready proxy repeats its attempt. Its group must stay stopped meanwhile.
+  if (!report.isIdle) return hasFailed ? 'failed' : 'running';
   if (report.serving === revision) return 'arrived';
   if (report.pinned !== undefined) return 'pinned';
   return hasFailed ? 'failed' : 'running';
