@@ -53,6 +53,13 @@ const invalid: readonly (readonly [
   hint: RegExp,
 ])[] = [
   ['an unknown context', {}, 'three', /no context three/, /one, two/],
+  [
+    'a context without its cluster',
+    { extra: { name: 'other' } },
+    'two',
+    /context two names a cluster/,
+    /delete-context two/,
+  ],
   ['no current context', { current: '' }, undefined, /no current context/, /--context; its contexts are: one, two/],
   ['no TLS', { server: 'http://127.0.0.1:8001' }, undefined, /does not use TLS: http/, /insecure-skip-tls-verify/],
   ['no TLS, with a password', { server: 'http://me:secret@host' }, undefined, /TLS: http:\/\/host$/, /^/],

@@ -11,8 +11,13 @@ const namespaces = [
 ];
 
 /** The problems of a change from a-1 to b-2. `reject` gets the JSON of each spec that is sent to shop. */
-async function problemsWith(reject: (spec: string) => string | undefined): Promise<readonly string[]> {
-  const send: ApiServer['send'] = ({ path, body }) => {
+async function problemsWith(
+  reject: (spec: string) => string | undefined,
+  podSpec: object = {},
+): Promise<readonly string[]> {
+  const send: ApiServer['send'] = ({ method, path, body }) => {
+    const running = { metadata: { name: 'web', annotations: { 'sidecar.istio.io/status': '{}' } }, spec: podSpec };
+    if (method === 'GET') return Promise.resolve({ status: 200, body: { items: [running] } });
     const { metadata, spec } = body as { metadata: { labels: Record<string, string> }; spec: { containers: object[] } };
     const message = path.includes('/shop/') ? reject(JSON.stringify(spec)) : undefined;
     if (message !== undefined) return Promise.resolve({ status: 403, body: { message } });
@@ -43,8 +48,9 @@ test('a namespace that rejects every dry run gets a warning', async () => {
   assert.match((await problemsWith(() => tooLarge)).join(), /^warning: it is not known whether Pod Security in shop/);
 });
 
-test('a sidecar that has lost its seccomp profile is rejected, because workloads may have none for the whole pod', async () => {
+test('a sidecar that has lost its seccomp profile is rejected, unless the workloads have one for the whole pod', async () => {
   const reject = (spec: string) =>
     spec.includes('"securityContext":{}') && spec.includes('b-2') ? privileged : undefined;
   assert.match((await problemsWith(reject)).join(), /^error: .* sidecar of b-2/);
+  assert.deepEqual(await problemsWith(reject, { securityContext: { seccompProfile: { type: 'RuntimeDefault' } } }), []);
 });

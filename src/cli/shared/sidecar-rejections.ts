@@ -1,11 +1,19 @@
 // Tries by dry run whether namespaces accept the sidecar of their next revision. The label of a namespace chooses its injector, so
 // the sidecar is injected in another namespace, and then sent to this one as part of the pod.
 import type { Problem } from '../../core/std/errors.ts';
+import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import { admitHint, type Labels, limitRangeFailure, revisionKey } from '../../core/workload/index.ts';
+import {
+  admitHint,
+  injectionStatusKey,
+  type Labels,
+  limitRangeFailure,
+  revisionKey,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
+import { list, noneIfForbidden } from './list-objects.ts';
 import { freeNamespaces } from './template-rejections.ts';
 
 /** The revisions of a namespace's pods; not tags. */
@@ -37,10 +45,10 @@ export async function readSidecarRejections(
   const restricted = new Set(
     all.filter(({ labels }) => podSecurityLevel(labels) === 'restricted').map(({ name }) => name),
   );
-  const results = await inBatches([...open.values()], async (change) => ({
-    ...change,
-    ...(await tryChange(comparer(cluster, change, sidecarOf), restricted.has(change.namespace))),
-  }));
+  const results = await inBatches([...open.values()], async (change) => {
+    const lacksProfile = restricted.has(change.namespace) && (await needsOwnProfile(cluster, change.namespace));
+    return { ...change, ...(await tryChange(cluster, change, sidecarOf, lacksProfile ? { securityContext: {} } : {})) };
+  });
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
   const untried = new Set(results.filter(({ isUntried }) => isUntried).map(({ namespace }) => namespace));
@@ -48,42 +56,45 @@ export async function readSidecarRejections(
   return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...warnings] };
 }
 
+/** Empty if the namespace accepts the next sidecar. */
 interface Result {
   /** Why only the next sidecar is rejected. */
   readonly cause?: string;
   readonly isUntried?: boolean;
 }
 
-/** Tries both sidecars in this variant of a pod. Undefined if the namespace rejects both. */
-type Compare = (variant: (sidecar: Sidecar) => Sidecar) => Promise<Result | undefined>;
-
-async function tryChange(compare: Compare, isRestricted: boolean): Promise<Result> {
+/** The present sidecar is read only if the next one is rejected, because in a rollback its injector may hang. */
+async function tryChange(
+  cluster: ApiServer,
+  { namespace, from, to }: RevisionChange,
+  sidecarOf: ReadSidecar,
+  pod: Partial<Sidecar>,
+): Promise<Result> {
+  const after = await sidecarOf(to);
+  if (after === undefined) return { isUntried: true };
   for (const sized of [(sidecar: Sidecar) => sidecar, withoutResources]) {
-    const result = await compare(sized);
-    if (result === undefined) continue;
-    if (!isRestricted || result.isUntried !== false) return result;
-    // Many workloads have their seccomp profile on the container. They then depend on that of the sidecar.
-    return (await compare((sidecar) => ({ ...sized(sidecar), securityContext: {} }))) ?? result;
+    const cause = await dryRunWith(cluster, namespace, { ...sized(after), ...pod });
+    if (cause === undefined) return {};
+    const before = ownFailure.test(cause) ? await sidecarOf(from) : undefined;
+    if (before === undefined) break;
+    if ((await dryRunWith(cluster, namespace, { ...sized(before), ...pod })) === undefined) return { cause };
   }
   return { isUntried: true };
 }
 
-/** The present sidecar is read only if the next one is rejected, because in a rollback its injector may hang. */
-function comparer(cluster: ApiServer, { namespace, from, to }: RevisionChange, sidecarOf: ReadSidecar): Compare {
-  return async (variant) => {
-    const after = await sidecarOf(to);
-    if (after === undefined) return { isUntried: true };
-    const cause = await dryRunWith(cluster, namespace, variant(after));
-    if (cause === undefined || !ownFailure.test(cause)) return { isUntried: cause !== undefined };
-    const before = await sidecarOf(from);
-    if (before === undefined) return { isUntried: true };
-    return (await dryRunWith(cluster, namespace, variant(before))) === undefined ? { cause } : undefined;
-  };
+/** Whether a pod with a proxy lacks a seccomp profile for the whole pod. With `restricted`, its sidecar then needs its own. */
+async function needsOwnProfile(cluster: ApiServer, namespace: string): Promise<boolean> {
+  const needs = (pod: unknown): boolean =>
+    valueAt(asObject(pod), ['metadata', 'annotations', injectionStatusKey]) !== undefined &&
+    valueAt(asObject(pod), ['spec', 'securityContext', 'seccompProfile']) === undefined;
+  return (await list(cluster, `/api/v1/namespaces/${namespace}/pods`, undefined, needs).catch(noneIfForbidden)).some(
+    Boolean,
+  );
 }
 
 /** If a LimitRange rejects both sidecars, the workloads set the size of their proxy by annotation. Pod Security may still reject one. */
 function withoutResources({ initContainers, containers }: Sidecar): Sidecar {
-  const strip = (list: Sidecar['containers']) => list.map((each) => ({ ...each, resources: {} }));
+  const strip = (all: Sidecar['containers']) => all.map((each) => ({ ...each, resources: {} }));
   return { initContainers: strip(initContainers), containers: strip(containers) };
 }
 
@@ -116,7 +127,7 @@ function rejection(namespace: string, to: string, cause: string): Problem {
 export function untriedWarning(untried: Namespaces): readonly Problem[] {
   const namespaces = untried.filter(({ labels }) => enforcesPodSecurity(labels));
   if (namespaces.length === 0) return [];
-  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because no dry run was possible`;
+  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because no dry run has shown it`;
   const hint =
     'run the command against the cluster, with the right to create pods there, and in a namespace without a revision label and Pod Security';
   return [{ code, severity: 'warning', message, hint }];

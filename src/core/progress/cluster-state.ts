@@ -1,5 +1,5 @@
 // What is known of one cluster, and whether its mover works.
-import { type Fleet, unlabelledAction } from '../rollout/fleet/index.ts';
+import { type Fleet, remutateAfterMs, unlabelledAction } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { hiddenDefault, lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
@@ -103,23 +103,22 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...lostPodWarnings(workloads, resolve),
     ...unservedWarnings({ following, revisions }),
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
-    ...silentWarnings(cluster),
+    ...silentWarnings(cluster, labelled),
   ];
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }
 
-/** Krispr keeps the label of a workload that was deployed recently, also after a rollback. */
-function silentWarnings(cluster: ClusterState): readonly Problem[] {
+/** Krispr keeps the label of a workload that was deployed recently, also after a rollback. `labelled`: namespaces that get a label command instead. */
+function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): readonly Problem[] {
   const { inventory, fleet, silent = [] } = cluster;
   const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
   return [...new Set(silent)].flatMap((down) => {
-    const leaving = inventory.workloads.filter(({ namespace, revision, injected }) => {
-      const assignment = resolve(namespace);
-      const leaves = assignment.kind === 'assigned' && assignment.revision !== down && !holds.has(namespace);
-      return leaves && revision === down && injected === down;
+    const leaving = inventory.workloads.filter(({ namespace, revision }) => {
+      if (revision !== down || holds.has(namespace) || labelled.has(namespace)) return false;
+      const to = resolve(namespace);
+      return to.kind === 'assigned' && to.revision !== down && remutateAfterMs(fleet, to.bucket, down) > 0;
     });
-    const { retired, remutateAfterMs } = fleet.revisions?.get(down) ?? {};
-    if (leaving.length === 0 || retired === true || remutateAfterMs === 0) return [];
+    if (leaving.length === 0 || fleet.revisions?.get(down)?.retired === true) return [];
     const message = `the control plane or injector of ${down} is down, and new pods of ${listNames(leaving.map(workloadKey))} still request it`;
     const hint = `before you restart them, set revisions.${down}.remutateAfter to 0 in fairway.yml, or deploy them again`;
     return { code: 'injector-silent', severity: 'warning', message, hint };
