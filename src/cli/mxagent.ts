@@ -4,6 +4,9 @@ import { artifactSource } from '../adapters/artifacts/source.ts';
 import { nodeHost } from '../adapters/node/host.ts';
 import { runMxagent } from '../apps/agent/vm/commands.ts';
 
+// The proxy runs as another user, who must be able to read the versions and the files of a trial.
+process.umask(0o022);
+
 const internalError = 70;
 /** A built program is a single file. */
 const script = process.argv.slice(1, 2).filter((path) => path.endsWith('.ts'));

@@ -121,6 +121,7 @@ test('a single machine loses no request during faults', async (t) => {
   const disk = mountDisk(t);
   const machine = await site.addMachine({
     env: { MXAGENT_STATE_FOLDER: disk, ISTIO_META_DNS_CAPTURE: 'true', CAPTURE_ALL_DNS: 'true' },
+    wrapper: ['sh', '-c', 'umask 077 && exec "$@"', 'sh'], // as on a hardened machine
   });
   machine.setTag('1-25-2');
   await machine.serves('1-25-2');

@@ -97,12 +97,9 @@ function inNewFolder(folders: Folders): readonly string[] {
   return ['-c', 'rm -rf "$0" && exec /bin/sh "$@"', slotPath(folders, trialSlot), ...inFolder(folders)];
 }
 
-/**
- * istiod finds a machine's inbound configuration by its address, which the trial's namespace lacks. The umask lets the proxy's user read
- * the trial's /etc/hosts.
- */
+/** istiod finds a machine's inbound configuration by its address, which the trial's namespace lacks. */
 function asMachine({ net }: Host): readonly string[] {
-  const script = 'umask 022; [ -n "$INSTANCE_IP" ] || export INSTANCE_IP="$0"; exec "$@"';
+  const script = '[ -n "$INSTANCE_IP" ] || export INSTANCE_IP="$0"; exec "$@"';
   return ['/bin/sh', '-c', script, net.addresses([])[0] ?? ''];
 }
 
