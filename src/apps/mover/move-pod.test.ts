@@ -91,6 +91,17 @@ test('a trial still counts after the bridge has waited for long connections', as
   assert.equal(context.proven.needsTrial(next, pod.move, context.nowMs()), false);
 });
 
+test('a proxy that needs seconds to list its connections does not prolong the trial', async () => {
+  const pod = new SimulatedPod({ hasProbe: true });
+  const context = pod.context();
+  const podHttp: PodHttp = async (request) => {
+    if (request.path.startsWith('/clusters')) await context.sleep(1500);
+    return await context.podHttp(request);
+  };
+  assert.equal((await movePod({ ...context, podHttp }, pod.move, () => {})).kind, 'done');
+  assert.ok(context.nowMs() < 180_000, `${context.nowMs()} ms`);
+});
+
 test('a call that continues a move repeats its trial', async () => {
   const pod = new SimulatedPod({ hasProbe: true, isUnready: (nowMs) => nowMs > 41_000 });
   await assert.rejects(movePod(pod.context(), pod.move, ({ kind }) => assert.notEqual(kind, 'drain')));

@@ -34,6 +34,8 @@ export function trialMarks({ own, readiness }: HandoverFacts, step: Step, clock:
   const isClosedWithin = (ms: number): boolean => isWithin(`close ${own.name}`, ms, clock);
   const { connectionsMs, trialMs } = clock.policy;
   if (step.kind === 'restart') return own.active > 0 || wasUsed(own, trialMs) ? ['cut'] : [];
-  const usesOld = stepKey(step) === `close ${own.name}` || (own.active > 0 && isClosedWithin(connectionsMs));
+  // A slow proxy is read only now and then. The next reading shows the requests that have begun meanwhile.
+  const isActive = own.active > 0 && own.isUnread !== true;
+  const usesOld = stepKey(step) === `close ${own.name}` || (isActive && isClosedWithin(connectionsMs));
   return usesOld || (readiness === 'missing' && isClosedWithin(connectionsMs + flappingMs)) ? ['trial'] : [];
 }
