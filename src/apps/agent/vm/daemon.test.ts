@@ -46,7 +46,7 @@ test('on a full disk the state and the proxy stay as they are, until there is sp
   assert.equal(fake.written.get(stateFile), onOld);
   assert.equal(fake.lines.filter((line) => line.includes('no space left')).length, 1);
   assert.ok(!fake.ran.some((command) => command.includes('unshare')));
-  assert.match(String((await fake.ask({ path: '/status' }))?.body), /"downloadError":".*no space left/);
+  assert.match(JSON.stringify(await fake.ask({ path: '/status' })), /downloadError.*no space left/);
   disk.isFull = false;
   await fake.advance(9000);
   assert.ok(fake.ran.some((command) => command.includes('unshare') && command.includes('try 1-26-0')));
