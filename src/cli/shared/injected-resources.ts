@@ -1,10 +1,10 @@
-// Removes the defaults of a LimitRange from a container, so that the resources remain that its injector has set.
+// The resources that the injector gave a container, without the defaults of a LimitRange.
 import { type JsonObject, objectAt, textAt } from '../../core/std/json.ts';
 
 /** The API server lists the defaults in this annotation: "LimitRanger plugin set: cpu, memory limit for init container a; …". */
 const limitRangerKey = 'kubernetes.io/limit-ranger';
 
-/** @param metadata that of the container's pod */
+/** @param metadata the metadata of the container's pod */
 export function injectedResources(container: JsonObject, metadata: JsonObject): JsonObject {
   const added = textAt(objectAt(metadata, 'annotations'), limitRangerKey) ?? '';
   const lists = [...added.matchAll(/(?<=[:;] )([^:;]+) (request|limit) for (?:init )?container ([^;]+)/g)];

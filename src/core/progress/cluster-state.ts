@@ -108,7 +108,10 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }
 
-/** Krispr keeps the label of a workload that was deployed recently, also after a rollback. `labelled`: namespaces that get a label command instead. */
+/**
+ * Warns if new pods request a revision that is down. Krispr keeps the label of a recent deploy, also after a rollback.
+ * @param labelled namespaces with a revision label, which get a label command instead
+ */
 function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): readonly Problem[] {
   const { inventory, fleet, silent = [] } = cluster;
   const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];

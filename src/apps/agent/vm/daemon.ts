@@ -48,7 +48,7 @@ export class Daemon {
   #lastMessage = '';
   /** Whether this daemon has written interception rules. */
   #hasRules = false;
-  /** When a proxy was last ready, or the state machine last learned that none is. */
+  /** The wait for the next input `unserved` counts from this time. */
   #servedMs: number;
 
   constructor(options: DaemonOptions, context: Context) {

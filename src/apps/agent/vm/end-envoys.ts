@@ -6,7 +6,7 @@ import { fetchAdmin } from './running.ts';
 /** How long an Envoy without an agent may finish its connections. */
 const orphanDrainMs = 60_000;
 
-/** After SIGTERM, an agent would keep the ports open for some seconds. */
+/** Closes Envoy's ports at once. After SIGTERM alone, they stay open for some seconds. */
 export const closePorts = { method: 'POST', path: '/drain_listeners', timeoutMs: 2000 };
 
 /** If an agent was killed, its Envoy still serves. Call this when another proxy is ready. */

@@ -74,10 +74,8 @@ export class Rejections {
 
 /** Undefined: the new revision is tried again, because pods fail with their own revision too. A full quota does not show that. */
 function afterFailure(attempt: Attempt, message: string, nowMs: number): Attempt | undefined {
-  const [ageMs, isInjection] = [
-    nowMs - attempt.sinceMs,
-    injectionCause.test(message) || limitRangeFailure.test(message),
-  ];
+  const ageMs = nowMs - attempt.sinceMs;
+  const isInjection = injectionCause.test(message) || limitRangeFailure.test(message);
   if (!attempt.isRejected) {
     if (ageMs > eventDelayMs) return undefined;
     return isInjection ? { ...attempt, isRejected: true, sinceMs: nowMs } : attempt;
