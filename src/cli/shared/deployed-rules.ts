@@ -1,0 +1,42 @@
+// Reads the rules that Krispr's server has in a cluster. They differ from those of `--config` until an edit has arrived there.
+import type { Configuration } from '../../core/admission/injectors/index.ts';
+import { appName, configName, krisprConfigurationName } from '../../core/admission/install/index.ts';
+import { noRules, type ReadRules, readRules } from '../../core/admission/review/index.ts';
+import type { Parsed } from '../../core/formats/spec-file/index.ts';
+import { asList, asObject, textsAt, valueAt } from '../../core/std/json.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { list, noneIfForbidden } from './list-objects.ts';
+
+export interface DeployedRules {
+  /** `NAMESPACE/ConfigMap/NAME` */
+  readonly path: string;
+  /** The ConfigMap does not name its cluster, so it is read without a name, and for each cluster of its fairway.yml. */
+  readonly readings: readonly Parsed<ReadRules>[];
+}
+
+/** Undefined without Krispr's webhook or its ConfigMap, and if the account may not list the ConfigMap. */
+export async function readDeployedRules(
+  cluster: ApiServer,
+  configurations: readonly Configuration[],
+): Promise<DeployedRules | undefined> {
+  const krispr = configurations.find(({ metadata }) => metadata.name === krisprConfigurationName);
+  const namespace = krispr?.webhooks?.[0]?.clientConfig?.service?.namespace;
+  if (namespace === undefined) return undefined;
+  const name = await configMapOfServer(cluster, namespace);
+  const request = `/api/v1/namespaces/${namespace}/configmaps?fieldSelector=metadata.name%3D${encodeURIComponent(name)}`;
+  const [configMap] = await list(cluster, request).catch(noneIfForbidden);
+  if (configMap === undefined) return undefined;
+  const files = textsAt(asObject(configMap), 'data');
+  const readings = [undefined, ...(noRules(files).fleet.clusters?.keys() ?? [])].map((each) => readRules(files, each));
+  return { path: `${namespace}/ConfigMap/${name}`, readings };
+}
+
+/** The chart's `existingConfigMap` gives the server another one. */
+async function configMapOfServer(cluster: ApiServer, namespace: string): Promise<string> {
+  const path = `/apis/apps/v1/namespaces/${namespace}/deployments?fieldSelector=metadata.name%3D${appName}`;
+  const [server] = await list(cluster, path).catch(noneIfForbidden);
+  const args = asList(valueAt(asObject(server), ['spec', 'template', 'spec', 'containers'])).flatMap((each) =>
+    asList(asObject(each)['args']),
+  );
+  return args.map((each) => /^--config-map=(.+)/.exec(String(each))?.[1]).find(Boolean) ?? configName;
+}
