@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { KubeConfig } from '@kubernetes/client-node';
-import { UsageError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { connect, serverUrlOf } from './connect.ts';
 
 interface Shape {
@@ -53,13 +53,6 @@ const invalid: readonly (readonly [
   hint: RegExp,
 ])[] = [
   ['an unknown context', {}, 'three', /no context three/, /one, two/],
-  [
-    'a context without its cluster',
-    { extra: { name: 'other' } },
-    'two',
-    /context two names a cluster/,
-    /delete-context two/,
-  ],
   ['no current context', { current: '' }, undefined, /no current context/, /--context; its contexts are: one, two/],
   ['no TLS', { server: 'http://127.0.0.1:8001' }, undefined, /does not use TLS: http/, /insecure-skip-tls-verify/],
   ['no TLS, with a password', { server: 'http://me:secret@host' }, undefined, /TLS: http:\/\/host$/, /^/],
@@ -124,4 +117,11 @@ test('the default configuration of the library is treated as a missing kubeconfi
     { name: 'user' },
   );
   assert.throws(() => serverUrlOf(kubeConfig, undefined), /no kubeconfig found/);
+});
+
+test('a context without its cluster counts as unreachable, so that the other contexts are still read', () => {
+  assert.throws(
+    () => serverUrlOf(config({ extra: { name: 'other' } }), 'two'),
+    (error) => error instanceof TransientError && /delete-context two/.test(error.hint ?? ''),
+  );
 });

@@ -84,7 +84,7 @@ function chooseProxy(config: KubeConfig, ofEnvironment: string | undefined): boo
 /** The library's default if there is neither a kubeconfig nor a service account. */
 const libraryDefault = { context: 'loaded-context', server: 'http://localhost:8080' };
 
-/** The API server of a context; undefined means the current context. @throws UsageError, TransientError without a kubeconfig */
+/** The API server of a context; undefined means the current context. @throws UsageError; TransientError without a kubeconfig or the context's cluster */
 export function serverUrlOf(config: KubeConfig, context: string | undefined): URL {
   if (
     config.getCurrentContext() === libraryDefault.context &&
@@ -98,7 +98,7 @@ export function serverUrlOf(config: KubeConfig, context: string | undefined): UR
   if (context !== undefined) config.setCurrentContext(context);
   const cluster = config.getCurrentCluster();
   if (cluster === null && context !== undefined)
-    throw new UsageError(`the context ${context} names a cluster that the kubeconfig does not have`, {
+    throw new TransientError(`the context ${context} names a cluster that the kubeconfig does not have`, {
       hint: `add the cluster, or run: kubectl config delete-context ${context}`,
     });
   if (cluster === null)
