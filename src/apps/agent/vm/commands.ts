@@ -10,7 +10,7 @@ import type { Env } from '../sources.ts';
 import { Daemon } from './daemon.ts';
 import type { Folders } from './layout.ts';
 import { findRunning } from './running.ts';
-import { readPin, readState, writePin } from './state-file.ts';
+import { readDiskError, readPin, readState, writePin } from './state-file.ts';
 import { notifySystemd } from './systemd.ts';
 import { tagReader, tagSources } from './tag.ts';
 import { tryVersion } from './trial.ts';
@@ -162,7 +162,8 @@ function status({ folders, context: { host } }: Call): number {
     host.printError(`error: ${noState(folders)}`);
     return unavailable;
   }
-  const all = { ...state, pin: readPin(host, folders), proxies: findRunning(host, folders) };
+  const diskError = readDiskError(host, folders);
+  const all = { ...state, diskError, pin: readPin(host, folders), proxies: findRunning(host, folders) };
   host.print(JSON.stringify(all, (key, value: unknown) => (monotonicTimes.includes(key) ? undefined : value), 2));
   return 0;
 }

@@ -47,8 +47,12 @@ test('on a full disk the state and the proxy stay as they are, until there is sp
   assert.equal(fake.lines.filter((line) => line.includes('no space left')).length, 1);
   assert.ok(!fake.ran.some((command) => command.includes('unshare')));
   assert.match(JSON.stringify(await fake.ask({ path: '/status' })), /downloadError.*no space left/);
+  await start({}, 'status');
+  assert.match(fake.lines.at(-1) ?? '', /"diskError": ".*no space left/);
   disk.isFull = false;
   await fake.advance(9000);
+  await start({}, 'status');
+  assert.doesNotMatch(fake.lines.at(-1) ?? '', /diskError/);
   assert.ok(fake.ran.some((command) => command.includes('unshare') && command.includes('try 1-26-0')));
 });
 

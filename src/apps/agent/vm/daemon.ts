@@ -18,7 +18,7 @@ import { Proxies } from './proxies.ts';
 import { Queue } from './queue.ts';
 import { serveReport } from './report.ts';
 import { isReady } from './running.ts';
-import { readPin, readState, writeState } from './state-file.ts';
+import { readPin, readState, writeDiskError, writeState } from './state-file.ts';
 import type { ReadTag } from './tag.ts';
 import { Trial, type TrialOptions } from './trial.ts';
 
@@ -67,7 +67,7 @@ export class Daemon {
   /** Continues what an earlier daemon has begun, and runs until the process ends. */
   async run(): Promise<never> {
     void this.#ensureRules();
-    this.#feed({ kind: 'resume' });
+    this.#resume();
     void this.#followTag();
     void serveReport(() => reportHost(this.#state, { pinned: this.#pinned, diskError: this.#problem }), this.#context);
     for (;;) {
@@ -142,11 +142,15 @@ export class Daemon {
     if (serving !== undefined && this.#proxies.areClosed()) this.#proxies.start(serving);
     if (this.#problem !== undefined) return;
     this.#problem = problem;
+    writeDiskError(host, this.#options.folders, problem);
     log('error', 'cannot write the state, so the proxy stays as it is', { problem });
-    host.clock.after(writeAgainMs, () => {
-      this.#problem = undefined;
-      this.#feed({ kind: 'resume' });
-    });
+    host.clock.after(writeAgainMs, () => this.#resume());
+  }
+
+  #resume(): void {
+    this.#problem = undefined;
+    writeDiskError(this.#context.host, this.#options.folders, undefined);
+    this.#feed({ kind: 'resume' });
   }
 
   #perform(effect: HostEffect): Promise<void> | void {

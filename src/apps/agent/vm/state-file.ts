@@ -8,6 +8,7 @@ import type { Folders } from './layout.ts';
 
 const statePath = ({ state }: Folders): string => `${state}/state.json`;
 const pinPath = ({ state }: Folders): string => `${state}/pin`;
+const diskErrorPath = ({ run }: Folders): string => `${run}/disk-error`;
 
 /** Undefined on a new machine. */
 export function readState({ files }: Host, folders: Folders): HostState | undefined {
@@ -36,4 +37,15 @@ export function writePin({ files }: Host, folders: Folders, revision: string | u
   if (revision !== undefined) return files.write(pinPath(folders), revision, { flush: true });
   files.remove(pinPath(folders));
   return files.exists(pinPath(folders)) ? `cannot remove ${pinPath(folders)}; run the command as root` : undefined;
+}
+
+/** Why the daemon cannot write its state. It is in the folder in memory, which a full disk does not affect. */
+export function readDiskError({ files }: Host, folders: Folders): string | undefined {
+  return files.read(diskErrorPath(folders));
+}
+
+/** Undefined removes it. */
+export function writeDiskError({ files }: Host, folders: Folders, problem: string | undefined): void {
+  if (problem === undefined) files.remove(diskErrorPath(folders));
+  else files.write(diskErrorPath(folders), problem);
 }
