@@ -5,6 +5,7 @@ import {
   type Configuration,
   injectorsOf,
   krisprsOf,
+  revisionBehind,
   type Snapshot,
   validatorsOf,
 } from '../../core/admission/injectors/index.ts';
@@ -12,7 +13,7 @@ import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import { type ReadRules, servedBy, servedByAll } from '../../core/admission/review/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { activeHolds, holdFindings } from '../../core/rollout/hold/index.ts';
-import { type ProxyVersions } from '../../core/workload/index.ts';
+import { type ProxyVersions, requestedByNamespace } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import {
   configurationsOf,
@@ -82,7 +83,16 @@ async function withHolds(
 ) {
   const configMaps = ignoresHolds ? [] : await holdConfigMapsOf(cluster);
   const facts = { ...known, holds: activeHolds(configMaps, nowMs) };
-  const held = holdFindings(configMaps, { rules: read?.rules, served: known.served.revisions }, nowMs);
+  const labels = new Map(known.namespaces);
+  const labelledRevisionOf = (namespace: string): string | undefined => {
+    const requested = requestedByNamespace(labels.get(namespace) ?? {});
+    return requested && revisionBehind(known.injectors ?? [], requested);
+  };
+  const held = holdFindings(
+    configMaps,
+    { rules: read?.rules, served: known.served.revisions, labelledRevisionOf },
+    nowMs,
+  );
   return { facts, rules: ruleFacts(read, facts, istiodImages(istiods)), held };
 }
 

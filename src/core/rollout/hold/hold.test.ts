@@ -51,3 +51,9 @@ for (const [what, object, finding, wanted] of rows)
     assert.equal(wantedRevision(object.metadata.namespace, { ...facts, holds })?.revision, wanted);
     assert.match(holdFindings([object], facts, nowMs)[0]?.message ?? '', finding);
   });
+
+test('a hold has no effect after the tag in the label of its namespace has moved', () => {
+  const codeWith = (revision: string) =>
+    holdFindings([configMap({})], { ...facts, labelledRevisionOf: () => revision }, nowMs)[0]?.code;
+  assert.deepEqual([codeWith('a-1'), codeWith('b-2')], ['held', 'hold-ignored']);
+});
