@@ -10,6 +10,7 @@ import {
   type EnvoyFacts,
   envoyQuery,
   type HandoverFacts,
+  imageFacts,
   isDrained,
   type Pod,
   type ProxyFacts,
@@ -55,9 +56,10 @@ export class Observer {
     const bridges = bridgesOf(pod).map((each) => this.#proxy(each, bridgeStatusOf(pod, each.name)));
     // The bridge answers the probes of the pod's own proxy too, so both Envoy and the kubelet have to report it as ready.
     const isReady = own.isReady && ownStatus?.ready === true && ownStatus.started !== false;
-    const isNew = own.isNew && !isDrained(pod);
+    const image = imageFacts(pod);
+    const isNew = own.isNew && !isDrained(pod) && image.isOutdated !== true;
     const readyMs = this.#readyMs(ownStatus, isReady);
-    return { own: { ...own, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
+    return { own: { ...own, ...image, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
   }
 
   /** Counts from the last time when it was not ready. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { recordOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { proxyRevision } from '../../core/workload/index.ts';
 import type { MoveContext } from './move-context.ts';
@@ -77,3 +78,18 @@ test('a call that stood still while its pod went back changes nothing more, and 
   });
   assert.deepEqual([results, pod.open, pod.version], [['taken-over', 'skipped'], [15000], version]);
 });
+
+for (const image of ['proxyv2:third', 'proxyv2:new'])
+  test(`a second move to ${image} that is interrupted and then fails leaves the metadata of the first`, async () => {
+    const faults = { bridgeDiesAtMs: Number.POSITIVE_INFINITY };
+    const pod = new SimulatedPod(faults);
+    await movePod(pod.context(), pod.move, () => {});
+    const afterFirst = pod.metadata;
+    const injected = image === 'proxyv2:new' ? pod.move.injected : injectedPod('third');
+    const third = { ...pod.move, injected, destination: { revision: 'third', image, address: 'istiod-third:15012' } };
+    await assert.rejects(movePod(pod.context(), third, ({ kind }) => assert.notEqual(kind, 'wait')));
+    faults.bridgeDiesAtMs = 0;
+    assert.equal((await movePod(pod.context(), third, () => {})).kind, 'failed');
+    assert.deepEqual([pod.metadata.labels, recordOf(pod)], [afterFirst.labels, recordOf({ metadata: afterFirst })]);
+    assert.equal(pod.metadata.annotations?.['sidecar.istio.io/discoveryAddress'], 'istiod-new:15012');
+  });

@@ -8,6 +8,8 @@ export interface Faults {
   readonly bridgeDiesAtMs?: number;
   /** When the pod's own proxy ends by itself and starts again. */
   readonly ownCrashesAtMs?: number;
+  /** How long the kubelet needs to see a new image, and whether it reports that, as it does since 1.34. */
+  readonly kubeletLag?: { readonly ms: number; readonly isReported: boolean };
   /** Connections of the application that do not end. */
   readonly active?: number;
   /** The application has idle connections, and uses one of them every 10 s until this time. */

@@ -18,15 +18,9 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import type { Faults } from './faults.ts';
 import { merged } from './merged.ts';
-
-interface Envoy {
-  isOpen: boolean;
-  readonly address: string;
-  readonly startedMs: number;
-}
+import { type Envoy, envoyAnswer } from './simulated-envoy.ts';
 
 const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' } } };
-const bootMs = 1000;
 const ownAdminPort = 15000;
 
 export class SimulatedPod {
@@ -37,13 +31,17 @@ export class SimulatedPod {
   #nowMs = 0;
   #version = 1;
   #crashMs: number;
+  /** The image that the kubelet knows, and when it sees the next one. */
+  #kubelet = { image: imageOf(this.#object), seesAtMs: Number.POSITIVE_INFINITY };
+  /** How often the kubelet has ended the pod's own proxy while that accepted connections. */
+  cuts = 0;
 
   constructor(faults: Faults = {}) {
     this.#faults = faults;
     this.#crashMs = faults.ownCrashesAtMs ?? Number.POSITIVE_INFINITY;
     if (faults.hasProbe)
       this.#object = injectedPod('old', { spec: { containers: [{ name: 'app', readinessProbe: {} }] } });
-    this.#statuses = { own: running(proxyName, 1), bridges: [] };
+    this.#statuses = { own: running(proxyName, 1, this.#kubelet.image), bridges: [] };
     this.#start(ownAdminPort, 'istiod-old:15012');
   }
 
@@ -54,6 +52,11 @@ export class SimulatedPod {
 
   get bridges(): number {
     return this.#statuses.bridges.length;
+  }
+
+  /** How often the pod's own proxy has started. */
+  get starts(): number {
+    return Number(this.#statuses.own.containerID?.split('-').at(-1));
   }
 
   /** Counts the changes of the pod. */
@@ -94,9 +97,14 @@ export class SimulatedPod {
       this.#crashMs = Number.POSITIVE_INFINITY;
       this.#restartOwn();
     }
+    this.#syncImage();
     const { own, bridges } = this.#statuses;
     const isUnready = this.#faults.isUnready?.(this.#nowMs, imageOf(this.#object)) === true;
-    const conditions = [{ type: 'Ready', status: isUnready ? 'False' : 'True' }];
+    const isUnseen = this.#faults.kubeletLag?.isReported === true && this.#kubelet.image !== imageOf(this.#object);
+    const conditions = [
+      { type: 'Ready', status: isUnready ? 'False' : 'True' },
+      { type: 'ContainersReady', status: 'True', observedGeneration: isUnseen ? 1 : 2 },
+    ];
     const status = {
       ...this.#object.status,
       ...(this.#faults.end !== undefined && this.#nowMs >= this.#faults.end.atMs
@@ -106,7 +114,7 @@ export class SimulatedPod {
       initContainerStatuses: [own],
       ephemeralContainerStatuses: bridges,
     };
-    const metadata = { ...this.metadata, resourceVersion: String(this.#version) };
+    const metadata = { ...this.metadata, resourceVersion: String(this.#version), generation: 2 };
     // A strategic merge puts new containers first.
     const { ephemeralContainers } = this.#object.spec;
     const spec = {
@@ -131,15 +139,23 @@ export class SimulatedPod {
     this.#version++;
     this.#object = merged(this.#object as unknown as JsonObject, body) as unknown as Pod;
     const started = (this.#object.spec.ephemeralContainers ?? []).slice(this.bridges);
-    for (const { name } of started) {
-      this.#statuses.bridges.push(running(name, 1));
+    for (const { name, image } of started) {
+      this.#statuses.bridges.push(running(name, 1, image));
       this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address);
     }
-    if (imageOf(this.#object) !== before) this.#restartOwn();
+    if (imageOf(this.#object) !== before) this.#kubelet.seesAtMs = this.#nowMs + (this.#faults.kubeletLag?.ms ?? 0);
+    this.#syncImage();
+  }
+
+  #syncImage(): void {
+    if (this.#nowMs < this.#kubelet.seesAtMs || this.#kubelet.image === imageOf(this.#object)) return;
+    this.#kubelet.image = imageOf(this.#object);
+    if (this.open.includes(ownAdminPort)) this.cuts++;
+    this.#restartOwn();
   }
 
   #restartOwn(): void {
-    this.#statuses.own = running(proxyName, Number(this.#statuses.own.containerID?.split('-').at(-1)) + 1);
+    this.#statuses.own = running(proxyName, this.starts + 1, this.#kubelet.image);
     this.#start(ownAdminPort, this.#address);
     if (this.#faults.isOwnBroken === true) this.#statuses.own = { ...this.#statuses.own, ready: false };
   }
@@ -170,24 +186,12 @@ export class SimulatedPod {
     const envoy = this.#envoys.get(port);
     if (envoy === undefined) throw new TransientError('connection refused');
     if (path === '/drain_listeners') envoy.isOpen = false;
-    return Promise.resolve({ status: 200, body: this.#envoyAnswer(envoy, path) });
+    return Promise.resolve({ status: 200, body: envoyAnswer(envoy, path, this.#faults, this.#nowMs) });
   };
-
-  #envoyAnswer({ address, startedMs, isOpen }: Envoy, path: string): string {
-    if (path === '/server_info')
-      return JSON.stringify({ node: { metadata: { PROXY_CONFIG: { discoveryAddress: address } } } });
-    const { active = 0, pooledUntilMs = 0 } = this.#faults;
-    const [host, total] = ['inbound|80||::10.0.0.1:80', Math.floor(Math.min(this.#nowMs, pooledUntilMs) / 10_000)];
-    if (path.startsWith('/clusters')) return `${host}::rq_active::${active}\n${host}::rq_total::${total}\n`;
-    if (!path.startsWith('/stats') || this.#nowMs - startedMs < bootMs) return '';
-    const clusters = this.#faults.isRejected === true && address === 'istiod-new:15012' ? 'rejected' : 'success';
-    const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.state: 0\n`;
-    return isOpen ? ready : `${ready}listener_manager.listener_stopped: 3\n`;
-  }
 }
 
-function running(name: string, start: number): ContainerStatus {
-  return { name, containerID: `${name}-${start}`, ready: true, state: { running: {} } };
+function running(name: string, start: number, image = ''): ContainerStatus {
+  return { name, image, containerID: `${name}-${start}`, ready: true, state: { running: {} } };
 }
 
 function imageOf({ spec }: Pod): string | undefined {

@@ -1,6 +1,8 @@
 // What is observed in a pod during a handover. The next step follows from it.
+import type { ImageFacts } from './kubelet-lag.ts';
 
-export interface ProxyFacts {
+/** Only the pod's own proxy has `ImageFacts`. */
+export interface ProxyFacts extends ImageFacts {
   /** The name of its container. */
   readonly name: string;
   /** Whether it has the destination's image and control plane, and was not drained before. */
@@ -56,7 +58,9 @@ export function passingFailure({ bridges, readiness }: HandoverFacts): string | 
 }
 
 /** Why the pod's own proxy gets its old image again. */
-export function restartFailure({ problem }: ProxyFacts): string {
+export function restartFailure({ problem, isUnseen, isOutdated }: ProxyFacts): string {
+  if (isUnseen === true || isOutdated === true)
+    return 'the kubelet did not start the new image; check its connection to the API server';
   const cause = problem === undefined ? '' : ` (${problem})`;
   return `its own proxy did not get ready with the new image${cause}. Liveness probes may have restarted the application meanwhile`;
 }

@@ -33,8 +33,19 @@ export {
   withPendingRequests,
 } from './envoy-facts.ts';
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
+export { imageFacts } from './kubelet-lag.ts';
 export { isProxyLeftOver } from './left-over.ts';
 export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';
+export {
+  claimedMetadata,
+  drainedMetadata,
+  finishedMetadata,
+  type Metadata,
+  movedMetadata,
+  presentMetadata,
+  recordedMetadata,
+  recoveringMetadata,
+} from './metadata.ts';
 export { nextStep } from './next-step.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
 export {
@@ -69,23 +80,15 @@ export {
 } from './publication.ts';
 export { recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
-  claimedMetadata,
   type Destination,
-  drainedMetadata,
-  finishedMetadata,
   hasLostBridge,
   hasUnfinishedCall,
   isDrained,
   isGoingBack,
   isOriginal,
-  type Metadata,
   type MoveRecord,
-  movedMetadata,
-  presentMetadata,
-  recordedMetadata,
   recordKey,
   recordOf,
-  recoveringMetadata,
   unfinishedCallHint,
 } from './record.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal } from './refusal.ts';

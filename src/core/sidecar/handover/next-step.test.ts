@@ -179,3 +179,11 @@ test('a proxy that does not list its connections is waited for, and no number is
   const step = nextStep({ own, bridges: [bridge] }, { began, policy: usualPolicy, nowMs: 20_000 });
   assert.deepEqual(step, { kind: 'wait', until: 'the closed proxy has reported its connections', isLong: true });
 });
+
+test('the bridge stays open if the new image gets ready just after the move has given it up', () => {
+  const old = podWithOldProxy().own;
+  const bridges = [{ ...old, name: 'b', isNew: true }];
+  const clock = { began: new Map(['restart', 'recover'].map((step) => [step, 0])), policy: usualPolicy, nowMs: 1000 };
+  const stepWith = (mayBeOutdated: boolean) => nextStep({ own: { ...old, mayBeOutdated }, bridges }, clock).kind;
+  assert.deepEqual([stepWith(true), stepWith(false)], ['wait', 'close']);
+});

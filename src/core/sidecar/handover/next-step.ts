@@ -7,6 +7,7 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
+import { closeAgain, closeOutdated, endServing, retire, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 import { awaitSecondTrial, awaitTrial } from './trial.ts';
 
@@ -29,7 +30,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
     return { kind: 'start-bridge' };
   if (bridge === undefined) return giveUp(facts, clock);
   if (!bridge.isReady) return awaitBridge(facts, bridge, clock);
-  if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
+  if (clock.began.has('restart')) return closeOutdated(own, clock) ?? awaitRestart(own, clock) ?? { kind: 'recover' };
   return handOver(facts, bridge, clock);
 }
 
@@ -46,11 +47,9 @@ function awaitSettling({ own, bridges }: HandoverFacts, { policy }: Clock): Step
 }
 
 /** The restarted proxy is closed again, so that the pod is as before the restart, and a later call can repeat that. */
-function keepBridge({ name, defect }: ProxyFacts, { began }: Clock): Step {
-  const isDone = (kind: string): boolean => (began.get(`${kind} ${name}`) ?? -1) > (began.get('restart') ?? -1);
-  const kind = (['close', 'drain'] as const).find((each) => !isDone(each));
-  if (kind !== undefined) return { kind, proxy: name };
-  return { kind: 'stopped', because: `a second proxy serves the pod, because after the restart ${defect}` };
+function keepBridge(own: ProxyFacts, clock: Clock): Step {
+  const because = `a second proxy serves the pod, because after the restart ${own.defect}`;
+  return closeAgain(own, clock) ?? { kind: 'stopped', because };
 }
 
 const notReady =
@@ -116,10 +115,12 @@ function keepEarlierBridge(facts: HandoverFacts, clock: Clock): Step | undefined
 /** The pod's own proxy restarts as it was before the move, because the new one does not start, or the bridge has ended. */
 function recovered(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges } = facts;
-  if (own.isOpen && own.isReady)
+  const hasTime = isWithin('recover', clock.policy.startMs, clock);
+  // The new image can get ready just after its time was over. The kubelet then ends that container.
+  const isEnding = hasTime && own.mayBeOutdated === true && clock.began.has('restart');
+  if (own.isOpen && own.isReady && !isEnding)
     return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
-  if (isWithin('recover', clock.policy.startMs, clock))
-    return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
+  if (hasTime) return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;
   return {
     kind: 'stopped',
@@ -135,20 +136,14 @@ function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): s
   return problem ?? 'the new proxy does not use the new control plane, or does not accept connections';
 }
 
-/** Ends the bridges that serve requests. */
-function endServing(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
-  return retireAll(
-    bridges.filter(({ isReady, isServing = isReady, problem }) => isServing && problem === undefined),
-    clock,
-  );
-}
-
 /** Undefined if the pod's own proxy has had enough time. */
 function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
   const { startMs, graceMs } = clock.policy;
   // Liveness probes fail until an agent runs again. A proxy that this call has not closed can still show the problem of an earlier image.
   const hasNoImage = clock.began.has(`close ${own.name}`) && /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
   if (hasNoImage || !isWithin('restart', startMs + graceMs, clock)) return undefined;
+  // Ending the container before the kubelet knows the new image would start the old one again.
+  if (own.isUnseen === true && !own.isOpen) return { kind: 'wait', until: 'the kubelet has seen the new image' };
   return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 
@@ -156,32 +151,6 @@ function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
 function endClosed({ name, isOpen, active }: ProxyFacts, step: 'restart' | 'recover', clock: Clock): Step | undefined {
   const { endMs, graceMs } = clock.policy;
   const isLate = !isOpen && !isWithin(step, step === 'restart' && active > 0 ? graceMs : endMs, clock);
-  return isLate && !clock.began.has(`end ${name}`) ? { kind: 'end', proxy: name } : undefined;
-}
-
-/** Ends bridges one after the other; undefined when none is left. A bridge that was asked to end has nothing more to do. */
-function retireAll(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
-  const next = bridges.find(({ name }) => !clock.began.has(`end ${name}`));
-  return next && (retire(next, clock) ?? { kind: 'end', proxy: next.name });
-}
-
-/** Drains and closes a proxy; undefined when it serves nothing more or its time is over. */
-function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
-  const { name, isReady, isServing = isReady, isOpen, active, quietMs, isSending = false } = proxy;
-  const { began, policy } = clock;
-  if (!isServing) return undefined;
-  if (isOpen && !began.has(`close ${name}`)) return { kind: 'close', proxy: name };
-  const isClosing = isWithin(`close ${name}`, policy.drainMs, clock);
-  if (isOpen) return isClosing ? { kind: 'wait', until: 'its ports are closed' } : undefined;
-  // A closing port loses connections that Envoy has not accepted yet. There are fewer before it asks its clients to reconnect.
-  if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
-  if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
-  if (!isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
-  if (proxy.isUnread === true)
-    return { kind: 'wait', until: 'the closed proxy has reported its connections', isLong: true };
-  if (active > 0) return { kind: 'wait', until: `the last connections have ended (${active})`, isLong: true };
-  if (!isSending) return undefined;
-  // A proxy with idle connections needs up to `drainMs` to show that it sends nothing.
-  const isLong = !isWithin(`close ${name}`, 2 * policy.drainMs, clock);
-  return { kind: 'wait', until: 'clients have their last responses', ...(isLong ? { isLong } : {}) };
+  const isEnded = (clock.began.get(`end ${name}`) ?? -1) >= (clock.began.get(step) ?? 0);
+  return isLate && !isEnded ? { kind: 'end', proxy: name } : undefined;
 }

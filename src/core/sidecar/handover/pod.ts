@@ -11,6 +11,7 @@ export interface Pod {
       readonly type: string;
       readonly status: string;
       readonly lastTransitionTime?: string;
+      readonly observedGeneration?: number;
     }[];
     readonly containerStatuses?: readonly ContainerStatus[];
     readonly initContainerStatuses?: readonly ContainerStatus[];
@@ -22,6 +23,7 @@ interface PodMetadata {
   readonly name: string;
   readonly uid?: string;
   readonly resourceVersion?: string;
+  readonly generation?: number;
   readonly generateName?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -99,6 +101,7 @@ export interface Variable {
 export interface ContainerStatus {
   readonly name: string;
   readonly containerID?: string;
+  readonly image?: string;
   readonly imageID?: string;
   readonly ready?: boolean;
   readonly started?: boolean;

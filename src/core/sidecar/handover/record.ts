@@ -1,8 +1,7 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
-import { asList, objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
-import { injectedRevision, movedProxyKey, moverKey, revisionKey } from '../../workload/index.ts';
-import { startKey, startValue } from './bridge.ts';
-import { hasRunningBridge, type Pod, proxyOf, proxyStatusOf } from './pod.ts';
+import { asList, type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
+import { movedProxyKey, moverKey } from '../../workload/index.ts';
+import { hasRunningBridge, type Pod, proxyStatusOf } from './pod.ts';
 
 export const recordKey = movedProxyKey;
 
@@ -19,6 +18,8 @@ export interface MoveRecord {
     readonly address?: string;
     readonly label?: string;
   };
+  /** What the pod's own proxy had when the unfinished move began. */
+  readonly previous?: Destination;
   /** The ID of the only call that may continue the handover. It stays until the pod has one proxy again, also if the call is killed. */
   readonly call?: string;
   /** The unfinished move is a way back, a rollback or a hold. A mover that continues it cannot see that otherwise. */
@@ -50,10 +51,17 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
       image: fromImage,
       ...withoutUndefined({ address: textAt(from, 'address'), label: textAt(from, 'label') }),
     },
-    ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained') }),
+    ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained'), previous: previousIn(data) }),
     ...(data['isRescue'] === true ? { isRescue: true } : {}),
     ...(restarts.length === 0 ? {} : { restartsMs: restarts }),
   };
+}
+
+function previousIn(record: JsonObject): Destination | undefined {
+  const { revision, image, address } = textsAt(record, 'previous');
+  return revision === undefined || image === undefined || address === undefined
+    ? undefined
+    : { revision, image, address };
 }
 
 /** Whether a handover has closed the pod's own proxy, which therefore has to restart. */
@@ -93,103 +101,4 @@ export interface Destination {
   readonly image: string;
   /** The control plane's host and port. */
   readonly address: string;
-}
-
-export type Metadata = Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string | null>>>>;
-
-/** The labels and annotations of a pod whose bridge starts; null removes one. */
-export function movedMetadata(
-  pod: Pod,
-  { revision, image, address }: Destination,
-  call?: string,
-  isRescue = false,
-): Metadata {
-  const { labels = {}, annotations = {} } = pod.metadata;
-  const before = recordOf(pod);
-  const from = before?.from ?? {
-    revision: injectedRevision(pod.metadata) ?? '',
-    image: proxyOf(pod)?.image ?? '',
-    ...textIn(annotations, addressKey, 'address'),
-    ...textIn(labels, revisionKey, 'label'),
-  };
-  const record = { ...before, revision, image, from, call, isRescue: isRescue || undefined };
-  const isBack = revision === from.revision;
-  return {
-    labels: { [revisionKey]: isBack ? (from.label ?? null) : revision },
-    annotations: {
-      [addressKey]: isBack ? (from.address ?? null) : address,
-      [recordKey]: JSON.stringify(record),
-      [startKey]: startValue,
-    },
-  };
-}
-
-/**
- * What has to change at the end of a handover; undefined if nothing. A pod that is back on its first proxy needs no record. If the pod had the
- * destination's proxy all the time, its metadata still names that of an interrupted call.
- */
-export function finishedMetadata(pod: Pod, destination: Destination): Metadata | undefined {
-  const record = recordOf(pod);
-  if (record === undefined) return undefined;
-  const isBack = isOriginal(record, destination);
-  const isSame = record.revision === destination.revision && record.image === destination.image;
-  if (!isBack && isSame && record.call === undefined) return undefined;
-  const { labels, annotations } = movedMetadata(pod, destination);
-  return { labels, annotations: { ...annotations, [startKey]: null, ...(isBack ? { [recordKey]: null } : {}) } };
-}
-
-function textIn<K extends string>(
-  map: Readonly<Record<string, string>>,
-  key: string,
-  as: K,
-): Partial<Record<K, string>> {
-  const value = map[key];
-  return value === undefined ? {} : ({ [as]: value } as Record<K, string>);
-}
-
-/** The values of everything that a handover changes, to restore them after a failure. No bridge may start then. */
-export function presentMetadata(pod: Pod): Metadata {
-  const { labels = {}, annotations = {} } = pod.metadata;
-  const { from, image, call } = recordOf(pod) ?? {};
-  // An interrupted call has recorded a proxy that the pod does not have yet.
-  const isAhead = from !== undefined && from.image !== image && from.image === proxyOf(pod)?.image;
-  const [label = null, address = null, record = null] = isAhead
-    ? [from.label, from.address]
-    : [labels[revisionKey], annotations[addressKey], call === undefined ? annotations[recordKey] : withCall(pod)];
-  return {
-    labels: { [revisionKey]: label },
-    annotations: { [addressKey]: address, [recordKey]: record, [startKey]: null },
-  };
-}
-
-/** The metadata of the move that the pod records, with this call. Undefined if it records none. */
-export function recordedMetadata(pod: Pod, call: string): Metadata | undefined {
-  const record = recordOf(pod);
-  if (record === undefined) return undefined;
-  const address = pod.metadata.annotations?.[addressKey] ?? '';
-  const { labels, annotations } = movedMetadata(pod, { ...record, address }, call, record.isRescue);
-  return { labels, annotations: { ...annotations, [startKey]: null } };
-}
-
-/** The metadata to restore while the old proxy restarts. The record is not restored yet, because the pod still depends on its bridge. */
-export function recoveringMetadata({
-  labels,
-  annotations: { [recordKey]: _record, ...annotations },
-}: Metadata): Metadata {
-  return { labels, annotations };
-}
-
-/** Takes a pod that has a record from the call that has moved it so far. */
-export function claimedMetadata(pod: Pod, call: string): object {
-  return { annotations: { [recordKey]: withCall(pod, call) } };
-}
-
-function withCall(pod: Pod, call?: string): string {
-  return JSON.stringify({ ...recordOf(pod), call });
-}
-
-/** Records that this container of the pod's own proxy has to restart before it is used again. The bridge has started. */
-export function drainedMetadata(pod: Pod): object {
-  const record = { ...recordOf(pod), drained: proxyStatusOf(pod)?.containerID };
-  return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }

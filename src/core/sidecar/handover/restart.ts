@@ -166,6 +166,9 @@ function getsSameRequests(other: Peer, pod: Pod, { metadata, spec }: Service): b
 
 /** Records that a handover restarts the pod's own proxy now. */
 export function restartedMetadata(pod: Pod, nowMs: number): object {
-  const record = { ...recordOf(pod), restartsMs: [nowMs] };
+  const { previous, ...before } = recordOf(pod) ?? {};
+  // If the image stays, nothing else shows later that the proxy has changed.
+  const isKept = previous?.image !== recordOf(pod)?.image;
+  const record = { ...before, ...(isKept && { previous }), restartsMs: [nowMs] };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }

@@ -1,0 +1,26 @@
+// Moves of a pod whose kubelet sees the new image late, as after a restart of the API server.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { movePod } from './move-pod.ts';
+import { SimulatedPod } from './testing/simulated-pod.ts';
+
+for (const [isReported, starts] of [
+  [true, 2],
+  [false, 3],
+] as const) {
+  const kubelet = isReported ? 'a kubelet' : 'a kubelet before 1.34';
+
+  test(`the bridge serves until ${kubelet} has started the new image`, async () => {
+    const pod = new SimulatedPod({ kubeletLag: { ms: 50_000, isReported } });
+    const context = pod.context();
+    const { kind } = await movePod(context, pod.move, () => {});
+    assert.deepEqual([kind, pod.open, pod.starts, pod.cuts], ['done', [15000], starts, 0]);
+    assert.ok(context.nowMs() > 60_000);
+  });
+
+  test(`the pod keeps its old proxy if ${kubelet} does not see the new image`, async () => {
+    const pod = new SimulatedPod({ kubeletLag: { ms: 600_000, isReported } });
+    const { kind } = await movePod(pod.context(), pod.move, () => {});
+    assert.deepEqual([kind, pod.open, pod.cuts], ['failed', [15000], 0]);
+  });
+}

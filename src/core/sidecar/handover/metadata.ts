@@ -1,0 +1,116 @@
+// The labels and annotations that a handover writes into its pod, and those that it restores after a failure.
+import { injectedRevision, revisionKey } from '../../workload/index.ts';
+import { startKey, startValue } from './bridge.ts';
+import { type Pod, proxyOf, proxyStatusOf } from './pod.ts';
+import { addressKey, type Destination, isOriginal, recordKey, recordOf } from './record.ts';
+
+export type Metadata = Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string | null>>>>;
+
+/** The labels and annotations of a pod whose bridge starts; null removes one. */
+export function movedMetadata(
+  pod: Pod,
+  { revision, image, address }: Destination,
+  call?: string,
+  isRescue = false,
+): Metadata {
+  const { labels = {}, annotations = {} } = pod.metadata;
+  const before = recordOf(pod);
+  const from = before?.from ?? {
+    revision: injectedRevision(pod.metadata) ?? '',
+    image: proxyOf(pod)?.image ?? '',
+    ...textIn(annotations, addressKey, 'address'),
+    ...textIn(labels, revisionKey, 'label'),
+  };
+  const present = {
+    revision: (before ?? from).revision,
+    image: (before ?? from).image,
+    address: annotations[addressKey] ?? '',
+  };
+  const previous = call === undefined ? undefined : (unchangedProxy(pod) ?? present);
+  const record = { ...before, revision, image, from, previous, call, isRescue: isRescue || undefined };
+  const isBack = revision === from.revision;
+  return {
+    labels: { [revisionKey]: isBack ? (from.label ?? null) : revision },
+    annotations: {
+      [addressKey]: isBack ? (from.address ?? null) : address,
+      [recordKey]: JSON.stringify(record),
+      [startKey]: startValue,
+    },
+  };
+}
+
+/**
+ * What has to change at the end of a handover; undefined if nothing. A pod that is back on its first proxy needs no record. If the pod had the
+ * destination's proxy all the time, its metadata still names that of an interrupted call.
+ */
+export function finishedMetadata(pod: Pod, destination: Destination): Metadata | undefined {
+  const record = recordOf(pod);
+  if (record === undefined) return undefined;
+  const isBack = isOriginal(record, destination);
+  const isSame = record.revision === destination.revision && record.image === destination.image;
+  if (!isBack && isSame && record.call === undefined) return undefined;
+  const { labels, annotations } = movedMetadata(pod, destination);
+  return { labels, annotations: { ...annotations, [startKey]: null, ...(isBack ? { [recordKey]: null } : {}) } };
+}
+
+function textIn<K extends string>(
+  map: Readonly<Record<string, string>>,
+  key: string,
+  as: K,
+): Partial<Record<K, string>> {
+  const value = map[key];
+  return value === undefined ? {} : ({ [as]: value } as Record<K, string>);
+}
+
+/** The values of everything that a handover changes, to restore them after a failure. No bridge may start then. */
+export function presentMetadata(pod: Pod): Metadata {
+  const { labels = {}, annotations = {} } = pod.metadata;
+  const unchanged = unchangedProxy(pod);
+  const record = recordOf(pod)?.call === undefined ? annotations[recordKey] : withCall(pod);
+  return (
+    (unchanged && finishedMetadata(pod, unchanged)) ?? {
+      labels: { [revisionKey]: labels[revisionKey] ?? null },
+      annotations: { [addressKey]: annotations[addressKey] ?? null, [recordKey]: record ?? null, [startKey]: null },
+    }
+  );
+}
+
+/** The pod's own proxy, if an interrupted call has recorded another one that the pod does not have yet. */
+function unchangedProxy(pod: Pod): Destination | undefined {
+  const { previous, from, image } = recordOf(pod) ?? {};
+  const own = proxyOf(pod)?.image;
+  if (previous !== undefined && previous.image === own) return previous;
+  return from !== undefined && from.image !== image && from.image === own ? { address: '', ...from } : undefined;
+}
+
+/** The metadata of the move that the pod records, with this call. Undefined if it records none. */
+export function recordedMetadata(pod: Pod, call: string): Metadata | undefined {
+  const record = recordOf(pod);
+  if (record === undefined) return undefined;
+  const address = pod.metadata.annotations?.[addressKey] ?? '';
+  const { labels, annotations } = movedMetadata(pod, { ...record, address }, call, record.isRescue);
+  return { labels, annotations: { ...annotations, [startKey]: null } };
+}
+
+/** The metadata to restore while the old proxy restarts. The record is not restored yet, because the pod still depends on its bridge. */
+export function recoveringMetadata({
+  labels,
+  annotations: { [recordKey]: _record, ...annotations },
+}: Metadata): Metadata {
+  return { labels, annotations };
+}
+
+/** Takes a pod that has a record from the call that has moved it so far. */
+export function claimedMetadata(pod: Pod, call: string): object {
+  return { annotations: { [recordKey]: withCall(pod, call) } };
+}
+
+function withCall(pod: Pod, call?: string): string {
+  return JSON.stringify({ ...recordOf(pod), call });
+}
+
+/** Records that this container of the pod's own proxy has to restart before it is used again. The bridge has started. */
+export function drainedMetadata(pod: Pod): object {
+  const record = { ...recordOf(pod), drained: proxyStatusOf(pod)?.containerID };
+  return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
+}

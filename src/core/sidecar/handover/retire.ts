@@ -1,0 +1,54 @@
+// The steps that take a proxy out of service: close its ports, ask its clients to reconnect, and wait for its connections.
+import type { ProxyFacts } from './facts.ts';
+import { type Clock, isWithin, type Step } from './step.ts';
+
+/** Ends the bridges that serve requests. */
+export function endServing(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
+  return retireAll(
+    bridges.filter(({ isReady, isServing = isReady, problem }) => isServing && problem === undefined),
+    clock,
+  );
+}
+
+/** Ends bridges one after the other; undefined when none is left. A bridge that was asked to end has nothing more to do. */
+export function retireAll(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
+  const next = bridges.find(({ name }) => !clock.began.has(`end ${name}`));
+  return next && (retire(next, clock) ?? { kind: 'end', proxy: next.name });
+}
+
+/** Drains and closes a proxy; undefined when it serves nothing more or its time is over. */
+export function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
+  const { name, isReady, isServing = isReady, isOpen, active, quietMs, isSending = false } = proxy;
+  const { began, policy } = clock;
+  if (!isServing) return undefined;
+  if (isOpen && !began.has(`close ${name}`)) return { kind: 'close', proxy: name };
+  const isClosing = isWithin(`close ${name}`, policy.drainMs, clock);
+  if (isOpen) return isClosing ? { kind: 'wait', until: 'its ports are closed' } : undefined;
+  // A closing port loses connections that Envoy has not accepted yet. There are fewer before it asks its clients to reconnect.
+  if (!began.has(`drain ${name}`)) return { kind: 'drain', proxy: name };
+  if (quietMs < policy.quietMs && isClosing) return { kind: 'wait', until: 'clients have reconnected' };
+  if (!isWithin(`close ${name}`, policy.connectionsMs, clock)) return undefined;
+  if (proxy.isUnread === true)
+    return { kind: 'wait', until: 'the closed proxy has reported its connections', isLong: true };
+  if (active > 0) return { kind: 'wait', until: `the last connections have ended (${active})`, isLong: true };
+  if (!isSending) return undefined;
+  // A proxy with idle connections needs up to `drainMs` to show that it sends nothing.
+  const isLong = !isWithin(`close ${name}`, 2 * policy.drainMs, clock);
+  return { kind: 'wait', until: 'clients have their last responses', ...(isLong ? { isLong } : {}) };
+}
+
+/** Undefined if the pod's own proxy has been closed and drained since its restart. */
+export function closeAgain({ name }: ProxyFacts, { began }: Clock): Step | undefined {
+  const isDone = (kind: string): boolean => (began.get(`${kind} ${name}`) ?? -1) > (began.get('restart') ?? -1);
+  const kind = (['close', 'drain'] as const).find((each) => !isDone(each));
+  return kind && { kind, proxy: name };
+}
+
+/** The old image has started again. The kubelet will end it without waiting for its connections, so it must not accept any. */
+export function closeOutdated(own: ProxyFacts, clock: Clock): Step | undefined {
+  const closedMs = clock.began.get(`close ${own.name}`);
+  // Without a drained container, the status may still show the one before the restart.
+  if (closedMs === undefined) return undefined;
+  const isBegun = closedMs > (clock.began.get('restart') ?? closedMs);
+  return isBegun || (own.isOutdated === true && own.isReady && own.isOpen) ? closeAgain(own, clock) : undefined;
+}
