@@ -21,6 +21,8 @@ export interface MovePodsOptions {
   readonly parallel: number;
   /** After an abort no further pod begins; those that have begun continue. */
   readonly signal: AbortSignal;
+  /** Why a pod must not begin now; undefined if it may. */
+  readonly readObstacle?: (move: PodMove) => Promise<string | undefined>;
   readonly onStep: (pod: string, step: Step) => void;
   readonly onResult: (pod: string, result: PodResult) => void;
 }
@@ -78,6 +80,8 @@ async function moveInTurn(
 }
 
 async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: MovePodsOptions): Promise<PodResult> {
+  const obstacle = await options.readObstacle?.(move);
+  if (obstacle !== undefined) return { kind: 'skipped', because: obstacle };
   const refusal = hasRunningBridge(pod) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
   if (refusal !== undefined) return { kind: 'skipped', because: refusal.because };
   return await movePod(context, { ...move, uid: pod.metadata.uid }, (step) => options.onStep(move.name, step));

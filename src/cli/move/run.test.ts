@@ -62,3 +62,18 @@ test('the hint of an error names the cluster of the call', async (t) => {
   const { stderr } = await moveBack(t, /^$/, '-n', 'a', 'pod/none', '--context', 'a');
   assert.match(stderr, /hint: kubectl --kubeconfig kubeconfig --context a -n a get pods$/m);
 });
+
+test('no pod begins after its namespace has got a hold on another revision', async (t) => {
+  const data = { revision: 'new', until: '2999-01-01', because: 'INC-1' };
+  const hold = { metadata: { namespace: 'a', creationTimestamp: '2999-01-01T00:00:00Z' }, data };
+  const pod = { ...rest, metadata: { ...metadata, namespace: 'a', annotations } };
+  let reads = 0;
+  const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {
+    const holds = url.includes('fairway-hold') && reads++ > 0 ? [hold] : [];
+    response.statusCode = method === 'POST' ? 404 : 200;
+    response.end(JSON.stringify({ items: url.includes('/pods?') ? [pod] : holds }));
+  });
+  const { code, stdout } = await capture(['move', '--kubeconfig', 'kubeconfig', '--back', '-n', 'a'], { cwd });
+  assert.match(stdout, /not moved: .*held on new/);
+  assert.equal(code, 1);
+});

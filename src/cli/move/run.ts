@@ -12,12 +12,11 @@ import { StartLimit } from '../../apps/mover/start-limit.ts';
 import { readStuckPods } from '../../apps/mover/stuck-pods.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
-import { activeHolds, describeHold, wantedRevision } from '../../core/rollout/hold/index.ts';
+import { describeHold } from '../../core/rollout/hold/index.ts';
 import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
-import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import { inBatches } from '../shared/in-batches.ts';
@@ -25,6 +24,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import type { MoveFlags } from './flags.ts';
+import { readHoldObstacle, readWanted } from './holds.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
 import { Report } from './report.ts';
 import { type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
@@ -101,10 +101,9 @@ interface Call extends Omit<Interruptions, 'done'> {
 
 /** Returns the number of pods that have begun. */
 async function moveNamespace(call: Call, io: Io): Promise<number> {
-  const { connection, namespace, workloads, flags, signal, report, proven, read } = call;
+  const { connection, namespace, workloads, flags, proven, read } = call;
   const isBack = flags.back === true;
-  const holds = activeHolds(await holdConfigMapsOf(connection, namespace), io.nowMs());
-  const { revision: usual, hold } = wantedRevision(namespace, { rules: read?.rules, holds, served: undefined }) ?? {};
+  const { revision: usual, hold } = (await readWanted({ ...io, cluster: connection }, namespace, read?.rules)) ?? {};
   if (hold !== undefined) writeLine(io.stderr, `note: ${describeHold(hold)}`);
   const revision = flags.to ?? usual;
   const gate = new RestartGate(connection, namespace, io.nowMs);
@@ -122,7 +121,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   }));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
-  await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), { flags, report, signal });
+  await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), call);
   return moving.slice(0, flags.atMost).length;
 }
 
@@ -152,7 +151,7 @@ function contextOf(
 async function moveOrShow(
   candidates: readonly Candidate[],
   context: MoveContext,
-  { flags, report, signal }: Pick<Call, 'flags' | 'report' | 'signal'>,
+  { flags, report, signal, read }: Call,
 ): Promise<void> {
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? { pod, ...prepared } : []));
   const begun = moving.slice(0, flags.atMost);
@@ -162,6 +161,7 @@ async function moveOrShow(
     await movePods(context, begun, {
       parallel: flags.parallel,
       signal,
+      readObstacle: (move) => readHoldObstacle(context, move, read?.rules),
       onStep: (pod, step) => report.step(pod, step),
       onResult: (pod: string, result: PodResult) => report.result(pod, result),
     });

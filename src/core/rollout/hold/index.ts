@@ -15,4 +15,4 @@ export {
   releaseCommand,
   untilText,
 } from './hold.ts';
-export { type Holds, wantedRevision } from './wanted-revision.ts';
+export { type Holds, type RevisionFacts, wantedRevision } from './wanted-revision.ts';

@@ -1,6 +1,7 @@
 // The ports of a bridge.
 import { parseGoBool } from '../../std/go-bool.ts';
-import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, variableOf } from './pod.ts';
+import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf } from './pod.ts';
+import { variableOf } from './variables.ts';
 
 /** The agent opens `status` on all addresses, the others on the loopback interface. */
 export interface BridgePorts {

@@ -5,16 +5,8 @@ import { parseDurationMs } from '../../std/duration.ts';
 import { textAt } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
-import {
-  bridgePrefix,
-  type Container,
-  configOf,
-  type Pod,
-  proxyOf,
-  runningBridges,
-  type Variable,
-  variableOf,
-} from './pod.ts';
+import { bridgePrefix, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
+import { configOf, variableOf } from './variables.ts';
 
 /** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
 const credentialPath = '/var/run/secrets/credential-uds';

@@ -5,8 +5,9 @@
 import type { Problem } from '../../std/errors.ts';
 import { countsClientRequests } from '../bootstrap/index.ts';
 import { countActive, parseStats } from '../proxy/index.ts';
-import { configOf, type Pod, proxyOf, variableOf } from './pod.ts';
+import { type Pod, proxyOf } from './pod.ts';
 import { usualPolicy } from './policy.ts';
+import { configOf, variableOf } from './variables.ts';
 
 export const buffersQuery = `/stats?usedonly&filter=${encodeURIComponent(
   '^server.(uptime|memory_allocated|total_connections)$|downstream_rq_active$',

@@ -14,8 +14,9 @@ import {
 } from '../../workload/index.ts';
 import { proxyDefaults } from '../mesh/index.ts';
 import { withoutInjectedProxy } from './injected-proxy.ts';
-import { type Container, configOf, type Pod, proxyName, proxyOf, variableOf } from './pod.ts';
+import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
+import { configOf, variableOf } from './variables.ts';
 
 /**
  * The pod as a new one, for a dry run.

@@ -2,7 +2,7 @@
 import { injectedRevision, revisionKey } from '../../workload/index.ts';
 import { startKey, startValue } from './bridge.ts';
 import { type Pod, proxyOf, proxyStatusOf } from './pod.ts';
-import { addressKey, type Destination, isOriginal, recordKey, recordOf } from './record.ts';
+import { addressKey, type Destination, isOriginal, type MoveRecord, recordKey, recordOf } from './record.ts';
 
 export type Metadata = Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string | null>>>>;
 
@@ -13,20 +13,9 @@ export function movedMetadata(
   call?: string,
   isRescue = false,
 ): Metadata {
-  const { labels = {}, annotations = {} } = pod.metadata;
   const before = recordOf(pod);
-  const from = before?.from ?? {
-    revision: injectedRevision(pod.metadata) ?? '',
-    image: proxyOf(pod)?.image ?? '',
-    ...textIn(annotations, addressKey, 'address'),
-    ...textIn(labels, revisionKey, 'label'),
-  };
-  const present = {
-    revision: (before ?? from).revision,
-    image: (before ?? from).image,
-    address: annotations[addressKey] ?? '',
-  };
-  const previous = call === undefined ? undefined : (unchangedProxy(pod) ?? present);
+  const from = before?.from ?? originOf(pod);
+  const previous = call === undefined ? undefined : (unchangedProxy(pod) ?? recordedProxy(pod, before ?? from));
   const record = { ...before, revision, image, from, previous, call, isRescue: isRescue || undefined };
   const isBack = revision === from.revision;
   return {
@@ -37,6 +26,20 @@ export function movedMetadata(
       [startKey]: startValue,
     },
   };
+}
+
+function originOf(pod: Pod): MoveRecord['from'] {
+  const { labels = {}, annotations = {} } = pod.metadata;
+  return {
+    revision: injectedRevision(pod.metadata) ?? '',
+    image: proxyOf(pod)?.image ?? '',
+    ...textIn(annotations, addressKey, 'address'),
+    ...textIn(labels, revisionKey, 'label'),
+  };
+}
+
+function recordedProxy({ metadata }: Pod, { revision, image }: Omit<Destination, 'address'>): Destination {
+  return { revision, image, address: metadata.annotations?.[addressKey] ?? '' };
 }
 
 /**
@@ -87,8 +90,7 @@ function unchangedProxy(pod: Pod): Destination | undefined {
 export function recordedMetadata(pod: Pod, call: string): Metadata | undefined {
   const record = recordOf(pod);
   if (record === undefined) return undefined;
-  const address = pod.metadata.annotations?.[addressKey] ?? '';
-  const { labels, annotations } = movedMetadata(pod, { ...record, address }, call, record.isRescue);
+  const { labels, annotations } = movedMetadata(pod, recordedProxy(pod, record), call, record.isRescue);
   return { labels, annotations: { ...annotations, [startKey]: null } };
 }
 

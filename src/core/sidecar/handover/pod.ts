@@ -1,22 +1,22 @@
 // The parts of a pod that a handover reads, as the API server returns them.
-import { readYaml, YamlError } from '../../formats/yaml/index.ts';
-import { asObject, type JsonObject } from '../../std/json.ts';
 
 export interface Pod {
   readonly metadata: PodMetadata;
   readonly spec: PodSpec;
   readonly status?: {
     readonly phase?: string;
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly lastTransitionTime?: string;
-      readonly observedGeneration?: number;
-    }[];
+    readonly conditions?: readonly Condition[];
     readonly containerStatuses?: readonly ContainerStatus[];
     readonly initContainerStatuses?: readonly ContainerStatus[];
     readonly ephemeralContainerStatuses?: readonly ContainerStatus[];
   };
+}
+
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly lastTransitionTime?: string;
+  readonly observedGeneration?: number;
 }
 
 interface PodMetadata {
@@ -172,20 +172,6 @@ export function hasRunningBridge(pod: Pod): boolean {
 
 export function isPodReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
-}
-
-export function variableOf(container: Container | undefined, name: string): string | undefined {
-  return container?.env?.find((each) => each.name === name)?.value;
-}
-
-/** Empty if it is invalid: an owner may have written it into the pod. */
-export function configOf(proxy: Container | undefined): JsonObject {
-  try {
-    return asObject(readYaml(variableOf(proxy, 'PROXY_CONFIG') ?? ''));
-  } catch (error) {
-    if (error instanceof YamlError) return {};
-    throw error;
-  }
 }
 
 /** Whether all containers have ended, and none restarts. */

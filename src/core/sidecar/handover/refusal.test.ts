@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { moverKey, revisionKey } from '../../workload/index.ts';
-import { bridgePrefix, type Pod, proxyName } from './pod.ts';
 import { presentMetadata } from './metadata.ts';
+import { bridgePrefix, type Pod, proxyName } from './pod.ts';
 import { recordKey } from './record.ts';
 import { bridgeRefusal, busyBecause, moverRefusal, podRefusal } from './refusal.ts';
 import { injectedPod } from './testing/pod.ts';

@@ -6,7 +6,6 @@ import { type MemoryUse, memoryRefusal, type Refusal } from './memory.ts';
 import {
   bridgeStatusOf,
   bridgesOf,
-  configOf,
   hasEnded,
   hasRunningBridge,
   isPodReady,
@@ -16,6 +15,7 @@ import {
   proxyStatusOf,
 } from './pod.ts';
 import { isDrained, recordOf } from './record.ts';
+import { configOf } from './variables.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
 

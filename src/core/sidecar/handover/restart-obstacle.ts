@@ -1,8 +1,9 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
 import { parseGoBool } from '../../std/go-bool.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf, variableOf } from './pod.ts';
+import { type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
 import { recordOf } from './record.ts';
+import { variableOf } from './variables.ts';
 
 /** The kubelet waits longer before each restart within this time. */
 const backOffMs = 10 * 60_000;

@@ -3,7 +3,8 @@ import type { Problem } from '../../std/errors.ts';
 import { type JsonObject, nameOf, objectsAt, sameJson } from '../../std/json.ts';
 import { probersVariable } from '../../workload/index.ts';
 import { savedProxy } from './injected-proxy.ts';
-import { type Container, configOf, type Pod, proxyName, proxyOf } from './pod.ts';
+import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
+import { configOf } from './variables.ts';
 
 /** They describe the pod, or contain addresses. PROXY_CONFIG is compared by its fields. */
 const ignoredVariables = [

@@ -1,0 +1,18 @@
+// The environment of a proxy's container.
+import { readYaml, YamlError } from '../../formats/yaml/index.ts';
+import { asObject, type JsonObject } from '../../std/json.ts';
+import type { Container } from './pod.ts';
+
+export function variableOf(container: Container | undefined, name: string): string | undefined {
+  return container?.env?.find((each) => each.name === name)?.value;
+}
+
+/** Empty if it is invalid: an owner may have written it into the pod. */
+export function configOf(proxy: Container | undefined): JsonObject {
+  try {
+    return asObject(readYaml(variableOf(proxy, 'PROXY_CONFIG') ?? ''));
+  } catch (error) {
+    if (error instanceof YamlError) return {};
+    throw error;
+  }
+}
