@@ -36,6 +36,8 @@ export PROXY_CONFIG="{serviceCluster: '$service', discoveryAddress: '$address', 
 
 # While it starts, another proxy serves. So the machine must not become unhealthy, which would remove it from its Services.
 export FAIRWAY_HEALTH_AFTER_READY=true
+# After a crash or a restart, no other proxy serves, or only for 10 s.
+[ "${PROXY_ALONE:-false}" = false ] || export FAIRWAY_HEALTH_START_LIMIT=10s
 
 # When it gets SIGTERM, another proxy already serves the same ports. Connections may end by themselves until the deadline.
 export FAIRWAY_WAIT_FOR_APP=false FAIRWAY_DRAIN_OUTBOUND=true FAIRWAY_EXIT_ON_ZERO=connections

@@ -32,7 +32,7 @@ function machine() {
   const fed: string[] = [];
   const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
   const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
-  return { proxies, running, killed, closed, fed, agent };
+  return { proxies, running, killed, closed, fed, agent, spawned: fake.spawned };
 }
 
 for (const [what, revisions, inputs] of [
@@ -76,4 +76,15 @@ test('a new proxy that has rejected its configuration closes its ports at once, 
   Object.assign(agent, { status: 503, rejectsAt: portsOf(1).admin });
   await proxies.poll();
   assert.deepEqual([fed, closed.includes(agent.rejectsAt)], [['ready a', 'exited b'], true]);
+});
+
+test('a proxy knows whether a ready one serves while it starts', async () => {
+  const { proxies, spawned } = machine();
+  proxies.start('a');
+  await proxies.poll();
+  proxies.start('b');
+  assert.deepEqual(
+    spawned.map(({ env }) => env['PROXY_ALONE']),
+    ['true', 'false'],
+  );
 });

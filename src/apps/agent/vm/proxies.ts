@@ -70,7 +70,11 @@ export class Proxies {
       return this.#watch({ ...present, isReported: false });
     }
     if (this.#unusedSlots().length < 3) this.#endOldestDrain();
-    const proxy = startProxy(this.#host, this.#folders, revision, this.#nextSlot());
+    const proxy = startProxy(this.#host, this.#folders, {
+      revision,
+      slot: this.#nextSlot(),
+      isAlone: !this.hasReady(),
+    });
     if (proxy === undefined) this.#feed({ kind: 'exited', revision, because: 'it cannot be started' });
     else this.#watch({ ...proxy, sinceMs: this.#host.clock.nowMs(), isReported: false });
   }

@@ -62,8 +62,12 @@ echo "{\\"revision\\":\\"$PROXY_REVISION\\",\\"pid\\":$$,\\"startTicks\\":$ticks
 exec "$0"`;
 
 /** Starts a proxy that continues when the daemon ends. Undefined if it cannot be started. */
-export function startProxy(host: Host, folders: Folders, revision: string, slot: number): Running | undefined {
-  const env = proxyEnvironment(folders, revision, slot);
+export function startProxy(
+  host: Host,
+  folders: Folders,
+  { revision, slot, isAlone }: Pick<Running, 'revision' | 'slot'> & { readonly isAlone: boolean },
+): Running | undefined {
+  const env = { ...proxyEnvironment(folders, revision, slot), PROXY_ALONE: String(isAlone) };
   const args = ['-c', script, startProgram(folders, revision)];
   const { pid } = host.processes.spawn({ path: '/bin/sh', args, env, user: undefined, continues: true });
   const startTicks = pid === undefined ? undefined : host.processes.startTicks(pid);

@@ -89,7 +89,11 @@ test('a proxy starts in an empty folder, and a link of the last one is not follo
     spawnSync(program.path, program.args, { env: { ...process.env, ...program.env } });
     return fake.processes.spawn(program);
   };
-  startProxy({ ...fake, processes: { ...fake.processes, spawn } }, { state: folder, run }, 'a', 0);
+  startProxy(
+    { ...fake, processes: { ...fake.processes, spawn } },
+    { state: folder, run },
+    { revision: 'a', slot: 0, isAlone: true },
+  );
   assert.deepEqual([readFileSync(other, 'utf8'), readdirSync(join(run, '0'))], ['kept', []]);
   assert.match(readFileSync(join(run, '0.json'), 'utf8'), /"revision":"a"/);
 });
@@ -107,7 +111,7 @@ test('the rules follow the settings of the running proxy, not those of a later d
     };
     return { ...fake, processes: { ...fake.processes, spawn } };
   };
-  startProxy(daemonWith({ OLD: "a 'b'" }), folders, 'a', 0);
+  startProxy(daemonWith({ OLD: "a 'b'" }), folders, { revision: 'a', slot: 0, isAlone: true });
   for (const isReady of [true, false])
     void replaceRules(daemonWith({ NEW: 'c' }), folders, { revision: 'a', slot: 0, isReady });
   assert.deepEqual(outputs.slice(1), ["a 'b',\n", ',c\n']);

@@ -7,7 +7,13 @@ import { watchHealth } from './health.ts';
 
 type Host = ReturnType<typeof fakeHost>;
 
-function watched(host: Host, probe: object, envoyReady: () => boolean = () => true, waitsForEnvoy = false) {
+function watched(
+  host: Host,
+  probe: object,
+  envoyReady: () => boolean = () => true,
+  waitsForEnvoy = false,
+  startLimitMs = 0,
+) {
   const policy = healthPolicyOf(JSON.parse(JSON.stringify({ readinessProbe: { periodSeconds: 5, ...probe } })));
   assert.ok(policy !== undefined);
   const reported: string[] = [];
@@ -15,6 +21,7 @@ function watched(host: Host, probe: object, envoyReady: () => boolean = () => tr
     host,
     policy,
     waitsForEnvoy,
+    startLimitMs,
     address: '10.0.0.7',
     isEnvoyReady: () => Promise.resolve(envoyReady() ? { ready: true } : { ready: false, reason: 'no configuration' }),
     changed: (health: Health) => void reported.push(health.kind === 'healthy' ? '+' : `- ${health.message}`),
@@ -89,4 +96,18 @@ test('TCP, gRPC and command probes report why the application is unhealthy', { t
   assert.deepEqual(grpc.reported, ['- not-serving']);
   assert.deepEqual(exec.reported, ['+', '- /bin/check ended with 3: no disk']);
   assert.deepEqual(host.ran, ['/bin/check -a', '/bin/check -a']);
+});
+
+test('an Envoy that never gets ready is reported after the limit for its start, but one that drains is not', async () => {
+  const host = fakeHost({ fetch: () => answer(200) });
+  const probe = { httpGet: { port: 8080 }, failureThreshold: 1 };
+  const stuck = watched(host, probe, () => false, true, 10_000);
+  let isServing = true;
+  const draining = watched(host, probe, () => isServing, true, 10_000);
+  await host.advance(9000);
+  assert.deepEqual(stuck.reported, []);
+  isServing = false;
+  await host.advance(9000);
+  assert.deepEqual([stuck.reported, draining.reported], [['- no configuration'], ['+']]);
+  for (const each of [stuck, draining]) each.end();
 });

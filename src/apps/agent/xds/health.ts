@@ -21,6 +21,8 @@ export interface HealthOptions {
   readonly isEnvoyReady: () => Promise<Readiness>;
   /** Checks have no result until Envoy is ready. */
   readonly waitsForEnvoy: boolean;
+  /** How long they wait for an Envoy that has never been ready. 0: no limit. */
+  readonly startLimitMs: number;
   /** Called with each change of health that `core/sidecar/xds` returns. */
   readonly changed: (health: Health) => void;
 }
@@ -30,10 +32,14 @@ export function watchHealth(options: HealthOptions): () => void {
   const { host, policy, changed } = options;
   let state = unknownHealth;
   let isStopped = false;
+  let lateAtMs = host.clock.nowMs() + (options.startLimitMs || Number.POSITIVE_INFINITY);
   let cancelCheck = (): void => undefined;
   const check = async (): Promise<void> => {
     const startedMs = host.clock.nowMs();
-    const result = await checkHealth(options);
+    const envoy = await options.isEnvoyReady();
+    if (envoy.ready) lateAtMs = Number.POSITIVE_INFINITY;
+    const isWaiting = !envoy.ready && options.waitsForEnvoy && startedMs < lateAtMs;
+    const result = isWaiting ? undefined : await checkHealth(envoy, options);
     const [next, toReport] = result === undefined ? [state] : healthTransition(policy, state, result);
     state = next;
     if (isStopped) return;
@@ -47,9 +53,8 @@ export function watchHealth(options: HealthOptions): () => void {
   };
 }
 
-async function checkHealth(options: HealthOptions): Promise<Health | undefined> {
-  const envoy = await options.isEnvoyReady();
-  if (!envoy.ready) return options.waitsForEnvoy ? undefined : { kind: 'unhealthy', message: envoy.reason };
+async function checkHealth(envoy: Readiness, options: HealthOptions): Promise<Health> {
+  if (!envoy.ready) return { kind: 'unhealthy', message: envoy.reason };
   const problem = await problemOf(options.policy.check, options);
   return problem === undefined ? { kind: 'healthy' } : { kind: 'unhealthy', message: problem };
 }

@@ -31,6 +31,7 @@ export interface AppHealthOptions {
   /** Port of Envoy's readiness check, which must succeed first. */
   readonly admin: Admin;
   readonly waitsForEnvoy: boolean;
+  readonly startLimitMs: number;
 }
 
 export function xdsOptions(sources: Sources): XdsOptions {
@@ -61,5 +62,11 @@ function healthOptions(sources: Sources): AppHealthOptions | undefined {
   const address = settings.probeLocalhost ? loopback : (addresses[0] ?? loopback);
   return policy === undefined
     ? undefined
-    : { policy, address, admin: adminOf(sources), waitsForEnvoy: settings.healthAfterReady };
+    : {
+        policy,
+        address,
+        admin: adminOf(sources),
+        waitsForEnvoy: settings.healthAfterReady,
+        startLimitMs: settings.healthStartLimitMs,
+      };
 }

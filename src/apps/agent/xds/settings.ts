@@ -18,6 +18,10 @@ export const xdsRows = {
     env: 'FAIRWAY_HEALTH_AFTER_READY',
     doc: 'a VM reports no health before Envoy is ready, instead of reporting that it is unhealthy. `mxagent` needs it, because another proxy serves meanwhile',
   }),
+  healthStartLimitMs: duration('0s', {
+    env: 'FAIRWAY_HEALTH_START_LIMIT',
+    doc: 'with `FAIRWAY_HEALTH_AFTER_READY`, an Envoy that has never been ready after this time counts as unhealthy; 0: no limit',
+  }),
   proxyConfigXds: bool('false', {
     env: 'PROXY_CONFIG_XDS_AGENT',
     doc: "the agent gets the mesh's trust anchors from the control plane",
