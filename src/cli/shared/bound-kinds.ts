@@ -7,6 +7,7 @@ export const boundKinds: readonly ObjectType[] = [
   ['gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes'],
   ['gateway.networking.k8s.io/v1', 'GRPCRoute', 'grpcroutes'],
   ['networking.istio.io/v1beta1', 'WorkloadEntry', 'workloadentries'],
+  ['networking.istio.io/v1beta1', 'WorkloadGroup', 'workloadgroups'],
   ['gateway.networking.k8s.io/v1beta1', 'ReferenceGrant', 'referencegrants'],
   ['gateway.networking.k8s.io/v1', 'BackendTLSPolicy', 'backendtlspolicies'],
   ['gateway.networking.k8s.io/v1alpha3', 'BackendTLSPolicy', 'backendtlspolicies'],

@@ -1,6 +1,6 @@
 // Configuration that applies to one revision: istiod ignores each object of Istio whose own label istio.io/rev is another revision (istio/istio
 // pkg/config/model.go, LabelsInRevision). So such a label selects pods by their revision, as a selector does.
-import { asList, asObject, type JsonObject, textAt } from '../std/json.ts';
+import { asList, asObject, type JsonObject, nameOf, textAt } from '../std/json.ts';
 import { gatewayNameKey } from './gateway-api.ts';
 import { revisionKey, textMap } from './labels.ts';
 import { type PodSelector, workloadSelector } from './selector.ts';
@@ -15,6 +15,9 @@ const local = /^(?:Sidecar|EnvoyFilter|ProxyConfig|Telemetry|WasmPlugin|TrafficE
 
 /** These apply only to Gateways of the Gateway API. */
 const ofGateways = /^(?:X?ListenerSet|ReferenceGrant|InferencePool)$/;
+
+/** No real label. It names the WorkloadGroup of a machine, which registers only with an istiod that has this group. */
+export const machineGroupKey = 'fairway.dev/workload-group';
 
 export const boundPath = ['metadata', 'labels'] as const;
 
@@ -31,6 +34,10 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
   const kind = textAt(object, 'kind') ?? '';
   const revision = textMap(asObject(object['metadata'])['labels'])[revisionKey];
   if (revision === undefined || !mayBeBound(textAt(object, 'apiVersion'), kind)) return [];
+  if (kind === 'WorkloadGroup') {
+    const matchLabels = { [revisionKey]: revision, [machineGroupKey]: nameOf(asObject(object['metadata'])) };
+    return [{ path: boundPath, selector: { matchLabels }, crossesNamespaces: false }];
+  }
   const isLocal = local.test(kind) && groups.test(textAt(object, 'apiVersion') ?? '');
   const { selector, workloadSelector: ofWorkloads } = asObject(object['spec']);
   const hasPods = isLocal || kind === 'Gateway';

@@ -10,7 +10,7 @@ export {
   supports,
   unsupportedProbers,
 } from './agent-version.ts';
-export { boundPath, isEnvoyFilter, mayBeBound } from './bound-config.ts';
+export { boundPath, isEnvoyFilter, machineGroupKey, mayBeBound } from './bound-config.ts';
 export { selectorsByRevision } from './by-revision.ts';
 export { customInjectionOf } from './custom-injection.ts';
 export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.ts';

@@ -37,3 +37,18 @@ for (const [what, app, target, expected] of [
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.deepEqual([...begun, ...problems.map(({ path }) => path)], [expected]);
   });
+
+for (const [name, paths] of [
+  ['vm', ['shop/WorkloadGroup/vm']],
+  ['other', []],
+] as const)
+  test(`machines of shop/vm and a WorkloadGroup ${name} with the label of their old revision`, () => {
+    const metadata = { namespace: 'shop', name, labels: { 'istio.io/rev': '1-2' } };
+    const group = selectingOf({ apiVersion: 'networking.istio.io/v1', kind: 'WorkloadGroup', metadata });
+    const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
+    const [found] = withLost([machine], [entry], rules, new Map([['shop', group]]));
+    assert.deepEqual(
+      found?.lost?.map(({ path }) => path),
+      paths,
+    );
+  });

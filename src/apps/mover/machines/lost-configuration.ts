@@ -5,13 +5,20 @@ import type { Problem } from '../../../core/std/errors.ts';
 import {
   type CloudMachine,
   entryFinder,
+  groupOf,
   type Machine,
   namespaceOf,
   revisionOf,
   type UpdateRules,
   type WorkloadEntry,
 } from '../../../core/vm/updates/index.ts';
-import { isConfiguration, lostSelections, revisionKey, type Selecting } from '../../../core/workload/index.ts';
+import {
+  isConfiguration,
+  lostSelections,
+  machineGroupKey,
+  revisionKey,
+  type Selecting,
+} from '../../../core/workload/index.ts';
 
 /** The objects of the namespace and of the whole mesh that depend on a revision. */
 export type ReadConfiguration = (namespace: string) => Promise<readonly Selecting[]>;
@@ -52,7 +59,7 @@ export function withLost(
     const configuration = configurations.get(route?.namespace);
     if (route === undefined || configuration === undefined) return machine;
     if ('message' in configuration) return { ...machine, lost: [configuration] };
-    const found = lostSelections(configuration, [changeOf(entriesOf(machine)?.[0], route)], versions);
+    const found = lostSelections(configuration, [changeOf(machine, entriesOf(machine)?.[0], route)], versions);
     return { ...machine, lost: found.map((each) => lostProblem(each, versions, `machines with ${route.target}`)) };
   });
 }
@@ -67,8 +74,12 @@ function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefin
   return target === from ? undefined : { namespace, from, target };
 }
 
-function changeOf(entry: WorkloadEntry | undefined, { namespace, from, target }: Route) {
-  const labels = { ...entry?.spec?.labels, ...entry?.metadata.labels };
+function changeOf(machine: Machine, entry: WorkloadEntry | undefined, { namespace, from, target }: Route) {
+  const labels = {
+    ...entry?.spec?.labels,
+    ...entry?.metadata.labels,
+    [machineGroupKey]: groupOf(machine).split('/')[1] ?? '',
+  };
   return {
     namespace,
     // No controller or injector adds labels to a machine.

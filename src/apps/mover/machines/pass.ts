@@ -96,7 +96,12 @@ export async function observeMachines(sources: Sources, rules: UpdateRules): Pro
   return withLost(observed, entries, rules, configurations);
 }
 
-const messages = { begin: 'update begins', finish: 'update has ended', schedule: 'time of the roll-out recorded' };
+const messages = {
+  begin: 'update begins',
+  finish: 'update has ended',
+  schedule: 'time of the roll-out recorded',
+  retry: 'rollback will be repeated',
+};
 
 async function write(
   { kind, machine, tags }: TagChange,

@@ -21,6 +21,7 @@ const tagged = (revision: string, minutes?: number) => ({
   [tagKeys.revision]: revision,
   [tagKeys.updating]: minutes === undefined ? '' : new Date(nowMs - minutes * 60_000).toISOString(),
 });
+const upgrading = { ...tagged('1-2', 1), [tagKeys.previous]: '1-1' };
 const failed = { revision: '1-2', because: 'no roots' };
 /** The target is 1-2. */
 const states = {
@@ -35,7 +36,8 @@ const states = {
   silent: { tags: tagged('1-2', 60) },
   arrived: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-2' } },
   broken: { isHealthy: false, tags: tagged('1-2', 60), report: { isIdle: true, serving: '1-2' } },
-  failed: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-1', failed } },
+  notBack: { tags: tagged('1-2', 3), report: { isIdle: true, serving: 'canary', failed } },
+  failed: { tags: upgrading, report: { isIdle: true, serving: '1-1', failed } },
   firstFailed: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false, failed } },
   oldFailed: {
     isHealthy: false,
@@ -44,7 +46,7 @@ const states = {
   },
   starting: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: false } },
   retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed } },
-  unserved: { tags: tagged('1-2', 1), report: { isIdle: false, serving: '1-1', failed } },
+  unserved: { tags: upgrading, report: { isIdle: false, serving: '1-1', failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
@@ -257,4 +259,21 @@ test('machines of a namespace without a revision are reported, and not changed',
 test('a roll-out keeps its time if another clock is some seconds ahead', () => {
   const machines = machinesOf(many(4)).map((each) => ({ ...each, tags: rolloutTag('1-2', nowMs + 5000) }));
   assert.equal(rolloutStartMs(machines, '1-2', nowMs), nowMs + 5000);
+});
+
+test('a rollback that has failed is repeated after two minutes, within its limit', () => {
+  const machines = machinesOf(['notBack', 'notBack']);
+  const early = decideUpdates(machines, usual, nowMs - 90_000);
+  assert.deepEqual([early.changes, early.problems.map(({ code }) => code)], [[], ['machine-stuck', 'machine-stuck']]);
+  assert.deepEqual(decideUpdates(machines, { ...usual, isPaused: true }, nowMs).changes, []);
+  const reset = decideUpdates(machines, usual, nowMs).changes.map(({ machine, tags }) => ({
+    ...machine,
+    tags: { ...machine.tags, ...tags },
+    report: { isIdle: true, serving: 'canary' },
+  }));
+  const begun = decideUpdates(reset, usual, nowMs).changes.filter(({ kind }) => kind === 'begin');
+  assert.deepEqual(
+    begun.map(({ tags }) => [tags[tagKeys.revision], tags[tagKeys.previous]]),
+    [['1-2', '']],
+  );
 });

@@ -19,6 +19,7 @@ import {
   updateTags,
   type Versions,
 } from './machine.ts';
+import { retryTags } from './retry.ts';
 
 export interface UpdateRules {
   /** Undefined: the machines of the namespace keep their revision. */
@@ -34,8 +35,8 @@ export interface UpdateRules {
 }
 
 export interface TagChange {
-  /** `schedule` only records when a roll-out began. */
-  readonly kind: 'begin' | 'finish' | 'schedule';
+  /** `schedule` only records when a roll-out began. `retry` prepares another attempt of a rollback. */
+  readonly kind: 'begin' | 'finish' | 'schedule' | 'retry';
   readonly machine: Machine;
   readonly tags: Tags;
 }
@@ -91,7 +92,8 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
     const to = chosen.get(machine);
     if (to !== undefined)
       return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
-    return machine === first ? { kind: 'schedule', machine, tags: rollout } : (cleanUp(machine, target) ?? []);
+    if (machine === first) return { kind: 'schedule', machine, tags: rollout };
+    return (isPaused ? undefined : retry(machine, target, nowMs)) ?? cleanUp(machine, target) ?? [];
   });
   const problems = choices.flatMap((choice) => choice.problems);
   return { changes, problems: isMissing ? [notInstalled(machines, target), ...problems] : problems };
@@ -114,6 +116,11 @@ export function rolloutStartMs(machines: readonly Machine[], target: string, now
     .flatMap((text) => parseTimestamp(text.split('@')[1]) ?? [])
     .filter((ms) => ms <= nowMs + clockSkewMs);
   return times.length === 0 ? undefined : Math.max(...times);
+}
+
+function retry(machine: Machine, target: string, nowMs: number): TagChange | undefined {
+  const tags = revisionOf(machine) === target ? retryTags(machine, nowMs) : undefined;
+  return tags && { kind: 'retry', machine, tags };
 }
 
 /** Ends an update, or removes the time of a roll-out that was taken back, so that the next attempt is spread again. */

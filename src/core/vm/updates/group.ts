@@ -15,6 +15,7 @@ import {
   updateStartOf,
   type Versions,
 } from './machine.ts';
+import { hasFailedRollback } from './retry.ts';
 
 export interface Group {
   /** namespace/name */
@@ -38,7 +39,7 @@ export interface Choice {
 
 export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
-  const failed = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'failed');
+  const failed = machines.filter((each) => revisionOf(each) === target && hasFailedUpgrade(each));
   const isStopped = failed.length >= group.limits.stopAfterFailures;
   const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
   const returning = pending.filter(rollbackTest(target, group.fleet));
@@ -90,6 +91,7 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
   ];
 }
 
+const hasFailedUpgrade = (machine: Machine): boolean => updateOf(machine) === 'failed' && !hasFailedRollback(machine);
 const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
 const isChanging = (machine: Machine): boolean => ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
@@ -134,7 +136,9 @@ function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | und
     severity: 'warning',
     path: name,
     message,
-    hint: 'run `mxagent status` on the machine',
+    hint: hasFailedRollback(machine)
+      ? 'remove the cause; the mover repeats the rollback'
+      : 'run `mxagent status` on the machine',
   };
 }
 

@@ -4,6 +4,7 @@ export { type Forecast, forecastUpdates } from './forecast.ts';
 export {
   type CloudMachine,
   entryFinder,
+  groupOf,
   healthTest,
   isUpdating,
   type Machine,
