@@ -12,7 +12,8 @@ export async function readOwnTemplateProblems(
   preferred?: string,
 ): Promise<readonly Problem[]> {
   const nextRevisionOf = nextRevisionFinder(snapshot);
-  const users = snapshot.workloads.flatMap(({ key, namespace, customInjection, isOutside }) => {
+  const ofPods = (snapshot.templatePods ?? []).map((each) => ({ ...each, key: each.workload, isOutside: false }));
+  const users = [...snapshot.workloads, ...ofPods].flatMap(({ key, namespace, customInjection, isOutside }) => {
     const to = customInjection === undefined || isOutside === true ? undefined : nextRevisionOf(namespace);
     return to === undefined ? [] : { workload: key, namespace, customInjection, to };
   });

@@ -37,17 +37,18 @@ export async function dryRunPod(cluster: ApiServer, namespace: string, labels: L
     : ({ kind: 'rejected', message: reasonOf(answer) } as const);
 }
 
-/** The containers of a pod that this revision has injected, with only the fields that admission checks. Undefined if the pod does not get that revision. */
+/** The containers of a pod that this revision has injected, with only the fields that admission checks. Undefined if the pod does not get that revision, and the reason if it is rejected. */
 export async function dryRunSidecar(
   cluster: ApiServer,
   namespace: string,
   revision: string,
-): Promise<Sidecar | undefined> {
+): Promise<Sidecar | string | undefined> {
   const { status, body } = await create(cluster, namespace, {
     labels: { [revisionKey]: revision },
     annotations: pastKrispr,
   });
-  const injected = status === 201 ? labelsOf(body, pathOf(namespace)).injected : undefined;
+  if (status !== 201) return reasonOf({ status, body });
+  const { injected } = labelsOf(body, pathOf(namespace));
   if (injected === undefined || revisionName(injected) !== revision) return undefined;
   const checked = (list: string) =>
     objectsAt(objectAt(asObject(body), 'spec'), list).map((each): JsonObject => {

@@ -34,3 +34,21 @@ for (const [type, kinds, unwatched] of [
     const metadata = { name: 'db-0', ownerReferences: [{ ...type, name: 'db', controller: true }] };
     assert.deepEqual(podFacts({ pods: [{ metadata }], replicaSets: [], kinds }).unwatched, unwatched);
   });
+
+test('the injection templates of pods that an operator owns are kept, once for each workload', () => {
+  const withTemplate = (name: string, owner: string): Named => {
+    const { metadata } = pod(`shop/${name}`, owner, '1-25-2') as Named;
+    return { metadata: { ...metadata, annotations: { ...metadata.annotations, ...customInjection } } };
+  };
+  const customInjection = { 'inject.istio.io/templates': 'sidecar,spire' };
+  const all = ['k-0', 'k-1'].map((name) => withTemplate(name, 'StrimziPodSet/k'));
+  const { templatePods } = podFacts({
+    pods: [...all, withTemplate('db-0', 'StatefulSet/db')],
+    replicaSets: [],
+    kinds: [],
+  });
+  assert.deepEqual(
+    templatePods?.map((each) => [each.workload, each.customInjection]),
+    [['shop/StrimziPodSet/k', customInjection]],
+  );
+});

@@ -3,8 +3,10 @@ import type { RunningProxies, Snapshot } from '../../core/admission/injectors/in
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
 import { hasUnfinishedCall, unfinishedCallHint } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
+import { asObject, valueAt } from '../../core/std/json.ts';
 import {
   type Controller,
+  customInjectionOf,
   injectedRevision,
   managedGatewayKey,
   membershipOf,
@@ -42,7 +44,7 @@ export interface PodOptions {
 
 type FactsOfPods = Pick<
   Snapshot,
-  'unwatched' | 'barePods' | 'proxies' | 'uninjected' | 'unfinishedCalls' | 'operatorPods'
+  'unwatched' | 'barePods' | 'proxies' | 'uninjected' | 'unfinishedCalls' | 'operatorPods' | 'templatePods'
 >;
 
 /** Owners of pods whose kinds Krispr does not watch, pods of the mesh without an owner, and the revisions of the proxies of each workload. */
@@ -55,6 +57,7 @@ export function podFacts({ pods, replicaSets, kinds, workloads = [] }: PodOption
   const counts = Map.groupBy([...unwatched, ...indirect], kindOf);
   return {
     operatorPods: labelledPods(unwatched),
+    templatePods: podsWithTemplates(unwatched),
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
@@ -105,6 +108,19 @@ function labelledPods(owned: readonly OwnedPod[]): NonNullable<Snapshot['operato
       labels: pod.metadata.labels ?? {},
     }));
   return [...new Map(found.map((each) => [`${each.workload} ${each.labels[revisionKey]}`, each])).values()];
+}
+
+function podsWithTemplates(owned: readonly OwnedPod[]): NonNullable<Snapshot['templatePods']> {
+  const found = owned.flatMap((pod) => {
+    const { namespace = '', labels = {} } = pod.metadata;
+    const customInjection = proxyRevision(pod.metadata) === undefined ? undefined : customInjectionOfPod(pod);
+    return customInjection === undefined ? [] : { workload: keyOf(pod), namespace, labels, customInjection };
+  });
+  return [...new Map(found.map((each) => [JSON.stringify([each.workload, each.customInjection]), each])).values()];
+}
+
+export function customInjectionOfPod({ metadata }: Pick<Named, 'metadata'>) {
+  return customInjectionOf((path) => valueAt(asObject({ metadata }), path));
 }
 
 function isUnfinished(pod: OwnedPod): boolean {

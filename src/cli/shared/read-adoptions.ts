@@ -60,9 +60,11 @@ async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<Re
 /** @param adoptions those whose next step changes a revision */
 async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
   const changing = new Set(adoptions.map(({ namespace }) => namespace));
-  const users = facts.templates
-    .filter(({ namespace }) => changing.has(namespace))
-    .map((each) => ({ ...each, to: revisionBehind(facts.injectors, each.labels[revisionKey] ?? '') }));
+  const { indirectTemplates = [], templatePods = [], injectors, rules } = facts;
+  const users = [...facts.templates, ...indirectTemplates, ...templatePods].flatMap((each) => {
+    const label = each.labels[revisionKey] ?? rules?.revisionOf(each.namespace);
+    return changing.has(each.namespace) && label !== undefined ? { ...each, to: revisionBehind(injectors, label) } : [];
+  });
   const changes = adoptions.flatMap(({ namespace, now: [from = ''], after }) =>
     after.map((to) => ({ namespace, from, to })),
   );
@@ -75,10 +77,10 @@ async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[]
 
 /** The facts before any dry run. */
 export function adoptionFacts(
-  objects: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods'>,
+  objects: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods' | 'templatePods'>,
   isPolicyBound: boolean,
 ): AdoptionFacts {
-  const { configurations, namespaces, workloads, rules, operatorPods = [] } = objects;
+  const { configurations, namespaces, workloads, rules, operatorPods = [], templatePods = [] } = objects;
   const meshed = workloads.filter(({ isOutside }) => isOutside !== true);
   return {
     injectors: injectorsOf(configurations),
@@ -89,6 +91,7 @@ export function adoptionFacts(
       .filter(({ isIndirect, revision }) => isIndirect !== true || revision !== undefined)
       .map(templateOf),
     operatorPods,
+    templatePods,
     indirectTemplates: meshed.filter(({ isIndirect }) => isIndirect === true).map(templateOf),
     ambientTemplates: workloads.map(templateOf).filter(({ labels }) => labels[dataplaneModeKey] === 'ambient'),
     dryRuns: new Map(),

@@ -45,8 +45,25 @@ test('Pod Security is also tried if a LimitRange rejects the usual size of both 
 });
 
 test('a namespace that rejects every dry run gets a warning', async () => {
-  assert.match((await problemsWith(() => tooLarge)).join(), /^warning: it is not known whether Pod Security in shop/);
+  assert.match((await problemsWith(() => tooLarge)).join(), /^warning: it is not known .* in shop, .* but limit is 2$/);
+  const forbidden = 'User "ci" cannot create resource "pods"';
+  assert.match((await problemsWith(() => forbidden)).join(), /^warning: it is not known whether Pod Security in shop/);
 });
+
+for (const [cause, severity] of [
+  ["ValidatingAdmissionPolicy 'no-net-admin' denied request", 'error'],
+  ['admission webhook "validate.kyverno.svc-fail" denied the request', 'error'],
+  ['resources.requests: Invalid value: "250m": must be less than or equal to cpu limit of 200m', 'error'],
+  ['failed calling webhook "validate.kyverno.svc-fail": EOF', 'warning'],
+  ['exceeded quota: compute, requested: limits.cpu=2100m', 'warning'],
+] as const)
+  test(`a rejection of only the next sidecar is reported as ${severity}: ${cause}`, async () => {
+    const problems = await problemsWith((spec) => (spec.includes('b-2') ? cause : undefined));
+    assert.deepEqual(
+      problems.map((each) => [each.split(':')[0], each.endsWith(cause)]),
+      [[severity, true]],
+    );
+  });
 
 test('a sidecar that has lost its seccomp profile is rejected, unless the workloads have one for the whole pod', async () => {
   const reject = (spec: string) =>

@@ -3,13 +3,7 @@
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import {
-  admitHint,
-  injectionStatusKey,
-  type Labels,
-  limitRangeFailure,
-  revisionKey,
-} from '../../core/workload/index.ts';
+import { admitHint, injectionStatusKey, type Labels, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
@@ -23,14 +17,15 @@ type Namespaces = readonly { readonly name: string; readonly labels: Labels }[];
 export interface SidecarRejections {
   /** The namespaces that accept their present sidecar, but not the next one. */
   readonly namespaces: readonly string[];
-  /** Errors for these, and a warning for namespaces with Pod Security that could not be tried. */
+  /** Errors for these, and warnings for namespaces that could not be tried. */
   readonly problems: readonly Problem[];
 }
 
 const code = 'sidecar-rejected';
 const mostNamespaces = 4;
-/** Other errors prove nothing, because the pod is not a real one. */
-const ownFailure = new RegExp(`violates PodSecurity|must specify |${limitRangeFailure.source}`);
+/** These say nothing about the sidecar: a server is busy or down, or a quota has no room for one more pod. */
+const passingFailure = /failed calling webhook|exceeded quota|timeout|timed out|too many requests|^HTTP \d/i;
+const missingRight = /cannot create resource/;
 
 /** @param all the namespaces of the cluster */
 export async function readSidecarRejections(
@@ -51,9 +46,17 @@ export async function readSidecarRejections(
   });
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
+  return {
+    namespaces: rejecting.map(({ namespace }) => namespace),
+    problems: [...errors, ...warningsOf(results, all)],
+  };
+}
+
+function warningsOf(results: readonly (RevisionChange & Result)[], all: Namespaces): readonly Problem[] {
+  const refused = results.filter(({ refusal }) => refusal !== undefined && !missingRight.test(refusal));
   const untried = new Set(results.filter(({ isUntried }) => isUntried).map(({ namespace }) => namespace));
-  const warnings = untriedWarning(all.filter(({ name }) => untried.has(name)));
-  return { namespaces: rejecting.map(({ namespace }) => namespace), problems: [...errors, ...warnings] };
+  for (const { namespace } of refused) untried.delete(namespace);
+  return [...untriedWarning(all.filter(({ name }) => untried.has(name))), ...refusedWarning(refused)];
 }
 
 /** Empty if the namespace accepts the next sidecar. */
@@ -61,6 +64,8 @@ interface Result {
   /** Why only the next sidecar is rejected. */
   readonly cause?: string;
   readonly isUntried?: boolean;
+  /** Why the dry run was rejected, if it is untried for that reason. */
+  readonly refusal?: string | undefined;
 }
 
 /** The present sidecar is read only if the next one is rejected, because in a rollback its injector may hang. */
@@ -71,15 +76,16 @@ async function tryChange(
   pod: Partial<Sidecar>,
 ): Promise<Result> {
   const after = await sidecarOf(to);
-  if (after === undefined) return { isUntried: true };
+  if (typeof after !== 'object') return { isUntried: true, refusal: after };
+  let cause: string | undefined;
   for (const sized of [(sidecar: Sidecar) => sidecar, withoutResources]) {
-    const cause = await dryRunWith(cluster, namespace, { ...sized(after), ...pod });
+    cause = await dryRunWith(cluster, namespace, { ...sized(after), ...pod });
     if (cause === undefined) return {};
-    const before = ownFailure.test(cause) ? await sidecarOf(from) : undefined;
-    if (before === undefined) break;
+    const before = passingFailure.test(cause) || missingRight.test(cause) ? undefined : await sidecarOf(from);
+    if (typeof before !== 'object') break;
     if ((await dryRunWith(cluster, namespace, { ...sized(before), ...pod })) === undefined) return { cause };
   }
-  return { isUntried: true };
+  return { isUntried: true, refusal: cause };
 }
 
 /** Whether a pod with a proxy lacks a seccomp profile for the whole pod. With `restricted`, its sidecar then needs its own. */
@@ -98,18 +104,21 @@ function withoutResources({ initContainers, containers }: Sidecar): Sidecar {
   return { initContainers: strip(initContainers), containers: strip(containers) };
 }
 
-type ReadSidecar = (revision: string) => Promise<Sidecar | undefined>;
+/** The result of `dryRunSidecar`. */
+type ReadSidecar = (revision: string) => Promise<Sidecar | string | undefined>;
 
 /** The function makes its dry runs once for each revision. */
 function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
-  const known = new Map<string, Promise<Sidecar | undefined>>();
-  const read = async (revision: string): Promise<Sidecar | undefined> => {
+  const known = new Map<string, ReturnType<ReadSidecar>>();
+  const read: ReadSidecar = async (revision) => {
+    let refusal: string | undefined;
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
     for (const namespace of [...freeNamespaces(all).slice(0, mostNamespaces), ...labelled.slice(0, 1)]) {
       const sidecar = await dryRunSidecar(cluster, namespace, revision);
-      if (sidecar !== undefined) return sidecar;
+      if (typeof sidecar === 'object') return sidecar;
+      refusal ??= sidecar;
     }
-    return undefined;
+    return refusal;
   };
   return (revision) => {
     const sidecar = known.get(revision) ?? read(revision);
@@ -121,6 +130,15 @@ function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
 function rejection(namespace: string, to: string, cause: string): Problem {
   const message = `the namespace rejects pods with the sidecar of ${to}: ${cause}`;
   return { code, severity: 'error', path: namespace, message, hint: admitHint(to) };
+}
+
+function refusedWarning(refused: readonly (RevisionChange & Result)[]): readonly Problem[] {
+  if (refused[0] === undefined) return [];
+  const names = listNames([...new Set(refused.map(({ namespace }) => namespace))]);
+  const message = `it is not known whether pods with the next sidecar can start in ${names}, because the dry run was rejected: ${refused[0].refusal}`;
+  return [
+    { code, severity: 'warning', message, hint: 'change one namespace first, and check that its new pods start' },
+  ];
 }
 
 /** For those of the namespaces that have Pod Security. */

@@ -18,10 +18,10 @@ import {
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
-import { runningPods } from '../shared/pods.ts';
+import { customInjectionOfPod, runningPods } from '../shared/pods.ts';
 
 export interface Running
-  extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision' | 'controllerKind'> {
+  extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision' | 'controllerKind' | 'customInjection'> {
   readonly counts: Map<string, number>;
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
@@ -39,6 +39,7 @@ interface PodProxy {
   readonly label: string | undefined;
   /** Pods of one controller share equal labels, to save memory. */
   readonly labels: Labels;
+  readonly customInjection: Labels | undefined;
   readonly proxy: string;
   readonly injected: string;
   readonly move: 'call' | 'moving' | 'bridged' | 'unfinished' | undefined;
@@ -83,6 +84,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
     controller,
     labels,
     label: labels[revisionKey] || undefined,
+    customInjection: customInjectionOfPod({ metadata }),
     proxy: validRevisionName(recorded),
     injected: validRevisionName(injectedRevision(metadata) ?? recorded),
     move: moveOf(metadata),
@@ -107,7 +109,7 @@ export function countRunning(
   const found = new Map<string, Running>();
   for (const pod of proxies) {
     if (pod === undefined) continue;
-    const { namespace, controller, label: revision, labels } = pod;
+    const { namespace, controller, label: revision, labels, customInjection } = pod;
     const { kind, name = '', apiVersion } = topOf(namespace, controller);
     const key = workloadKey({ namespace, kind, name });
     const workload = found.get(key) ?? {
@@ -116,7 +118,7 @@ export function countRunning(
       name,
       labelSets: [],
       counts: new Map(),
-      ...withoutUndefined({ revision, controllerKind: qualifiedKind({ apiVersion, kind }) }),
+      ...withoutUndefined({ revision, customInjection, controllerKind: qualifiedKind({ apiVersion, kind }) }),
     };
     addProxy(workload, pod);
     intern(labels, workload.labelSets);
@@ -169,8 +171,8 @@ function countsOf(found: Running): Partial<InventoryWorkload> {
 }
 
 function hidden(found: Running): InventoryWorkload {
-  const { namespace, kind, name, revision, controllerKind, counts } = found;
+  const { namespace, kind, name, revision, controllerKind, customInjection, counts } = found;
   const pods = [...counts.values()].reduce((sum, count) => sum + count, 0);
-  const optional = withoutUndefined({ revision, controllerKind });
+  const optional = withoutUndefined({ revision, controllerKind, customInjection });
   return { namespace, kind, name, ...optional, pods, outsideMesh: false, ...countsOf(found) };
 }

@@ -78,3 +78,12 @@ test('a hold in an excluded namespace does not use its revision', async () => {
   const hold = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'tools', name: 'fairway-hold' }, data };
   assert.equal((await run('revision check 1-25-2', barePod('1-26-0'), hold)).code, 0);
 });
+
+test('the next sidecar matters also in a namespace that has only the pods of an operator', async () => {
+  const labels = { 'istio.io/rev': '1-25-2', 'pod-security.kubernetes.io/enforce': 'baseline' };
+  const newer = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-25-2', '1-26-0'));
+  const old = JSON.parse(JSON.stringify(injectors[0]).replaceAll('1-26-0', '1-25-2'));
+  const stdin = listText(newer, old, namespace('kafka', labels), pod('kafka/k-0', 'StrimziPodSet/k', '1-25-2'));
+  const { stderr } = await capture(['status', '--label-commands', '--manifests', '-'], { cwd, stdin });
+  assert.match(stderr, /whether Pod Security in kafka accepts the next sidecar/);
+});

@@ -1,6 +1,6 @@
 // Tries the injection templates and the sidecars of the workloads that have yet to move.
 import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progress/index.ts';
-import { resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
+import { type InventoryWorkload, resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readSidecarRejections, untriedWarning } from '../shared/sidecar-rejections.ts';
@@ -31,7 +31,8 @@ function changesOf(state: ClusterState) {
   const { inventory, namespaceLabels } = state;
   const [resolve, holds] = [resolverOf(state), effectiveHolds(state)];
   return inventory.workloads.flatMap((each) => {
-    const { namespace, customInjection, injected: from } = each;
+    const { namespace, customInjection } = each;
+    const from = each.injected ?? revisionOfPods(each);
     const assignment = resolve(namespace);
     if (from === undefined || assignment.kind !== 'assigned') return [];
     const to = resolveTag(holds.get(namespace)?.revision ?? assignment.revision, inventory.revisions);
@@ -39,6 +40,11 @@ function changesOf(state: ClusterState) {
     const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
     return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };
   });
+}
+
+/** For pods without a template, such as those of an operator. A Gateway has no sidecar. */
+function revisionOfPods({ kind, outsideMesh, running = {} }: InventoryWorkload): string | undefined {
+  return outsideMesh || kind === 'Gateway' ? undefined : Object.keys(running)[0];
 }
 
 function namespacesIn({ namespaceLabels = new Map() }: ClusterState) {

@@ -113,17 +113,20 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
  * @param labelled namespaces with a revision label, which get a label command instead
  */
 function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): readonly Problem[] {
-  const { inventory, fleet, silent = [] } = cluster;
+  const { inventory, fleet, silent = [], lacksKrispr = false } = cluster;
   const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
   return [...new Set(silent)].flatMap((down) => {
     const leaving = inventory.workloads.filter(({ namespace, revision }) => {
-      if (revision !== down || holds.has(namespace) || labelled.has(namespace)) return false;
+      if (revision !== down || labelled.has(namespace)) return false;
       const to = resolve(namespace);
-      return to.kind === 'assigned' && to.revision !== down && remutateAfterMs(fleet, to.bucket, down) > 0;
+      if (to.kind !== 'assigned' || to.revision === down) return false;
+      const isRetired = fleet.revisions?.get(down)?.retired === true;
+      return lacksKrispr || !(holds.has(namespace) || isRetired || remutateAfterMs(fleet, to.bucket, down) === 0);
     });
-    if (leaving.length === 0 || fleet.revisions?.get(down)?.retired === true) return [];
+    if (leaving.length === 0) return [];
     const message = `the control plane or injector of ${down} is down, and new pods of ${listNames(leaving.map(workloadKey))} still request it`;
-    const hint = `before you restart them, set revisions.${down}.remutateAfter to 0 in fairway.yml, or deploy them again`;
+    const byKrispr = lacksKrispr ? '' : `set revisions.${down}.remutateAfter to 0 in fairway.yml, or `;
+    const hint = `before you restart them, ${byKrispr}deploy them again`;
     return { code: 'injector-silent', severity: 'warning', message, hint };
   });
 }

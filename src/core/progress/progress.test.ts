@@ -363,4 +363,6 @@ test('a workload that should leave a revision whose istiod is down gets a warnin
     revisions: new Map([['1-25-2', { name: '1-25-2', retired: false, remutateAfterMs: 0 }]]),
   };
   assert.deepEqual(codes({ cluster: { ...cluster, fleet } }), []);
+  const [alone] = planWarnings(clusterOf({ workload, cluster: { ...cluster, fleet, lacksKrispr: true } }));
+  assert.equal(alone?.hint, 'before you restart them, deploy them again');
 });

@@ -158,6 +158,12 @@ const rows: readonly (readonly [
     { templates: [labelled], rejectedTemplates: [labelled.workload] },
     'repair',
   ],
+  [
+    'a template of an operator that the next revision rejects',
+    enabled,
+    { templates: [labelled], rejectedTemplates: ['shop/StrimziPodSet/kafka'] },
+    'repair',
+  ],
   ['a sidecar that the namespace rejects', enabled, { templates: [labelled], rejectingNamespaces: ['shop'] }, 'admit'],
   [
     'an annotation that the next revision rejects',

@@ -30,6 +30,8 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly operatorPods?: readonly PodTemplate[];
   /** Of workloads that CI cannot label, such as those of operators. */
   readonly indirectTemplates?: readonly PodTemplate[];
+  /** Running pods of operators that name their own injection templates. */
+  readonly templatePods?: readonly PodTemplate[];
   /** Of workloads that only the ambient label of their pods excludes. Injectors ignore that label. */
   readonly ambientTemplates?: readonly PodTemplate[];
   /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */

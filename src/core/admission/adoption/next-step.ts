@@ -102,11 +102,11 @@ export function withRejections(
   const ignored = unique(changes.map(({ to }) => to)).flatMap((to) => gatewaysWithoutRoutes(own, to, mesh));
   if (ignored.length > 0)
     return { step: 'copy', affected: unique(ignored.map((each) => `${name}/Gateway/${each.name}`)) };
-  const rejected = changes.filter(
-    ({ workload, rejections, from, to }) =>
-      rejectedTemplates.includes(workload) || startsRejecting(rejections, { from: versionOf(from), to: versionOf(to) }),
+  const failing = changes.filter(({ rejections, from, to }) =>
+    startsRejecting(rejections, { from: versionOf(from), to: versionOf(to) }),
   );
-  return rejected.length === 0 ? next : { step: 'repair', affected: workloadsOf(rejected) };
+  const rejected = [...rejectedTemplates.filter((key) => key.startsWith(`${name}/`)), ...workloadsOf(failing)];
+  return rejected.length === 0 ? next : { step: 'repair', affected: unique(rejected) };
 }
 
 /** Krispr keeps the kind of sidecar only for pods whose label it changes. */

@@ -135,7 +135,7 @@ function isKeptYoung(workload: WorkloadFacts, { rules, nowMs }: AgingFacts): boo
 }
 
 /** A Rollout with `workloadRef` has no pod template. It uses the template of a Deployment. */
-function hasTemplate({ isIndirect, podLabels = {} }: WorkloadFacts): boolean {
+export function hasTemplate({ isIndirect, podLabels = {} }: WorkloadFacts): boolean {
   return isIndirect !== true || Object.keys(podLabels).length > 0;
 }
 

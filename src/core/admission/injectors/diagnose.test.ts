@@ -245,12 +245,12 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     { workloads: [{ ...old, isOutside: true, templateProxy: 'old' }] },
     ['revision-in-use'],
   ],
-  ['no label', { workloads: workload(undefined) }, ['unlabelled']],
+  ['no label', { workloads: workload(undefined), proxies: [] }, ['unlabelled']],
   ['a Rollout with workloadRef', { workloads: [{ ...old, revision: undefined, isIndirect: true }] }, []],
   ['no label, without rules', { workloads: workload(undefined), rules: undefined }, []],
   [
     'no label, in a namespace outside the mesh',
-    { workloads: [{ ...old, namespace: 'other', revision: undefined }] },
+    { workloads: [{ ...old, namespace: 'other', revision: undefined }], proxies: [] },
     [],
   ],
   [
@@ -628,3 +628,17 @@ for (const [revision, severity] of [
     const found = diagnose({ ...healthy, ...withKinds('never', 'auto', 'hook'), workloads });
     assert.equal(found.find(({ code }) => code === 'pods-rejected')?.severity, severity);
   });
+
+test('a workload whose running pods have a sidecar is reported if its next pods get none', () => {
+  const workloads = healthy.workloads.map((each) => ({ ...each, revision: undefined }));
+  const found = (more: Partial<Snapshot>, isCovered: boolean): string => {
+    const rules = { ...(healthy.rules as RuleFacts), labelsUnlabelled: () => isCovered };
+    const problems = diagnose({ ...healthy, workloads, rules, ...more });
+    return problems.flatMap(({ code, severity }) => (code === 'sidecar-lost' ? severity : [])).join();
+  };
+  const withoutKrispr = { configurations: injectors };
+  assert.deepEqual([found(withoutKrispr, true), found({}, false), found({}, true)], ['error', 'warning', '']);
+  assert.equal(found({ ...withoutKrispr, proxies: [] }, true), '');
+  const namespaces = [{ name: 'shop', labels: { 'istio.io/rev': 'a-1' } }];
+  assert.equal(found({ ...withoutKrispr, namespaces }, true), '');
+});

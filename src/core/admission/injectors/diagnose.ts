@@ -10,11 +10,23 @@ import { assumedSettings, type NativeSidecarSetting, type NodeFacts, nativeFindi
 import { newPodFindings } from './new-pod-findings.ts';
 import { type PolicyFacts, policyFindings } from './policy-findings.ts';
 import { type Probe, probeFindings } from './probe-findings.ts';
-import { missingProxyFindings, proxyFindings, type RunningProxies, type UninjectedPod } from './proxy-findings.ts';
+import {
+  lostProxyFindings,
+  missingProxyFindings,
+  proxyFindings,
+  type RunningProxies,
+  type UninjectedPod,
+} from './proxy-findings.ts';
 import { isDeactivated } from './switched-off.ts';
 import { type Injection, templateFindings } from './template-findings.ts';
 import { type Trust, trustFindings } from './trust.ts';
 import { type CheckedValidator, validatorFindings } from './validator-findings.ts';
+
+interface RunningPod {
+  readonly workload: string;
+  readonly namespace: string;
+  readonly labels: Labels;
+}
 
 export interface Snapshot extends AgingFacts {
   readonly configurations: readonly Configuration[];
@@ -28,7 +40,9 @@ export interface Snapshot extends AgingFacts {
   readonly proxies: readonly RunningProxies[];
   readonly uninjected: readonly UninjectedPod[];
   /** One pod for each revision label of an owner that Krispr does not watch. */
-  readonly operatorPods?: readonly { readonly workload: string; readonly namespace: string; readonly labels: Labels }[];
+  readonly operatorPods?: readonly RunningPod[];
+  /** The pods of such owners that name their own injection templates. */
+  readonly templatePods?: readonly (RunningPod & Pick<WorkloadFacts, 'customInjection'>)[];
   /** About pods that `fairway move` has not finished. */
   readonly unfinishedCalls?: readonly Problem[];
   /** About Services that a move has not restored. */
@@ -80,6 +94,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...snapshot.workloads.flatMap((workload) => templateFindings(workload, injection)),
     ...newPodFindings(snapshot, injection, kindsOf(snapshot, injectors)),
     ...snapshot.proxies.flatMap((proxies) => proxyFindings(proxies, controlPlanes)),
+    ...lostProxyFindings(snapshot.proxies, snapshot.workloads, injection),
     ...missingProxyFindings(snapshot.uninjected, snapshot.workloads, injection.labelsOf, rules),
     ...[snapshot.unfinishedCalls ?? [], snapshot.services ?? []].flat(),
     ...snapshot.stuck,

@@ -2,8 +2,9 @@
 // their workload. Also finds running pods that lack their proxy.
 import type { Problem } from '../../std/errors.ts';
 import { injectKey, type Labels, membershipOf, revisionKey } from '../../workload/index.ts';
-import type { RuleFacts, WorkloadFacts } from './aging.ts';
+import { hasTemplate, type RuleFacts, type WorkloadFacts } from './aging.ts';
 import { type Injector, injectedByFairway } from './configuration.ts';
+import { type Injection, injectorsFor, isLabelledByKrispr } from './template-findings.ts';
 
 /** The pods of one workload whose proxies have the same revision. */
 export interface RunningProxies {
@@ -87,4 +88,26 @@ export function missingProxyFindings(
     message: `running pods ${hasLabel ? `have the label ${revisionKey}, but no proxy` : 'got no label from Krispr, and so no proxy'}: mutual TLS and the mesh's policies do not apply to them`,
     hint: `recreate the pods while an injector serves their revision; if they need no proxy, label them ${injectKey}=false`,
   }));
+}
+
+/** Workloads without a label whose running pods have a sidecar, and whose next pods get none. Those that request one have another finding. */
+export function lostProxyFindings(
+  proxies: readonly RunningProxies[],
+  workloads: readonly WorkloadFacts[],
+  injection: Injection,
+): readonly Problem[] {
+  const { rules, hasKrispr, labelsOf } = injection;
+  if (hasKrispr && rules === undefined) return [];
+  const running = new Set(proxies.map(({ workload }) => workload));
+  return workloads.filter(hasTemplate).flatMap((each): readonly Problem[] => {
+    const { key: path, namespace, revision, isOutside, templateProxy, podLabels } = each;
+    const isPlain = (revision ?? templateProxy ?? podLabels?.[injectKey]) === undefined && isOutside !== true;
+    if (!running.has(path) || !isPlain || membershipOf({ namespace: { labels: labelsOf(namespace) } }).kind === 'out')
+      return [];
+    if (injectorsFor(each, injection).length > 0 || isLabelledByKrispr(each, injection)) return [];
+    const isWanted = rules?.labelsUnlabelled(namespace) === true && rules.revisionOf(namespace) !== undefined;
+    const message = `its running pods have a sidecar, but new pods get none: neither its template nor Krispr gives them the label ${revisionKey}`;
+    const hint = `deploy it with \`fairway mutate\`; if it is to leave the mesh, label its pods ${injectKey}=false`;
+    return [{ code: 'sidecar-lost', severity: isWanted ? 'error' : 'warning', path, message, hint }];
+  });
 }

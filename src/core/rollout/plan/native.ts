@@ -17,7 +17,7 @@ export function changesToSidecars(kind: 'native' | 'classic', { moves, buckets }
     const version = versionOf(revision);
     return version === undefined ? undefined : isNativeByDefault(version, commonKubernetesMinor(fleet));
   };
-  const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
+  const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)].filter(({ to }) => to !== undefined);
   return [...Map.groupBy(changes, ({ to }) => to)].some(
     ([to, some]) =>
       (isNative(to) ?? false) === wanted &&
