@@ -46,11 +46,11 @@ test('a Service publishes its only pod until that is ready, or has no bridge', a
 
 test('the Service of a single pod is restored when its endpoints say that the pod is ready, or before another pod starts', async () => {
   const [service] = services;
-  const cluster = { pods: [pod], services: [service], isServing: false, sent: [] as string[] };
+  const cluster = { pods: [pod], services: [service], isServing: false, labels: {}, sent: [] as string[] };
   const send = ({ method, path, body }: ClusterRequest) => {
     if (path.includes('/endpointslices?')) {
       const endpoints = [{ targetRef: { name: 'web-1' }, conditions: { ready: true, serving: cluster.isServing } }];
-      return Promise.resolve({ status: 200, body: { items: [{ endpoints }] } });
+      return Promise.resolve({ status: 200, body: { items: [{ metadata: { labels: cluster.labels }, endpoints }] } });
     }
     if (method === 'PATCH') {
       const patch = body as { metadata: object; spec: { publishNotReadyAddresses: boolean } };
@@ -72,6 +72,8 @@ test('the Service of a single pod is restored when its endpoints say that the po
   cluster.pods = [pod];
   assert.equal(await enter(), 'later');
   nowMs += 5000;
+  assert.equal(await enter(), 'later', 'the controller has not seen the change of the Service');
+  cluster.labels = { 'fairway.dev/published-at': '5' };
   assert.equal(await enter(), 'now');
   await gate.leave('web-1');
   assert.deepEqual(cluster.sent, ['true', 'false', 'true']);

@@ -4,25 +4,19 @@
 // An EndpointSlice of our own would publish only this pod, but Istio and kube-proxy choose by chance
 // between it and the control plane's slice, which says that the pod is not ready.
 import {
-  isPublishing,
-  mayBeMoving,
   needsPublishing,
-  needsRenewal,
   type Pod,
-  publishedFor,
-  publishingPatch,
   type RestartPermission,
   restartObstacle,
   restartPermission,
-  restoringPatch,
   type Service,
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { readIsServing } from './endpoints.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
-import { patchAt, readAt } from './pod-client.ts';
+import { readAt } from './pod-client.ts';
+import { Publications } from './publications.ts';
 import { readObstacle } from './restart-obstacles.ts';
 import { readEntries } from './service-entries.ts';
 
@@ -32,8 +26,6 @@ export type Permission =
   /** `blocked`: another pod prevents the restart, and would prevent those of the whole workload. */
   | { readonly kind: 'never' | 'blocked'; readonly because: string };
 
-/** The time in which the control plane learns of a changed Service. */
-const settleMs = 1000;
 /** How long a pod waits for another one of its Service that starts or ends, or that another call restarts. */
 const otherMs = 5 * 60_000;
 
@@ -46,16 +38,16 @@ export class RestartGate {
   readonly #restarting = new Set<string>();
   /** The pods that others of this call wait for, so that these need not list all pods meanwhile. By the name of the waiting pod. */
   readonly #blocked = new Map<string, Of<'later'>>();
-  /** Since when pods wait for another one, by name. */
+  /** Since when pods wait for another one, by name, or for their endpoints. */
   readonly #waiting = new Map<string, number>();
-  /** The Services that publish a pod, by the pod's name. */
-  readonly #published = new Map<string, { readonly services: readonly Service[]; readonly sinceMs: number }>();
+  readonly #published: Publications;
   #lastDecision: Promise<unknown> = Promise.resolve();
 
   constructor(cluster: Cluster, namespace: string, nowMs: () => number) {
     this.#cluster = cluster;
     this.#namespace = namespace;
     this.#nowMs = nowMs;
+    this.#published = new Publications(cluster, namespace, nowMs);
   }
 
   /** Asks whether the pod's own proxy may restart now. After `now`, call `leave` when it has, and `finish` at the end of the move. */
@@ -83,17 +75,22 @@ export class RestartGate {
     if (permission.kind === 'alone') return await this.#waitForOther(name, permission);
     if (permission.kind === 'publish') return await this.#publish(name, permission.services);
     if (permission.kind === 'later') return this.#waitForRestart(name, permission);
-    const published = this.#published.get(name);
-    if (published !== undefined && this.#nowMs() - published.sinceMs < settleMs) return publishing(published.services);
-    for (const service of services.filter((each) => needsRenewal(each, name, this.#nowMs())))
-      await this.#change(service, publishingPatch(service, name, this.#nowMs()));
+    const pending = await this.#published.findPending(name);
+    if (pending !== undefined) return await this.#waitForEndpoints(name, pending);
+    await this.#published.renew(name, services);
     this.#restarting.add(name);
     return permission;
   }
 
+  async #waitForEndpoints(pod: string, service: Service): Promise<Permission> {
+    if (this.#mayWait(`${pod} endpoints`)) return publishing([service]);
+    await this.#published.restore(pod);
+    return { kind: 'blocked', because: `the EndpointSlices of Service ${service.metadata.name} are not updated` };
+  }
+
   /** A Service that already publishes the pod would publish the other one too. That one may need a move of its own to get ready. */
   async #waitForOther(pod: string, { service, other }: Of<'alone'>): Promise<Permission> {
-    await this.#restore(pod);
+    await this.#published.restore(pod);
     if (this.#mayWait(pod)) return { kind: 'later', until: `${other} has started or ended`, isLong: true };
     const because = `no other pod of ${service} can take its requests, and ${other} is still starting, ending or moving`;
     return { kind: 'blocked', because };
@@ -119,18 +116,17 @@ export class RestartGate {
    */
   async leave(pod: string): Promise<void> {
     this.#restarting.delete(pod);
-    const { services = [] } = this.#published.get(pod) ?? {};
-    for (const each of services) if (!(await readIsServing(this.#cluster, this.#namespace, each, pod))) return;
-    await this.#restore(pod);
+    if (await this.#published.isServing(pod)) await this.#published.restore(pod);
   }
 
   /** If the pod has to stay published, a later call restores its Services. `hasFailed`: its bridge has ended, whatever its status says. */
   async finish(pod: string, hasFailed = false): Promise<void> {
     this.#restarting.delete(pod);
     this.#waiting.delete(pod);
+    this.#waiting.delete(`${pod} endpoints`);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
-    if (hasFailed || found === undefined || !needsPublishing(found)) await this.#restore(pod);
+    if (hasFailed || found === undefined || !needsPublishing(found)) await this.#published.restore(pod);
   }
 
   publishes(pod: string): boolean {
@@ -139,23 +135,12 @@ export class RestartGate {
 
   /** Another call has taken over the pod, and restores its Services. */
   disown(pod: string): void {
-    this.#published.delete(pod);
+    this.#published.forget(pod);
   }
 
-  /** Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a moving pod wait for the end of its move. */
+  /** See `Publications.restoreAll`. */
   async restoreAll(only?: string): Promise<void> {
-    const changed = (await this.#list('services', leanService)).filter((each) => isPublishing(each, only));
-    if (changed.length === 0) return;
-    const pods = new Map((await this.#list('pods', leanPod)).map((pod) => [pod.metadata.name, pod]));
-    for (const [name = '', services] of Map.groupBy(changed, publishedFor)) {
-      const pod = pods.get(name);
-      if (pod === undefined || !mayBeMoving(pod))
-        for (const service of services) await this.#change(service, restoringPatch);
-      else {
-        const { services: known = [] } = this.#published.get(name) ?? {};
-        this.#published.set(name, { services: [...known, ...services], sinceMs: this.#nowMs() });
-      }
-    }
+    await this.#published.restoreAll(only);
   }
 
   /** The next call of `enter` finds the Services changed, unless something has changed them back. */
@@ -163,29 +148,15 @@ export class RestartGate {
     const only = `no other pod can take its requests to Service ${services[0]?.metadata.name}, `;
     if (this.#published.has(pod))
       return { kind: 'never', because: `${only}and something has reverted its publishNotReadyAddresses` };
-    const changed: Service[] = [];
-    this.#published.set(pod, { services: changed, sinceMs: this.#nowMs() });
     try {
-      for (const service of services) {
-        await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
-        changed.push(service);
-      }
+      await this.#published.publish(pod, services);
       return publishing(services);
     } catch (error) {
       if (error instanceof UsageError)
         return { kind: 'never', because: `${only}which cannot be changed: ${error.message}` };
-      await this.#restore(pod);
+      await this.#published.restore(pod);
       throw error;
     }
-  }
-
-  async #restore(pod: string): Promise<void> {
-    for (const service of this.#published.get(pod)?.services ?? []) await this.#change(service, restoringPatch);
-    this.#published.delete(pod);
-  }
-
-  async #change({ metadata }: Service, patch: object): Promise<void> {
-    await patchAt(this.#cluster, `/api/v1/namespaces/${this.#namespace}/services/${metadata.name}`, patch);
   }
 
   async #list<T>(plural: string, keep: Keep<T>): Promise<readonly T[]> {

@@ -65,7 +65,7 @@ test('the hint of an error names the cluster of the call', async (t) => {
 
 test('no pod begins after its namespace has got a hold on another revision', async (t) => {
   const data = { revision: 'new', until: '2999-01-01', because: 'INC-1' };
-  const hold = { metadata: { namespace: 'a', creationTimestamp: '2999-01-01T00:00:00Z' }, data };
+  const hold = { metadata: { namespace: 'a', name: 'fairway-hold', creationTimestamp: '2999-01-01T00:00:00Z' }, data };
   const pod = { ...rest, metadata: { ...metadata, namespace: 'a', annotations } };
   let reads = 0;
   const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {

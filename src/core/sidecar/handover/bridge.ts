@@ -5,7 +5,7 @@ import { parseDurationMs } from '../../std/duration.ts';
 import { textAt } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
-import { bridgePrefix, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
+import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
 import { configOf, variableOf } from './variables.ts';
 
 /** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
@@ -99,10 +99,14 @@ function addedValues(pod: Pod, own: Container, ports: BridgePorts): Record<keyof
 /** Two bridges must not share a volume: the later one would use the sockets of the other, which removes them when it ends. */
 function spareVolume(pod: Pod, { volumeMounts = [] }: Container): string | undefined {
   const [first, second] = sparePaths.map((path) => volumeMounts.find(({ mountPath }) => mountPath === path)?.name);
-  const isTaken = runningBridges(pod).some((bridge) =>
-    bridge.volumeMounts?.some(({ name, mountPath }) => name === first && writtenPaths.includes(mountPath)),
-  );
   const isWritable = pod.spec.volumes?.some(({ name, emptyDir }) => name === second && emptyDir !== undefined);
+  const isIn = (bridges: readonly Container[], volume: string | undefined): boolean =>
+    bridges.some((each) =>
+      each.volumeMounts?.some(({ name, mountPath }) => name === volume && writtenPaths.includes(mountPath)),
+    );
+  // A bridge whose image could not be pulled may start together with the next one.
+  const isTaken =
+    isIn(runningBridges(pod), first) || (isIn(bridgesOf(pod), first) && !isIn(runningBridges(pod), second));
   return isTaken && isWritable === true ? second : first;
 }
 

@@ -69,7 +69,7 @@ for (const [graceSeconds, env, expected] of [
     );
   });
 
-test('a bridge does not share its sockets with a bridge that still runs', () => {
+test('a bridge does not share its sockets with a bridge that still runs or may start', () => {
   const own = proxyOf(old) ?? assert.fail();
   const certificates = { name: 'workload-certs', mountPath: '/var/run/secrets/workload-spiffe-credentials' };
   const proxy = { ...own, volumeMounts: [...(own.volumeMounts ?? []), certificates] };
@@ -81,8 +81,14 @@ test('a bridge does not share its sockets with a bridge that still runs', () => 
   const first = bridgeFor({ ...old, spec }, next);
   const second = beside(first, { running: {} });
   assert.deepEqual(
-    [first, second, beside(second, { running: {} }), beside(first, {})].map((each) => each.volumeMounts?.[0]?.name),
-    ['istio-data', 'workload-certs', 'istio-data', 'istio-data'],
+    [
+      first,
+      second,
+      beside(second, { running: {} }),
+      beside(first, { waiting: {} }),
+      beside(first, { terminated: {} }),
+    ].map((each) => each.volumeMounts?.[0]?.name),
+    ['istio-data', 'workload-certs', 'istio-data', 'workload-certs', 'istio-data'],
   );
 });
 

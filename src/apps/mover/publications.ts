@@ -1,0 +1,101 @@
+// The Services that a call has changed so that they publish a pod which is not ready.
+import {
+  isPublishing,
+  mayBeMoving,
+  needsRenewal,
+  publishedFor,
+  publishingPatch,
+  restoringPatch,
+  type Service,
+} from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { readIsPublished, readIsServing } from './endpoints.ts';
+import { leanPod, leanService } from './lean-objects.ts';
+import { listAt } from './list-at.ts';
+import { patchAt } from './pod-client.ts';
+
+/** The time in which the control plane learns of a changed Service. */
+const settleMs = 1000;
+
+export class Publications {
+  readonly #cluster: Cluster;
+  readonly #namespace: string;
+  readonly #nowMs: () => number;
+  /** By the name of the pod. */
+  readonly #published = new Map<string, { readonly services: readonly Service[]; readonly sinceMs: number }>();
+
+  constructor(cluster: Cluster, namespace: string, nowMs: () => number) {
+    this.#cluster = cluster;
+    this.#namespace = namespace;
+    this.#nowMs = nowMs;
+  }
+
+  has(pod: string): boolean {
+    return this.#published.has(pod);
+  }
+
+  forget(pod: string): void {
+    this.#published.delete(pod);
+  }
+
+  /** After an error, `restore` restores the Services that were changed before it. */
+  async publish(pod: string, services: readonly Service[]): Promise<void> {
+    const changed: Service[] = [];
+    this.#published.set(pod, { services: changed, sinceMs: this.#nowMs() });
+    for (const service of services) {
+      await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
+      changed.push(service);
+    }
+  }
+
+  /** A Service whose change has not taken effect yet. After an outage of the API server, its controller can lag for a minute. */
+  async findPending(pod: string): Promise<Service | undefined> {
+    const { services = [], sinceMs = 0 } = this.#published.get(pod) ?? {};
+    if (this.#nowMs() - sinceMs < settleMs) return services[0];
+    for (const each of services) if (!(await readIsPublished(this.#cluster, this.#namespace, each, pod))) return each;
+    return undefined;
+  }
+
+  /** @param services all of the namespace, as they are now */
+  async renew(pod: string, services: readonly Service[]): Promise<void> {
+    for (const service of services.filter((each) => needsRenewal(each, pod, this.#nowMs())))
+      await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
+  }
+
+  /** Whether the endpoints of all its Services say that the pod is ready. */
+  async isServing(pod: string): Promise<boolean> {
+    const { services = [] } = this.#published.get(pod) ?? {};
+    for (const each of services) if (!(await readIsServing(this.#cluster, this.#namespace, each, pod))) return false;
+    return true;
+  }
+
+  async restore(pod: string): Promise<void> {
+    for (const service of this.#published.get(pod)?.services ?? []) await this.#change(service, restoringPatch);
+    this.#published.delete(pod);
+  }
+
+  /** Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a moving pod wait for the end of its move. */
+  async restoreAll(only?: string): Promise<void> {
+    const all = await listAt(this.#cluster, this.#path('services'), leanService);
+    const changed = all.filter((each) => isPublishing(each, only));
+    if (changed.length === 0) return;
+    const pods = await listAt(this.#cluster, this.#path('pods'), leanPod);
+    for (const [name = '', services] of Map.groupBy(changed, publishedFor)) {
+      const pod = pods.find(({ metadata }) => metadata.name === name);
+      if (pod === undefined || !mayBeMoving(pod))
+        for (const service of services) await this.#change(service, restoringPatch);
+      else {
+        const { services: known = [] } = this.#published.get(name) ?? {};
+        this.#published.set(name, { services: [...known, ...services], sinceMs: this.#nowMs() });
+      }
+    }
+  }
+
+  async #change({ metadata }: Service, patch: object): Promise<void> {
+    await patchAt(this.#cluster, this.#path(`services/${metadata.name}`), patch);
+  }
+
+  #path(rest: string): string {
+    return `/api/v1/namespaces/${this.#namespace}/${rest}`;
+  }
+}
