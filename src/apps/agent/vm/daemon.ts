@@ -115,7 +115,7 @@ export class Daemon {
     const { readTag, tagEveryMs } = this.#options;
     for (;;) {
       this.#pinned = readPin(this.#context.host, this.#options.folders);
-      this.#feed({ kind: 'tag', text: this.#pinned ?? (await readTag()) });
+      this.#feed({ kind: 'tag', text: this.#pinned ?? (await readTag()), isPin: this.#pinned !== undefined });
       await pause(this.#context.host, tagEveryMs);
     }
   }

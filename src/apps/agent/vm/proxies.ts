@@ -132,6 +132,7 @@ export class Proxies {
       if (mayWait && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
       this.#watched.delete(proxy.pid);
       if (isDraining) this.#registerServing();
+      if (isDraining && this.hasReady()) endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
       this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });
     } else if (!isDraining) {
       const readiness = await readReadiness(this.#host, proxy.slot);

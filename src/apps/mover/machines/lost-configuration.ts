@@ -3,11 +3,12 @@ import { lostProblem } from '../../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import {
-  type CloudMachine,
   entryFinder,
   groupOf,
   type Machine,
   namespaceOf,
+  presentRevision,
+  type Reporting,
   revisionOf,
   type UpdateRules,
   type WorkloadEntry,
@@ -25,8 +26,6 @@ export type ReadConfiguration = (namespace: string) => Promise<readonly Selectin
 
 /** By namespace. A problem if it cannot be read, which must not stop other namespaces or a rollback. */
 type Configurations = ReadonlyMap<string | undefined, readonly Selecting[] | Problem>;
-
-type Reporting = CloudMachine & Pick<Machine, 'report'>;
 
 /** Reads only namespaces whose machines have to change. */
 export async function readConfigurations(
@@ -68,10 +67,10 @@ type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
 
 /** Undefined if the machine keeps its revision. A machine keeps its proxy if its tag is removed; `from` is empty if mxagent does not name it. */
 function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefined {
-  const [namespace, from] = [namespaceOf(machine), revisionOf(machine) || (machine.report?.serving ?? '')];
+  const [namespace, from] = [namespaceOf(machine), presentRevision(machine)];
   if (namespace === undefined) return undefined;
   const target = targetOf(namespace) ?? from;
-  return target === from ? undefined : { namespace, from, target };
+  return target === from || target === revisionOf(machine) ? undefined : { namespace, from, target };
 }
 
 function changeOf(machine: Machine, entry: WorkloadEntry | undefined, { namespace, from, target }: Route) {

@@ -160,3 +160,9 @@ test('a revision that has failed is tried again if the old proxy does not get re
   assert.deepEqual([state.serving, state.failed], ['1-26-0', undefined]);
   assert.deepEqual(run(onOld, { kind: 'unserved' }), [onOld, ['']]);
 });
+
+test('a pin to the serving revision keeps the failure in the state, but a tag does not', () => {
+  const failed = { ...onOld, requested: '1-26-0', failed: { revision: '1-26-0', because: 'exit code 1' } };
+  const after = (isPin: boolean) => run(failed, { kind: 'tag', text: '1-25-2', isPin })[0].failed;
+  assert.deepEqual([after(true), after(false)], [failed.failed, undefined]);
+});

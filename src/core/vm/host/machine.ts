@@ -32,7 +32,7 @@ export function transition(policy: HostPolicy, state: HostState, input: HostInpu
 function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: number): Step {
   switch (input.kind) {
     case 'tag':
-      return onTag(state, input.text);
+      return onTag(state, input.text, input.isPin);
     case 'downloaded':
     case 'fetched':
     case 'fetch-failed':
@@ -55,13 +55,15 @@ function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: 
 }
 
 /** A missing or invalid tag changes nothing. */
-function onTag(state: HostState, text = ''): Step {
+function onTag(state: HostState, text = '', isPin = false): Step {
   const revision = text.trim();
   if (revision === '' || revision === state.requested) return [state, []];
   const problem = revisionNameProblem(revision);
   if (problem !== undefined)
     return [state, [{ kind: 'log', level: 'warn', message: `tag ignored: ${problem.message}` }]];
-  const requested = { ...state, requested: revision, failed: undefined };
+  // The failure stays in the report after a pin to the serving revision, so that the machine's group stays stopped.
+  const failed = isPin && revision === state.serving ? state.failed : undefined;
+  const requested = { ...state, requested: revision, failed };
   // The old proxy continues its drain beside the next change, also if the machine goes back to the same revision.
   if (state.phase.at === 'draining') return finish(requested, state.phase.revision);
   // An Envoy that is still starting cannot drain, but it may get connections. So the next change begins when it is ready.

@@ -32,7 +32,7 @@ export type Phase =
 
 export type HostInput =
   /** The text of the tag; undefined if it is missing or cannot be read. */
-  | { readonly kind: 'tag'; readonly text: string | undefined }
+  | { readonly kind: 'tag'; readonly text: string | undefined; readonly isPin?: boolean }
   /** All bytes have arrived. `fetched` or `fetch-failed` follows. */
   | { readonly kind: 'downloaded'; readonly revision: string }
   | { readonly kind: 'fetched'; readonly revision: string }

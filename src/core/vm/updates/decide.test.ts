@@ -277,3 +277,24 @@ test('a rollback that has failed is repeated after two minutes, within its limit
     [['1-2', '']],
   );
 });
+
+for (const [tag, serving, begins] of [
+  ['1-3', '1-1', false],
+  ['1-0', '1-3', true],
+  ['1-0', '1-2', true],
+] as const)
+  test(`in a freeze, a machine that runs ${serving} after ${tag} has failed ${begins ? 'goes back' : 'waits'}`, () => {
+    const report = { isIdle: true, serving, failed: { ...failed, revision: tag } };
+    const machines = machinesOf(['old']).map((each) => ({ ...each, tags: tagged(tag, 1), report }));
+    const { changes } = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs);
+    assert.equal(
+      changes.some(({ kind }) => kind === 'begin'),
+      begins,
+    );
+  });
+
+test('a group stays stopped if its failed machines are pinned', () => {
+  const pin = (each: Machine): Machine => (each.report ? { ...each, report: { ...each.report, pinned: '1-1' } } : each);
+  const { problems } = decideUpdates(machinesOf(['failed', 'failed', 'old']).map(pin), usual, nowMs);
+  assert.equal(problems[0]?.code, 'group-stopped');
+});

@@ -10,6 +10,8 @@ export {
   type Machine,
   namespaceOf,
   parseReport,
+  presentRevision,
+  type Reporting,
   revisionOf,
   type Tags,
   tagKeys,

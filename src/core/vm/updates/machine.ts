@@ -44,6 +44,8 @@ export interface Machine extends CloudMachine {
   readonly report?: HostReport | undefined;
 }
 
+export type Reporting = CloudMachine & Pick<Machine, 'report'>;
+
 export const revisionOf = ({ tags }: CloudMachine): string => tags[tagKeys.revision]?.trim() ?? '';
 export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?? '';
 export const hasCluster = ({ tags }: CloudMachine): boolean => (tags[tagKeys.cluster] ?? '') !== '';
@@ -52,11 +54,12 @@ export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.upd
 /** The part of fairway.yml that gives revisions their versions. */
 export type Versions = Pick<Fleet, 'revisions'> | undefined;
 
-/** Returns a test of whether a machine had the target before, or has a higher version. It compares each revision once. */
-export function rollbackTest(target: string, fleet: Versions): (machine: CloudMachine) => boolean {
+/** Returns a test of whether a machine had the target before, or runs a higher version. It compares each revision once. */
+export function rollbackTest(target: string, fleet: Versions): (machine: Reporting) => boolean {
   const known = new Map<string, boolean>();
   return (machine) => {
-    const revision = revisionOf(machine);
+    const revision = presentRevision(machine);
+    if (revision === target && revisionOf(machine) !== target && isUpdating(machine)) return true;
     if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
     return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
   };
@@ -90,9 +93,14 @@ export function isOverdue(machine: Machine, nowMs: number): boolean {
 }
 
 /** The revision of the proxy that serves; empty if there is none. A failed update has changed only the tag. */
-export function servedRevision(machine: Machine): string {
+export function servedRevision(machine: Reporting): string {
   const { report, tags } = machine;
   return report === undefined ? revisionOf(machine) : (report.serving ?? tags[tagKeys.previous] ?? '');
+}
+
+/** The revision that a machine leaves with its next update: that of its proxy, or else that of its tag. */
+export function presentRevision(machine: Reporting): string {
+  return machine.report?.serving ?? revisionOf(machine);
 }
 
 /** Undefined if the tag of the group is invalid. */
@@ -113,8 +121,8 @@ export function updateOf(machine: Machine): UpdateState {
   // A machine without a ready proxy repeats its attempt. Its group must stay stopped meanwhile.
   if (!report.isIdle) return hasFailed ? 'failed' : 'running';
   if (report.serving === revision) return 'arrived';
-  if (report.pinned !== undefined) return 'pinned';
-  return hasFailed ? 'failed' : 'running';
+  if (hasFailed) return 'failed';
+  return report.pinned === undefined ? 'running' : 'pinned';
 }
 
 /** Undefined if the text is not a report. */

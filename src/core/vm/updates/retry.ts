@@ -15,8 +15,8 @@ export function hasFailedRollback(machine: Machine): boolean {
  * which changes no proxy. A later pass then begins the rollback within its limit. Undefined if no attempt is due.
  */
 export function retryTags(machine: Machine, nowMs: number): Tags | undefined {
-  const { serving, isIdle } = machine.report ?? {};
-  if (serving === undefined || isIdle !== true || !hasFailedRollback(machine)) return undefined;
+  const { serving, isIdle, pinned } = machine.report ?? {};
+  if (serving === undefined || isIdle !== true || pinned !== undefined || !hasFailedRollback(machine)) return undefined;
   if (nowMs - updateStartOf(machine).atMs < retryMs) return undefined;
   return { [tagKeys.previous]: revisionOf(machine), [tagKeys.revision]: serving };
 }
