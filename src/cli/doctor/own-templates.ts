@@ -12,10 +12,11 @@ export async function readOwnTemplateProblems(
   preferred?: string,
 ): Promise<readonly Problem[]> {
   const nextRevisionOf = nextRevisionFinder(snapshot);
+  const running = new Map(snapshot.proxies.map(({ workload, revision }) => [workload, revision]));
   const ofPods = (snapshot.templatePods ?? []).map((each) => ({ ...each, key: each.workload, isOutside: false }));
   const users = [...snapshot.workloads, ...ofPods].flatMap(({ key, namespace, customInjection, isOutside }) => {
     const to = customInjection === undefined || isOutside === true ? undefined : nextRevisionOf(namespace);
-    return to === undefined ? [] : { workload: key, namespace, customInjection, to };
+    return to === undefined ? [] : { workload: key, namespace, customInjection, from: running.get(key), to };
   });
   const spare = [...(preferred === undefined ? [] : [preferred]), ...freeNamespaces(snapshot.namespaces)];
   return (await readTemplateRejections(cluster, users, spare)).problems;

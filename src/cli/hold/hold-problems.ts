@@ -8,7 +8,6 @@ import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
   controllerKey,
-  customInjectionOf,
   gatewayNameKey,
   labelGatewaysArguments,
   managedGatewayKey,
@@ -23,6 +22,7 @@ import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
 import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
+import { customInjectionOfPod } from '../shared/pods.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
@@ -106,7 +106,7 @@ async function readUnlabelled(
 
 function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {
   const workload = controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`;
-  return { workload, namespace, customInjection: customInjectionOf(readerOf(pod)), to };
+  return { workload, namespace, customInjection: customInjectionOfPod(pod), from: proxyRevision(pod.metadata), to };
 }
 
 function readerOf(pod: Pod) {

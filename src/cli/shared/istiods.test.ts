@@ -37,3 +37,12 @@ test('the kinds of revisions that are all native are read only if they are neede
   assert.equal((await readSidecarKinds({ send })).size, 0);
   assert.equal((await readSidecarKinds({ send }, undefined, true)).get('1-28-0'), true);
 });
+
+test("Fairway's injector gives native sidecars also to a revision whose istiod does not", async () => {
+  const own = injectorOf('1-26-0') as { metadata: object };
+  const metadata = { name: 'istio-fairway-inject-1-26-0', labels: { 'fairway.dev/revision': '1-26-0' } };
+  const injectors = [injectorOf('1-25-2'), { ...own, metadata }];
+  const send = ({ path }: { readonly path: string }) =>
+    Promise.resolve({ status: 200, body: { items: path.includes('mutatingwebhook') ? injectors : [] } });
+  assert.deepEqual(Object.fromEntries(await readSidecarKinds({ send })), { '1-25-2': false, '1-26-0': true });
+});

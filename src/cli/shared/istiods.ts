@@ -8,6 +8,7 @@ import {
   type NodeFacts,
   nativeSidecarMode,
   sidecarKinds,
+  withOwnInjectors,
 } from '../../core/admission/injectors/index.ts';
 import { revisionKey, versionOfImage, versionOfRevision } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -89,18 +90,21 @@ export function nativeSettings(
   return [...istiods.map((each) => settingOf(each, versionOf)), ...fairwaySettings];
 }
 
-/** Empty if all istiods make the same choice, unless `isNeeded`. The list of nodes is long, so it is not read then. */
+/** What new pods get, by revision. Empty if all injectors make the same choice, unless `isNeeded`. The list of nodes is long, so it is not read then. */
 export async function readSidecarKinds(
   cluster: ApiServer,
   versionOf = versionOfRevision,
   isNeeded = false,
 ): Promise<ReadonlyMap<string, boolean>> {
   const own = (await readIstiods(cluster).catch(noneIfForbidden)).map((each) => settingOf(each, versionOf));
-  const revisions = injectorsOf(await configurationsOf(cluster)).map(({ revision }) => revision);
+  const injectors = injectorsOf(await configurationsOf(cluster));
+  const [revisions, ofFairway] = [injectors.map(({ revision }) => revision), injectedByFairway(injectors)];
   const remote = revisions.filter((revision) => own.every((each) => each.revision !== revision));
   const settings = [...assumedSettings(remote, versionOf), ...own];
-  if (!isNeeded && new Set(settings.map(({ mode }) => mode)).size < 2) return new Map();
-  return sidecarKinds(settings, await readNodes(cluster));
+  const modes = new Set([...settings.map(({ mode }) => mode), ...ofFairway.map(() => 'auto')]);
+  if (!isNeeded && modes.size < 2) return new Map();
+  const nodes = await readNodes(cluster);
+  return withOwnInjectors(sidecarKinds(settings, nodes), ofFairway, nodes);
 }
 
 /** The choices of the istiods of a revision. */

@@ -59,11 +59,13 @@ async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<Re
 
 /** @param adoptions those whose next step changes a revision */
 async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
-  const changing = new Set(adoptions.map(({ namespace }) => namespace));
+  const changing = new Map(adoptions.map(({ namespace, now: [from] }) => [namespace, from]));
   const { indirectTemplates = [], templatePods = [], injectors, rules } = facts;
   const users = [...facts.templates, ...indirectTemplates, ...templatePods].flatMap((each) => {
     const label = each.labels[revisionKey] ?? rules?.revisionOf(each.namespace);
-    return changing.has(each.namespace) && label !== undefined ? { ...each, to: revisionBehind(injectors, label) } : [];
+    return changing.has(each.namespace) && label !== undefined
+      ? { ...each, from: changing.get(each.namespace), to: revisionBehind(injectors, label) }
+      : [];
   });
   const changes = adoptions.flatMap(({ namespace, now: [from = ''], after }) =>
     after.map((to) => ({ namespace, from, to })),

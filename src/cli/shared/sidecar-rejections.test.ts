@@ -71,3 +71,15 @@ test('a sidecar that has lost its seccomp profile is rejected, unless the worklo
   assert.match((await problemsWith(reject)).join(), /^error: .* sidecar of b-2/);
   assert.deepEqual(await problemsWith(reject, { securityContext: { seccompProfile: { type: 'RuntimeDefault' } } }), []);
 });
+
+for (const [message, severity] of [
+  ['failed calling webhook "rev.object.sidecar-injector.istio.io": connection refused', 'error'],
+  ['Pod "fairway-doctor-x" is invalid: spec.containers[1].resources.requests: Invalid value: "2Gi"', 'error'],
+  [privileged, 'warning'],
+] as const)
+  test(`a revision whose pods are rejected in other namespaces too is reported as ${severity}: ${message}`, async () => {
+    const send: ApiServer['send'] = ({ method }) =>
+      Promise.resolve(method === 'GET' ? { status: 200, body: { items: [] } } : { status: 500, body: { message } });
+    const found = await readSidecarRejections({ send }, [{ namespace: 'shop', from: 'a-1', to: 'b-2' }], namespaces);
+    assert.deepEqual([found.problems[0]?.severity, found.namespaces.length], [severity, Number(severity === 'error')]);
+  });

@@ -1,9 +1,16 @@
 // Tries by dry run whether namespaces accept the sidecar of their next revision. The label of a namespace chooses its injector, so
 // the sidecar is injected in another namespace, and then sent to this one as part of the pod.
+import { namesInjector } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import { admitHint, injectionStatusKey, type Labels, revisionKey } from '../../core/workload/index.ts';
+import {
+  admitHint,
+  controlPlaneNamespace,
+  injectionStatusKey,
+  type Labels,
+  revisionKey,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
@@ -15,7 +22,7 @@ export type RevisionChange = Readonly<Record<'namespace' | 'from' | 'to', string
 type Namespaces = readonly { readonly name: string; readonly labels: Labels }[];
 
 export interface SidecarRejections {
-  /** The namespaces that accept their present sidecar, but not the next one. */
+  /** The namespaces that accept their present sidecar but not the next one, or whose next injector works for no pod. */
   readonly namespaces: readonly string[];
   /** Errors for these, and warnings for namespaces that could not be tried. */
   readonly problems: readonly Problem[];
@@ -76,6 +83,8 @@ async function tryChange(
   pod: Partial<Sidecar>,
 ): Promise<Result> {
   const after = await sidecarOf(to);
+  if (typeof after === 'string' && (namesInjector(after) || /^Pod "[^"]*" is invalid/.test(after)))
+    return { cause: after };
   if (typeof after !== 'object') return { isUntried: true, refusal: after };
   let cause: string | undefined;
   for (const sized of [(sidecar: Sidecar) => sidecar, withoutResources]) {
@@ -110,10 +119,12 @@ type ReadSidecar = (revision: string) => Promise<Sidecar | string | undefined>;
 /** The function makes its dry runs once for each revision. */
 function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
   const known = new Map<string, ReturnType<ReadSidecar>>();
+  // The namespaces of teams often have the same limits, but that of the control plane does not.
+  const spare = freeNamespaces(all).filter((name, index) => index < mostNamespaces || name === controlPlaneNamespace);
   const read: ReadSidecar = async (revision) => {
     let refusal: string | undefined;
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
-    for (const namespace of [...freeNamespaces(all).slice(0, mostNamespaces), ...labelled.slice(0, 1)]) {
+    for (const namespace of [...spare, ...labelled.slice(0, 1)]) {
       const sidecar = await dryRunSidecar(cluster, namespace, revision);
       if (typeof sidecar === 'object') return sidecar;
       refusal ??= sidecar;
@@ -129,7 +140,8 @@ function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
 
 function rejection(namespace: string, to: string, cause: string): Problem {
   const message = `the namespace rejects pods with the sidecar of ${to}: ${cause}`;
-  return { code, severity: 'error', path: namespace, message, hint: admitHint(to) };
+  const hint = namesInjector(cause) ? `first repair the injector of ${to}` : admitHint(to);
+  return { code, severity: 'error', path: namespace, message, hint };
 }
 
 function refusedWarning(refused: readonly (RevisionChange & Result)[]): readonly Problem[] {

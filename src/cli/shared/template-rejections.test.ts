@@ -31,3 +31,18 @@ for (const [what, rejecting, labelled, severities, message = 'requested template
     );
     assert.deepEqual(workloads, severities[0] === 'error' ? ['a', 'b'] : []);
   });
+
+for (const [rejecting, workloads] of [
+  [/b-2.*spire/, ['a']],
+  [/spire/, []],
+] as const)
+  test(`a template that fails to run counts only if the present revision runs it: ${rejecting}`, async () => {
+    const message = 'admission webhook "rev.object.sidecar-injector.istio.io" denied the request: error calling index';
+    const send: ApiServer['send'] = ({ body }) => {
+      const text = JSON.stringify(body);
+      const created = { status: 201, body: injected(text.includes('b-2') ? 'b-2' : 'a-1') };
+      return Promise.resolve(rejecting.test(text) ? { status: 400, body: { message } } : created);
+    };
+    const user = { workload: 'a', namespace: 'shop', customInjection, from: 'a-1', to: 'b-2' };
+    assert.deepEqual((await readTemplateRejections({ send }, [user])).workloads, workloads);
+  });

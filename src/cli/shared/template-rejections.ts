@@ -21,6 +21,8 @@ export interface TemplateUser {
   readonly customInjection?: Labels | undefined;
   /** Its next revision; not a tag. */
   readonly to: string;
+  /** Its present revision, if that is known. */
+  readonly from?: string | undefined;
 }
 
 export interface TemplateRejections {
@@ -31,7 +33,7 @@ export interface TemplateRejections {
 
 const mostNamespaces = 4;
 
-/** A missing template, or one for the other kind of sidecar. Other errors prove nothing, because the dry-run pod lacks the workload's volumes and annotations. */
+/** A missing template, or one for the other kind of sidecar. Other errors count only if the present revision accepts the pod, because the dry-run pod lacks the workload's volumes and annotations. */
 const ownFailure = /Duplicate value: "istio-proxy"|\]\.image: Required value|requested template/;
 
 /** In these namespaces the label of a pod chooses its injector. Those with Pod Security come last, because they may reject all sidecars. */
@@ -49,14 +51,14 @@ export async function readTemplateRejections(
   spare: readonly string[] = [],
 ): Promise<TemplateRejections> {
   const custom = users.filter(({ customInjection }) => customInjection !== undefined);
-  const groups = Map.groupBy(custom, ({ customInjection, to }) => JSON.stringify([customInjection, to]));
+  const groups = Map.groupBy(custom, ({ customInjection, from, to }) => JSON.stringify([customInjection, from, to]));
   const results = await inBatches([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
     const user = group[0] as TemplateUser;
-    const namespaces = [...new Set([user.namespace, ...spare])];
-    const found = await tryTemplates(cluster, user, namespaces.slice(0, mostNamespaces));
-    const isHarmless = found.kind === 'created' || (found.kind === 'rejected' && !ownFailure.test(found.message));
-    if (isHarmless) return { workloads: [], problems: [] };
+    const namespaces = [...new Set([user.namespace, ...spare])].slice(0, mostNamespaces);
+    const found = await tryTemplates(cluster, user, namespaces);
+    if (await isHarmless(found, user, (to) => tryTemplates(cluster, { ...user, to }, namespaces)))
+      return { workloads: [], problems: [] };
     const problems = [problemOf(found, user, listNames(workloads))];
     return { workloads: found.kind === 'rejected' ? workloads : [], problems };
   });
@@ -64,6 +66,13 @@ export async function readTemplateRejections(
 }
 
 type Found = Awaited<ReturnType<typeof dryRunPod>> | { readonly kind: 'untried' };
+
+async function isHarmless(found: Found, { from, to }: TemplateUser, tryWith: (revision: string) => Promise<Found>) {
+  if (found.kind !== 'rejected') return found.kind === 'created';
+  if (ownFailure.test(found.message)) return false;
+  const isOfTemplate = / denied the request| is invalid/.test(found.message);
+  return !isOfTemplate || from === undefined || from === to || (await tryWith(from)).kind !== 'created';
+}
 
 /** Uses the first namespace in which the revision injects a pod without these templates. */
 async function tryTemplates(cluster: ApiServer, user: TemplateUser, namespaces: readonly string[]): Promise<Found> {
@@ -84,6 +93,8 @@ function problemOf(found: Found, { customInjection, to }: TemplateUser, names: s
     return { code, severity: 'warning', message, hint };
   }
   const message = `${to} rejects the new pods of ${names}, which have the templates ${templates}: ${found.message}`;
+  if (!ownFailure.test(found.message))
+    return { code, severity: 'error', message, hint: `first correct the templates or values of ${to}` };
   const hint = `first correct the templates of ${to}. They must change istio-proxy in \`initContainers\` for native sidecars, else in \`containers\` (always for gateways). Pods can choose the kind by an annotation`;
   return { code, severity: 'error', message, hint };
 }

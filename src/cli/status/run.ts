@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { injectedByFairway, injectorsOf, krisprsOf } from '../../core/admission/injectors/index.ts';
 import {
   type ClusterState,
+  inCluster,
   initContainerWarnings,
   labelCommands,
   lostNamespaceWarnings,
@@ -76,8 +77,11 @@ async function printLabelCommands(flags: StatusFlags, io: Io): Promise<void> {
     writeLine(io.stdout, command + shellFlag('kubeconfig', flags.kubeconfig));
   const others = stragglers.filter((each) => each.because === 'namespace-label' && labelCommands([each]).length === 0);
   const byNamespace = new Map(others.map((each) => [`${each.cluster} ${each.namespace}`, each]));
-  for (const { namespace, remedy } of byNamespace.values())
-    writeLine(io.stderr, `warning: there is no command for the namespace ${namespace}: ${remedy}`);
+  for (const { cluster, namespace, remedy } of byNamespace.values())
+    writeLine(
+      io.stderr,
+      `warning: ${cluster ? `${cluster}: ` : ''}there is no command for the namespace ${namespace}: ${remedy}`,
+    );
   if (unreachable.length > 0) io.exitCode = exitCodes.unknown;
 }
 
@@ -143,12 +147,12 @@ function parseTime(text: string): number {
 async function readMore(cluster: ApiServer, state: ClusterState, flags: StatusFlags, io: Io) {
   const more = await readSelections(cluster, state, flags);
   if (flags.manifests !== undefined) {
-    writeProblems(untriedSidecars({ ...state, ...more }), io);
+    writeProblems(inCluster(state, untriedSidecars({ ...state, ...more })), io);
     return more;
   }
   const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
   const sidecars = await readSidecars(cluster, { ...state, ...more });
-  writeProblems([...problems, ...sidecars.problems], io);
+  writeProblems(inCluster(state, [...problems, ...sidecars.problems]), io);
   return { ...more, rejectedTemplates: workloads, rejectingNamespaces: sidecars.namespaces };
 }
 

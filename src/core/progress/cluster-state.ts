@@ -105,6 +105,11 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
     ...silentWarnings(cluster, labelled),
   ];
+  return inCluster({ name }, problems);
+}
+
+/** Adds the name of the cluster, if there are several. */
+export function inCluster({ name }: Pick<ClusterState, 'name'>, problems: readonly Problem[]): readonly Problem[] {
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
 }
 

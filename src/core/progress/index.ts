@@ -1,6 +1,13 @@
 // Public API of progress: how far an upgrade is.
 
-export { type ClusterState, effectiveHolds, planWarnings, resolverOf, uncountedProblems } from './cluster-state.ts';
+export {
+  type ClusterState,
+  effectiveHolds,
+  inCluster,
+  planWarnings,
+  resolverOf,
+  uncountedProblems,
+} from './cluster-state.ts';
 export { initContainerWarnings, lostNamespaceWarnings } from './label-remedy.ts';
 export { type MeshStatus, meshDefinition, meshPath, meshResource, newMesh } from './mesh-definition.ts';
 export { type MeshStatusInput, meshStatus } from './mesh-status.ts';

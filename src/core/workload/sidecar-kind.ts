@@ -95,7 +95,7 @@ export function breaksPods(dependence: KindDependence, { wasNative, isNative }: 
 
 /** What the injectors of a cluster do. */
 export interface InjectedKinds {
-  /** By revision: whether its istiod injects native sidecars. */
+  /** By revision: whether its injector gives pods native sidecars. */
   readonly sidecarKinds?: ReadonlyMap<string, boolean>;
   /** The revisions that Fairway injects. Its injector merges a pod's own proxy with both kinds of sidecar. */
   readonly ownInjectors?: readonly string[];

@@ -29,6 +29,7 @@ export {
   type NodeFacts,
   nativeSidecarMode,
   sidecarKinds,
+  withOwnInjectors,
 } from './native.ts';
 export type { PolicyFacts } from './policy-findings.ts';
 export { failedWebhook, namesInjector, type Probe } from './probe-findings.ts';
