@@ -11,8 +11,7 @@ function watched(
   host: Host,
   probe: object,
   envoyReady: () => boolean = () => true,
-  waitsForEnvoy = false,
-  startLimitMs = 0,
+  { waitsForEnvoy = false, startLimitMs = 0 } = {},
 ) {
   const policy = healthPolicyOf(JSON.parse(JSON.stringify({ readinessProbe: { periodSeconds: 5, ...probe } })));
   assert.ok(policy !== undefined);
@@ -71,7 +70,7 @@ test('an HTTP probe follows a redirect', async () => {
 test('a proxy that starts beside another one reports nothing until Envoy is ready', async () => {
   let ready = false;
   const host = fakeHost({ fetch: () => answer(200) });
-  const { reported } = watched(host, { httpGet: { port: 8080 } }, () => ready, true);
+  const { reported } = watched(host, { httpGet: { port: 8080 } }, () => ready, { waitsForEnvoy: true });
   await host.advance(20_000);
   assert.equal(reported.length, 0);
   ready = true;
@@ -101,9 +100,9 @@ test('TCP, gRPC and command probes report why the application is unhealthy', { t
 test('an Envoy that never gets ready is reported after the limit for its start, but one that drains is not', async () => {
   const host = fakeHost({ fetch: () => answer(200) });
   const probe = { httpGet: { port: 8080 }, failureThreshold: 1 };
-  const stuck = watched(host, probe, () => false, true, 10_000);
+  const stuck = watched(host, probe, () => false, { waitsForEnvoy: true, startLimitMs: 10_000 });
   let isServing = true;
-  const draining = watched(host, probe, () => isServing, true, 10_000);
+  const draining = watched(host, probe, () => isServing, { waitsForEnvoy: true, startLimitMs: 10_000 });
   await host.advance(9000);
   assert.deepEqual(stuck.reported, []);
   isServing = false;

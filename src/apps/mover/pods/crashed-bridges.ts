@@ -15,7 +15,7 @@ export class CrashedBridges {
   readonly #crashed = new Set<string>();
 
   put({ metadata: { uid, namespace, name, annotations } }: IndexedObject): void {
-    if (annotations?.[moverKey] === 'bridged') this.#changed.set(uid, `/api/v1/namespaces/${namespace}/pods/${name}`);
+    if (annotations?.[moverKey] !== undefined) this.#changed.set(uid, `/api/v1/namespaces/${namespace}/pods/${name}`);
     else this.remove(uid);
   }
 

@@ -13,11 +13,12 @@ import { PodMover } from './pod-mover.ts';
 async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults = {}) {
   const pod = new SimulatedPod({ active: 1, ...faults });
   const context = pod.context();
-  const rights = { mayPatch: true };
+  const rights = { mayPatch: true, hasInjector: true };
   const send = async (request: ClusterRequest) => {
     if (request.method === 'PATCH' && !rights.mayPatch) return { status: 403, body: { message: 'denied' } };
     if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
     if (request.method === 'PATCH') return { status: 200, body: {} };
+    if (!rights.hasInjector) return { status: 500, body: { message: 'failed calling webhook' } };
     const revision = (request.body as Partial<Pod>).metadata?.labels?.[revisionKey] ?? 'old';
     return { status: 200, body: injectedPod(revision === 'missing' ? 'old' : revision) };
   };
@@ -74,4 +75,13 @@ for (const [reason, expected] of [
 test('a pod whose hold ends during its move returns like an upgrade', async () => {
   const { move } = await stoppedUpgrade('held', { isUnready: (nowMs) => nowMs > 20_000 });
   assert.equal((await move({ reason: 'interrupted', to: 'old' })).kind, 'failed');
+});
+
+test('a pod whose bridge ends while the new injector is down gets its first proxy', async () => {
+  const { pod, move, rights } = await stoppedUpgrade();
+  rights.hasInjector = false;
+  await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
+  pod.crashBridge();
+  await move({ reason: 'crashed', to: 'new' });
+  assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
 });

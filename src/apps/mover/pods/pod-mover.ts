@@ -4,13 +4,14 @@ import { isUrgent, type Move, type MoveResult } from '../../../core/progress/mov
 import type { FleetMover, Way } from '../../../core/rollout/fleet/index.ts';
 import {
   busyBecause,
+  hasLostBridge,
   hasRunningBridge,
   isOver,
   type Pod,
   recordOf,
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
-import { UsageError } from '../../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
 import type { MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
@@ -80,7 +81,9 @@ export class PodMover {
     const wasRescue = recordOf(pod)?.isRescue === true;
     // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
     const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
-    let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue });
+    let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue }).catch((error: unknown) =>
+      chooseWay(this.#context, pod, { ...request, to: firstRevisionAfter(error, pod), isUrgent: true }),
+    );
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
       choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
@@ -131,6 +134,13 @@ export class PodMover {
     if (outcome.kind === 'refused') return refused('replace', outcome);
     return outcome.kind === 'done' ? { kind: 'moved', way: 'replace' } : gone;
   }
+}
+
+/** A pod that no proxy serves does not wait for an injector that is down, because the way back needs none. @throws the error for other pods */
+function firstRevisionAfter(error: unknown, pod: Pod): string {
+  const first = recordOf(pod)?.from.revision;
+  if (error instanceof TransientError && hasLostBridge(pod) && first !== undefined) return first;
+  throw error;
 }
 
 async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {

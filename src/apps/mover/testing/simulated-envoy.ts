@@ -1,4 +1,5 @@
-// What the admin port of an Envoy in a simulated pod answers.
+// An Envoy in a simulated pod: the answers of its admin port, and the status of its container.
+import type { ContainerStatus } from '../../../core/sidecar/handover/index.ts';
 import type { Faults } from './faults.ts';
 
 export interface Envoy {
@@ -24,4 +25,8 @@ export function envoyAnswer(
   const clusters = faults.isRejected === true && address === 'istiod-new:15012' ? 'rejected' : 'success';
   const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.state: 0\n`;
   return isOpen ? ready : `${ready}listener_manager.listener_stopped: 3\n`;
+}
+
+export function running(name: string, start: number, image = ''): ContainerStatus {
+  return { name, image, containerID: `${name}-${start}`, ready: true, state: { running: {} } };
 }

@@ -18,7 +18,7 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import type { Faults } from './faults.ts';
 import { merged } from './merged.ts';
-import { type Envoy, envoyAnswer } from './simulated-envoy.ts';
+import { type Envoy, envoyAnswer, running } from './simulated-envoy.ts';
 
 const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' } } };
 const ownAdminPort = 15000;
@@ -32,7 +32,7 @@ export class SimulatedPod {
   #version = 1;
   #crashMs: number;
   /** The image that the kubelet knows, and when it sees the next one. */
-  #kubelet = { image: imageOf(this.#object), seesAtMs: Number.POSITIVE_INFINITY };
+  readonly #kubelet = { image: imageOf(this.#object), seesAtMs: Number.POSITIVE_INFINITY };
   /** How often the kubelet has ended the pod's own proxy while that accepted connections. */
   cuts = 0;
 
@@ -90,9 +90,12 @@ export class SimulatedPod {
     return { cluster, gate, podHttp: this.#http, policy: usualPolicy, proven, starts, nowMs, sleep };
   }
 
+  crashBridge(): void {
+    for (const { name, state } of this.#statuses.bridges) if (state?.running !== undefined) this.#end(name, 137);
+  }
+
   #read(): Pod {
-    if (this.#nowMs >= (this.#faults.bridgeDiesAtMs ?? Number.POSITIVE_INFINITY))
-      for (const { name, state } of this.#statuses.bridges) if (state?.running !== undefined) this.#end(name, 137);
+    if (this.#nowMs >= (this.#faults.bridgeDiesAtMs ?? Number.POSITIVE_INFINITY)) this.crashBridge();
     if (this.#nowMs >= this.#crashMs) {
       this.#crashMs = Number.POSITIVE_INFINITY;
       this.#restartOwn();
@@ -188,10 +191,6 @@ export class SimulatedPod {
     if (path === '/drain_listeners') envoy.isOpen = false;
     return Promise.resolve({ status: 200, body: envoyAnswer(envoy, path, this.#faults, this.#nowMs) });
   };
-}
-
-function running(name: string, start: number, image = ''): ContainerStatus {
-  return { name, image, containerID: `${name}-${start}`, ready: true, state: { running: {} } };
 }
 
 function imageOf({ spec }: Pod): string | undefined {

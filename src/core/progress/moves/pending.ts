@@ -88,7 +88,7 @@ interface Group extends Replicas {
 
 function* splitCrashed(groups: Iterable<Replicas>, crashed: Uids = new Set()): Iterable<Group> {
   for (const group of groups) {
-    if (crashed.size === 0 || group.metadata.annotations?.[moverKey] !== 'bridged') yield group;
+    if (crashed.size === 0 || group.metadata.annotations?.[moverKey] === undefined) yield group;
     else
       for (const [hasCrashed, names] of Map.groupBy(group.names, ([uid]) => crashed.has(uid)))
         yield { ...group, names: new Map(names), hasCrashed };
@@ -111,8 +111,8 @@ function reasonOf(
   const { annotations = {}, deletionTimestamp } = metadata;
   // No injector has added the proxies of ztunnel and of istiod's gateways.
   if (deletionTimestamp !== undefined || annotations[injectionStatusKey] === undefined) return undefined;
-  if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
   if (hasCrashed === true) return 'crashed';
+  if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
   if (target === undefined) return undefined;
   if (target.revision === revision) return isBridged(metadata) ? 'bridged' : undefined;
   return reasonToLeave(revision, target, fleet);
@@ -126,7 +126,8 @@ function directionOf(
 ): Pick<Pending, 'isRecalled' | 'isForward'> {
   if (reason === 'upgrade')
     return isLowerVersion(group.revision, target?.revision ?? '', rules.fleet) ? { isForward: true } : {};
-  return reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true } : {};
+  const hasBegun = reason === 'interrupted' || group.metadata.annotations?.[moverKey] === 'moving';
+  return hasBegun && mustLeave(group, target, rules) ? { isRecalled: true } : {};
 }
 
 function mustLeave(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {

@@ -322,6 +322,16 @@ test('a pod whose bridge has crashed waits for no back-off, freeze, pause or oth
   assert.deepEqual(tries, ['shop/a/0', 'shop/a/0', '', 'shop/a/0']);
 });
 
+test('an interrupted move does not wait for its back-off when its bridge crashes', () => {
+  const cluster = new Cluster({}, []);
+  cluster.put('shop/a/0', newer, { [moverKey]: 'moving' });
+  assert.deepEqual(cluster.pass(), ['shop/a/0']);
+  cluster.end({ kind: 'later', because: 'the injector is down' });
+  assert.deepEqual(cluster.pass(), []);
+  cluster.crashed.add('shop/a/0');
+  assert.deepEqual(cluster.pass(), ['shop/a/0']);
+});
+
 test('the mover continues a pod whose own proxy `fairway move` has closed', () => {
   const cluster = new Cluster({}, []);
   const record = (call?: string) => ({ [movedProxyKey]: JSON.stringify({ revision: newer, call }) });
