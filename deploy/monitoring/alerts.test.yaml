@@ -129,7 +129,7 @@ tests:
               runbook: docs/runbooks/mover-errors.md
   - interval: 1m
     input_series:
-      - { series: 'fairway_mover_machine_problems{pod="a",code="group-stopped"}', values: 1+0x40 }
+      - { series: 'fairway_mover_machine_problems{pod="a",code="group-stopped"}', values: 1+0x10 0+0x2 1+0x26 }
     alert_rule_test:
       - { alertname: FairwayMachinesNeedHelp, eval_time: 29m, exp_alerts: [] }
       - alertname: FairwayMachinesNeedHelp

@@ -51,8 +51,9 @@ groups:
         annotations:
           summary: The mover keeps failing to read its rules, the cluster or the cloud.
           runbook: docs/runbooks/mover-errors.md
+      # The problem of a failed rollback disappears during each further attempt.
       - alert: FairwayMachinesNeedHelp
-        expr: max without (instance, pod) (fairway_mover_machine_problems) > 0
+        expr: max without (instance, pod) (max_over_time(fairway_mover_machine_problems[5m])) > 0
         for: 30m
         labels: { severity: warning }
         annotations:

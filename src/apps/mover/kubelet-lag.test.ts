@@ -1,6 +1,7 @@
 // Moves of a pod whose kubelet sees the new image late, as after a restart of the API server.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Step } from '../../core/sidecar/handover/index.ts';
 import { movePod } from './move-pod.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
@@ -24,3 +25,21 @@ for (const [isReported, starts] of [
     assert.deepEqual([kind, pod.open, pod.cuts], ['failed', [15000], 0]);
   });
 }
+
+for (const [isReported, ms, expected] of [
+  [true, 50_000, 'done'],
+  [true, 150_000, 'done'],
+  [false, 50_000, 'done'],
+  [false, 600_000, 'stopped'],
+] as const)
+  test(`a call that continues after the image was set, with a kubelet that lags ${ms} ms and reports it: ${isReported}`, async () => {
+    const pod = new SimulatedPod({ kubeletLag: { ms, isReported } });
+    let hasRestarted = false;
+    const interrupt = ({ kind }: Step): void => {
+      assert.ok(!hasRestarted);
+      hasRestarted = kind === 'restart';
+    };
+    await assert.rejects(movePod(pod.context(), pod.move, interrupt));
+    const { kind } = await movePod(pod.context(), pod.move, () => {});
+    assert.deepEqual([kind, pod.cuts, pod.open.includes(15200)], [expected, 0, expected === 'stopped']);
+  });

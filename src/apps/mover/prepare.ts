@@ -20,6 +20,7 @@ import {
   recordOf,
   type StuckPods,
   selectorRefusal,
+  unchangedProxy,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
@@ -153,7 +154,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const rewritten = await tryPatches(cluster, pod, move);
   if (rewritten !== undefined) return refused(rewritten);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
-  return { kind: 'moves', from: proxyRevision(pod.metadata) ?? '', move, warnings };
+  return { kind: 'moves', from: unchangedProxy(pod)?.revision ?? proxyRevision(pod.metadata) ?? '', move, warnings };
 }
 
 function refused(refusal: Refusal): Prepared {

@@ -83,8 +83,7 @@ async function tryChange(
   pod: Partial<Sidecar>,
 ): Promise<Result> {
   const after = await sidecarOf(to);
-  if (typeof after === 'string' && (namesInjector(after) || /^Pod "[^"]*" is invalid/.test(after)))
-    return { cause: after };
+  if (typeof after === 'string' && isInjectorFailure(after)) return { cause: after };
   if (typeof after !== 'object') return { isUntried: true, refusal: after };
   let cause: string | undefined;
   for (const sized of [(sidecar: Sidecar) => sidecar, withoutResources]) {
@@ -122,14 +121,15 @@ function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
   // The namespaces of teams often have the same limits, but that of the control plane does not.
   const spare = freeNamespaces(all).filter((name, index) => index < mostNamespaces || name === controlPlaneNamespace);
   const read: ReadSidecar = async (revision) => {
-    let refusal: string | undefined;
+    const refusals: string[] = [];
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
     for (const namespace of [...spare, ...labelled.slice(0, 1)]) {
       const sidecar = await dryRunSidecar(cluster, namespace, revision);
       if (typeof sidecar === 'object') return sidecar;
-      refusal ??= sidecar;
+      if (sidecar !== undefined && !missingRight.test(sidecar)) refusals.push(sidecar);
     }
-    return refusal;
+    // It is the injector's failure only if no namespace has another reason.
+    return refusals.find((each) => !isInjectorFailure(each)) ?? refusals[0];
   };
   return (revision) => {
     const sidecar = known.get(revision) ?? read(revision);
@@ -138,9 +138,14 @@ function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
   };
 }
 
+function isInjectorFailure(refusal: string): boolean {
+  return namesInjector(refusal) || /^Pod "[^"]*" is invalid/.test(refusal);
+}
+
 function rejection(namespace: string, to: string, cause: string): Problem {
-  const message = `the namespace rejects pods with the sidecar of ${to}: ${cause}`;
-  const hint = namesInjector(cause) ? `first repair the injector of ${to}` : admitHint(to);
+  const [message, hint] = namesInjector(cause)
+    ? [`no pod gets the sidecar of ${to}: ${cause}`, `first repair the injector of ${to}`]
+    : [`the namespace rejects pods with the sidecar of ${to}: ${cause}`, admitHint(to)];
   return { code, severity: 'error', path: namespace, message, hint };
 }
 

@@ -82,6 +82,6 @@ test('a pod whose bridge ends while the new injector is down gets its first prox
   rights.hasInjector = false;
   await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
   pod.crashBridge();
-  await move({ reason: 'crashed', to: 'new' });
+  await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
   assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
 });

@@ -81,8 +81,11 @@ export class PodMover {
     const wasRescue = recordOf(pod)?.isRescue === true;
     // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
     const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
-    let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue }).catch((error: unknown) =>
-      chooseWay(this.#context, pod, { ...request, to: firstRevisionAfter(error, pod), isUrgent: true }),
+    let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue }).catch(
+      async (error: unknown) => {
+        if (needsProxyNow(pod, error)) await this.#restoreFirst(client, pod, namespace, options);
+        throw error;
+      },
     );
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
@@ -90,6 +93,19 @@ export class PodMover {
     if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move, options);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
+  }
+
+  /** The way back to the proxy that the pod was created with needs no injector. */
+  async #restoreFirst(client: PodClient, pod: Pod, namespace: string, options: MoveOptions): Promise<void> {
+    const to = recordOf(pod)?.from.revision ?? '';
+    const choice = await chooseWay(this.#context, pod, {
+      namespace,
+      to,
+      ways: ['in-place'],
+      hasBegun: true,
+      isUrgent: true,
+    });
+    if (choice.kind === 'in-place') await this.#inPlace(client, choice.move, options);
   }
 
   async #inPlace(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {
@@ -136,11 +152,9 @@ export class PodMover {
   }
 }
 
-/** A pod that no proxy serves does not wait for an injector that is down, because the way back needs none. @throws the error for other pods */
-function firstRevisionAfter(error: unknown, pod: Pod): string {
-  const first = recordOf(pod)?.from.revision;
-  if (error instanceof TransientError && hasLostBridge(pod) && first !== undefined) return first;
-  throw error;
+/** Whether no proxy serves the pod, and its move cannot continue because an injector is down. */
+function needsProxyNow(pod: Pod, error: unknown): boolean {
+  return hasLostBridge(pod) && error instanceof TransientError && error.message.includes('failed calling webhook');
 }
 
 async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {

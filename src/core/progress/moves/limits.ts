@@ -16,7 +16,7 @@ export function hasRoom(move: Move, running: readonly Move[], draining: Readonly
   const isInNamespace = (each: Move): boolean => each.namespace === namespace;
   // An upgrade waits, so that bridges never serve all pods of a workload, and their connections are not cut at the same time.
   const mayOverlap = (each: Move): boolean =>
-    move.reason === 'crashed' || move.isRecalled === true || (isUrgent(move) && draining.has(each.pod.uid));
+    move.hasCrashed === true || move.isRecalled === true || (isUrgent(move) && draining.has(each.pod.uid));
   const isSameWorkload = (each: Move): boolean =>
     each.pod.uid === pod.uid || (each.name === name && each.kind === kind && !mayOverlap(each));
   const own = counted.filter(isInNamespace).length;

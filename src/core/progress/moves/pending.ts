@@ -37,6 +37,8 @@ export interface Pending {
   readonly reason: (typeof reasons)[number];
   /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */
   readonly isRecalled?: true;
+  /** No proxy serves the pod, because its bridge has ended. Its move may also be interrupted. */
+  readonly hasCrashed?: true;
   /** An upgrade to a higher version. Others lead to a lower version, or to one that is not known. */
   readonly isForward?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
@@ -67,18 +69,20 @@ export function pendingPods(
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
     const { revision: to = from, bucket = '' } = target ?? {};
-    const direction = directionOf(reason, group, target, rules);
+    const more = { ...directionOf(reason, group, target, rules), ...(group.hasCrashed && crashedMark) };
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
       const [[podUid, podName] = ['', '']] = pods;
       const controller = controllerOf({ metadata: { name: podName, ...metadata } });
       const { kind, name = '', uid = kind === 'Pod' ? podUid : undefined } = controller;
-      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...direction });
+      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...more });
     }
   }
   return pending;
 }
+
+const crashedMark = { hasCrashed: true } as const;
 
 type Uids = ReadonlySet<string>;
 
@@ -111,8 +115,8 @@ function reasonOf(
   const { annotations = {}, deletionTimestamp } = metadata;
   // No injector has added the proxies of ztunnel and of istiod's gateways.
   if (deletionTimestamp !== undefined || annotations[injectionStatusKey] === undefined) return undefined;
-  if (hasCrashed === true) return 'crashed';
   if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
+  if (hasCrashed === true) return 'crashed';
   if (target === undefined) return undefined;
   if (target.revision === revision) return isBridged(metadata) ? 'bridged' : undefined;
   return reasonToLeave(revision, target, fleet);
@@ -126,8 +130,7 @@ function directionOf(
 ): Pick<Pending, 'isRecalled' | 'isForward'> {
   if (reason === 'upgrade')
     return isLowerVersion(group.revision, target?.revision ?? '', rules.fleet) ? { isForward: true } : {};
-  const hasBegun = reason === 'interrupted' || group.metadata.annotations?.[moverKey] === 'moving';
-  return hasBegun && mustLeave(group, target, rules) ? { isRecalled: true } : {};
+  return reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true } : {};
 }
 
 function mustLeave(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {

@@ -73,8 +73,8 @@ export function nextMoves(
 }
 
 /** A back-off ends when the key changes. The label of the namespace may have caused the refusal. Crashes have their own back-off. */
-const triedKey = (uid: string, { to, labelled = '', reason }: Pending, hasCrashed = reason === 'crashed'): string =>
-  `${uid} ${to} ${labelled} ${hasCrashed}`;
+const triedKey = (uid: string, of: Pending, hasCrashed = of.hasCrashed === true): string =>
+  `${uid} ${of.to} ${of.labelled ?? ''} ${hasCrashed}`;
 
 /** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {

@@ -45,6 +45,7 @@ export {
   presentMetadata,
   recordedMetadata,
   recoveringMetadata,
+  unchangedProxy,
 } from './metadata.ts';
 export { nextStep } from './next-step.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';

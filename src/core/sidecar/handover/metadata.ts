@@ -79,7 +79,7 @@ export function presentMetadata(pod: Pod): Metadata {
 }
 
 /** The pod's own proxy, if an interrupted call has recorded another one that the pod does not have yet. */
-function unchangedProxy(pod: Pod): Destination | undefined {
+export function unchangedProxy(pod: Pod): Destination | undefined {
   const { previous, from, image } = recordOf(pod) ?? {};
   const own = proxyOf(pod)?.image;
   if (previous !== undefined && previous.image === own) return previous;

@@ -7,7 +7,7 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
-import { closeAgain, closeOutdated, endServing, retire, retireAll } from './retire.ts';
+import { closeAgain, closeOutdated, endServing, isClosedAgain, retire, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 import { awaitSecondTrial, awaitTrial } from './trial.ts';
 
@@ -85,7 +85,15 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   const others = bridges.filter((each) => each !== bridge);
   const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
   const retiring = waiting ?? retire(own, clock) ?? retireAll(others, clock);
-  return retiring ?? awaitTrial(own, clock) ?? { kind: 'restart' };
+  return retiring ?? awaitTrial(own, clock) ?? awaitKubelet(own, clock) ?? { kind: 'restart' };
+}
+
+/** An earlier call may have set the new image. Ending the container before the kubelet knows that would start the old image again. */
+function awaitKubelet(own: ProxyFacts, clock: Clock): Step | undefined {
+  if (own.isUnseen !== true) return undefined;
+  if (isWithin(`drain ${own.name}`, clock.policy.connectionsMs + clock.policy.startMs, clock))
+    return { kind: 'wait', until: "the kubelet has seen the pod's last change", isLong: true };
+  return { kind: 'stopped', because: restartFailure(own) };
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */
@@ -116,6 +124,8 @@ function keepEarlierBridge(facts: HandoverFacts, clock: Clock): Step | undefined
 function recovered(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges } = facts;
   const hasTime = isWithin('recover', clock.policy.startMs, clock);
+  // An earlier call has set the image, so the kubelet still ends this container.
+  if (own.isOutdated === true && own.isReady) return { kind: 'stopped', because: restartFailure(own) };
   // The new image can get ready just after its time was over. The kubelet then ends that container.
   const isEnding = hasTime && own.mayBeOutdated === true && clock.began.has('restart');
   if (own.isOpen && own.isReady && !isEnding)
@@ -143,7 +153,8 @@ function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
   const hasNoImage = clock.began.has(`close ${own.name}`) && /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
   if (hasNoImage || !isWithin('restart', startMs + graceMs, clock)) return undefined;
   // Ending the container before the kubelet knows the new image would start the old one again.
-  if (own.isUnseen === true && !own.isOpen) return { kind: 'wait', until: 'the kubelet has seen the new image' };
+  if ((own.isUnseen === true || isClosedAgain(own, clock)) && !own.isOpen)
+    return { kind: 'wait', until: 'the kubelet has seen the new image' };
   return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 

@@ -46,9 +46,13 @@ export function closeAgain({ name }: ProxyFacts, { began }: Clock): Step | undef
 
 /** The old image has started again. The kubelet will end it without waiting for its connections, so it must not accept any. */
 export function closeOutdated(own: ProxyFacts, clock: Clock): Step | undefined {
-  const closedMs = clock.began.get(`close ${own.name}`);
   // Without a drained container, the status may still show the one before the restart.
-  if (closedMs === undefined) return undefined;
-  const isBegun = closedMs > (clock.began.get('restart') ?? closedMs);
-  return isBegun || (own.isOutdated === true && own.isReady && own.isOpen) ? closeAgain(own, clock) : undefined;
+  if (!clock.began.has(`drain ${own.name}`)) return undefined;
+  return isClosedAgain(own, clock) || (own.isOutdated === true && own.isReady && own.isOpen)
+    ? closeAgain(own, clock)
+    : undefined;
+}
+
+export function isClosedAgain({ name }: ProxyFacts, { began }: Clock): boolean {
+  return (began.get(`close ${name}`) ?? -1) > (began.get('restart') ?? -1);
 }

@@ -21,7 +21,6 @@ const tagged = (revision: string, minutes?: number) => ({
   [tagKeys.revision]: revision,
   [tagKeys.updating]: minutes === undefined ? '' : new Date(nowMs - minutes * 60_000).toISOString(),
 });
-const upgrading = { ...tagged('1-2', 1), [tagKeys.previous]: '1-1' };
 const failed = { revision: '1-2', because: 'no roots' };
 /** The target is 1-2. */
 const states = {
@@ -36,8 +35,11 @@ const states = {
   silent: { tags: tagged('1-2', 60) },
   arrived: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-2' } },
   broken: { isHealthy: false, tags: tagged('1-2', 60), report: { isIdle: true, serving: '1-2' } },
-  notBack: { tags: tagged('1-2', 3), report: { isIdle: true, serving: 'canary', failed } },
-  failed: { tags: upgrading, report: { isIdle: true, serving: '1-1', failed } },
+  notBack: {
+    tags: { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T23:57:00.000Z rollback' },
+    report: { isIdle: true, serving: 'canary', failed },
+  },
+  failed: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-1', failed } },
   firstFailed: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false, failed } },
   oldFailed: {
     isHealthy: false,
@@ -46,7 +48,7 @@ const states = {
   },
   starting: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: false } },
   retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed } },
-  unserved: { tags: upgrading, report: { isIdle: false, serving: '1-1', failed } },
+  unserved: { tags: tagged('1-2', 1), report: { isIdle: false, serving: '1-1', failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
@@ -271,6 +273,13 @@ test('a rollback that has failed is repeated after two minutes, within its limit
     tags: { ...machine.tags, ...tags },
     report: { isIdle: true, serving: 'canary' },
   }));
+  const unread = reset.map((each) => ({ ...each, report: { ...each.report, failed } }));
+  assert.deepEqual(
+    decideUpdates(unread, usual, nowMs).changes.filter(({ kind }) => kind !== 'schedule'),
+    [],
+  );
+  const late = machines.map((each) => ({ ...each, tags: { ...each.tags, ...rolloutTag('1-2', nowMs - 600_000) } }));
+  assert.deepEqual(decideUpdates(late, usual, nowMs).changes, [], 'the pause grows');
   const begun = decideUpdates(reset, usual, nowMs).changes.filter(({ kind }) => kind === 'begin');
   assert.deepEqual(
     begun.map(({ tags }) => [tags[tagKeys.revision], tags[tagKeys.previous]]),
@@ -297,4 +306,11 @@ test('a group stays stopped if its failed machines are pinned', () => {
   const pin = (each: Machine): Machine => (each.report ? { ...each, report: { ...each.report, pinned: '1-1' } } : each);
   const { problems } = decideUpdates(machinesOf(['failed', 'failed', 'old']).map(pin), usual, nowMs);
   assert.equal(problems[0]?.code, 'group-stopped');
+});
+
+test('an update that is under way to a higher version than the target is redirected at once', () => {
+  const report = { isIdle: false, serving: '1-1' };
+  const machines = machinesOf(['old']).map((each) => ({ ...each, tags: tagged('1-3', 1), report }));
+  const [change] = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs).changes;
+  assert.equal(change?.tags[tagKeys.revision], '1-2');
 });

@@ -19,7 +19,7 @@ import {
   updateTags,
   type Versions,
 } from './machine.ts';
-import { retryTags } from './retry.ts';
+import { awaitsRetryTag, retryTags } from './retry.ts';
 
 export interface UpdateRules {
   /** Undefined: the machines of the namespace keep their revision. */
@@ -93,7 +93,7 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
     if (to !== undefined)
       return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
     if (machine === first) return { kind: 'schedule', machine, tags: rollout };
-    return (isPaused ? undefined : retry(machine, target, nowMs)) ?? cleanUp(machine, target) ?? [];
+    return (isPaused ? undefined : retry(machine, target, startMs, nowMs)) ?? cleanUp(machine, target) ?? [];
   });
   const problems = choices.flatMap((choice) => choice.problems);
   return { changes, problems: isMissing ? [notInstalled(machines, target), ...problems] : problems };
@@ -118,14 +118,14 @@ export function rolloutStartMs(machines: readonly Machine[], target: string, now
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function retry(machine: Machine, target: string, nowMs: number): TagChange | undefined {
-  const tags = revisionOf(machine) === target ? retryTags(machine, nowMs) : undefined;
+function retry(machine: Machine, target: string, startMs: number, nowMs: number): TagChange | undefined {
+  const tags = revisionOf(machine) === target ? retryTags(machine, startMs, nowMs) : undefined;
   return tags && { kind: 'retry', machine, tags };
 }
 
 /** Ends an update, or removes the time of a roll-out that was taken back, so that the next attempt is spread again. */
 function cleanUp(machine: Machine, target: string): TagChange | undefined {
-  if (updateOf(machine) === 'arrived' && machine.isHealthy)
+  if (updateOf(machine) === 'arrived' && machine.isHealthy && !awaitsRetryTag(machine, target))
     return { kind: 'finish', machine, tags: { [tagKeys.updating]: '' } };
   const text = machine.tags[tagKeys.rollout] ?? '';
   if (text === '' || text.startsWith(`${target}@`) || text.startsWith(`${revisionOf(machine)}@`)) return undefined;

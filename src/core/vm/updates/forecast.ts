@@ -56,7 +56,7 @@ function forecastGroup(observed: readonly Machine[], { target, startMs, rules, s
     nextDueMs = mayBegin ? (dueTimes.find((dueMs) => dueMs > atMs) ?? Number.POSITIVE_INFINITY) : atMs;
     for (const { kind, machine, tags } of changes) {
       const changed = withTags(machine, tags);
-      machines.set(machine.id, kind === 'begin' ? arrived(changed) : changed);
+      machines.set(machine.id, kind === 'begin' || kind === 'retry' ? arrived(changed) : changed);
       const [from, to] = [revisionOf(machine), revisionOf(changed)];
       if (kind === 'begin') updates.push({ atMs, id: machine.id, group: groupOf(machine), from, to });
     }

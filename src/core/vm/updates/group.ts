@@ -15,7 +15,7 @@ import {
   updateStartOf,
   type Versions,
 } from './machine.ts';
-import { hasFailedRollback } from './retry.ts';
+import { awaitsRetryTag, hasFailedRollback } from './retry.ts';
 
 export interface Group {
   /** namespace/name */
@@ -41,7 +41,7 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const failed = machines.filter((each) => revisionOf(each) === target && hasFailedUpgrade(each));
   const isStopped = failed.length >= group.limits.stopAfterFailures;
-  const pending = machines.filter((each) => revisionOf(each) !== target && !isNew(each));
+  const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
@@ -61,6 +61,10 @@ export function chooseMachines(group: Group): Choice {
       ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
     ],
   };
+}
+
+function needsUpdate(machine: Machine, target: string): boolean {
+  return revisionOf(machine) !== target && !isNew(machine) && !awaitsRetryTag(machine, target);
 }
 
 /** A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn. */
@@ -136,9 +140,10 @@ function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | und
     severity: 'warning',
     path: name,
     message,
-    hint: hasFailedRollback(machine)
-      ? 'remove the cause; the mover repeats the rollback'
-      : 'run `mxagent status` on the machine',
+    hint:
+      hasFailedRollback(machine) && machine.report?.pinned === undefined
+        ? 'remove the cause; the mover repeats the rollback'
+        : 'run `mxagent status` on the machine',
   };
 }
 

@@ -18,7 +18,7 @@ export const tagKeys = {
   revision: 'mesh-revision',
   /** The revision before the last upgrade. Empty after a rollback. */
   previous: 'mesh-previous',
-  /** The start time of the update, followed by ` unhealthy` if the machine was unhealthy then. Empty when the update has succeeded. */
+  /** The start time of the update, followed by ` unhealthy` if the machine was unhealthy then, and by ` rollback` for one. Empty when the update has succeeded. */
   updating: 'mesh-updating-since',
   /** REVISION@TIME: when the machines of the namespace began to move to a revision. */
   rollout: 'mesh-rollout',
@@ -57,19 +57,25 @@ export type Versions = Pick<Fleet, 'revisions'> | undefined;
 /** Returns a test of whether a machine had the target before, or runs a higher version. It compares each revision once. */
 export function rollbackTest(target: string, fleet: Versions): (machine: Reporting) => boolean {
   const known = new Map<string, boolean>();
-  return (machine) => {
-    const revision = presentRevision(machine);
-    if (revision === target && revisionOf(machine) !== target && isUpdating(machine)) return true;
+  const isHigher = (revision: string): boolean => {
     if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
-    return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
+    return known.get(revision) === true;
+  };
+  return (machine) => {
+    const [present, tag] = [presentRevision(machine), revisionOf(machine)];
+    if (present === target && tag !== target && isUpdating(machine)) return true;
+    // An update that makes progress soon brings the revision of the tag.
+    const isOnItsWay = updateOf(machine) === 'running' && machine.report?.downloadError === undefined;
+    return isHigher(present) || (isOnItsWay && isHigher(tag)) || machine.tags[tagKeys.previous] === target;
   };
 }
 
 /** The tags that begin an update. The revision is last, for clouds that write one after the other. */
 export function updateTags(machine: Machine, revision: string, nowMs: number, fleet: Versions): Tags {
+  const isRollback = rollbackTest(revision, fleet)(machine);
   return {
-    [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}`,
-    [tagKeys.previous]: rollbackTest(revision, fleet)(machine) ? '' : previousOf(machine, revision),
+    [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}${isRollback ? ' rollback' : ''}`,
+    [tagKeys.previous]: isRollback ? '' : previousOf(machine, revision),
     [tagKeys.revision]: revision,
   };
 }
@@ -80,9 +86,10 @@ function previousOf(machine: Machine, revision: string): string {
   return served === revision ? '' : served;
 }
 
-export function updateStartOf({ tags }: CloudMachine): { readonly atMs: number; readonly wasHealthy: boolean } {
-  const [time = '', health] = (tags[tagKeys.updating] ?? '').split(' ');
-  return { atMs: parseTimestamp(time) ?? 0, wasHealthy: time !== '' && health === undefined };
+export function updateStartOf({ tags }: CloudMachine) {
+  const [time = '', ...words] = (tags[tagKeys.updating] ?? '').split(' ');
+  const wasHealthy = time !== '' && !words.includes('unhealthy');
+  return { atMs: parseTimestamp(time) ?? 0, wasHealthy, isRollback: words.includes('rollback') };
 }
 
 /** Enough for a download, two starts and a drain. */
@@ -98,7 +105,7 @@ export function servedRevision(machine: Reporting): string {
   return report === undefined ? revisionOf(machine) : (report.serving ?? tags[tagKeys.previous] ?? '');
 }
 
-/** The revision that a machine leaves with its next update: that of its proxy, or else that of its tag. */
+/** The revision that a machine leaves with its next update: that of its proxy. Unlike `servedRevision`, it is that of the tag if no proxy serves. */
 export function presentRevision(machine: Reporting): string {
   return machine.report?.serving ?? revisionOf(machine);
 }
@@ -112,7 +119,7 @@ export function namespaceOf(machine: CloudMachine): string | undefined {
 /** `failed` and `pinned` machines run their old proxy. `arrived`: the new proxy serves. `silent`: mxagent does not answer. */
 export type UpdateState = 'none' | 'silent' | 'running' | 'arrived' | 'failed' | 'pinned';
 
-export function updateOf(machine: Machine): UpdateState {
+export function updateOf(machine: Reporting): UpdateState {
   const { report } = machine;
   if (!isUpdating(machine)) return 'none';
   if (report === undefined) return 'silent';

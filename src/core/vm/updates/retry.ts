@@ -1,22 +1,28 @@
 // Repeats a rollback that has failed on a machine, because its cause may have passed and nothing else leads away from the bad revision.
+// mxagent tries a revision again only after its tag has changed. So the machine first gets the tag of the revision that it runs,
+// which changes no proxy. A later pass then begins the rollback within its limit.
 import { type Machine, revisionOf, type Tags, tagKeys, updateOf, updateStartOf } from './machine.ts';
 
-/** From the start of one attempt to the next. */
-const retryMs = 2 * 60_000;
+const [shortestPauseMs, longestPauseMs] = [2 * 60_000, 30 * 60_000];
 
 export function hasFailedRollback(machine: Machine): boolean {
-  const previous = machine.tags[tagKeys.previous] ?? '';
-  const isRollback = previous === '' || previous === revisionOf(machine);
-  return isRollback && updateOf(machine) === 'failed' && machine.report?.serving !== undefined;
+  return updateStartOf(machine).isRollback && updateOf(machine) === 'failed' && machine.report?.serving !== undefined;
 }
 
 /**
- * mxagent tries a revision again only after its tag has changed. So the machine first gets the tag of the revision that it runs,
- * which changes no proxy. A later pass then begins the rollback within its limit. Undefined if no attempt is due.
+ * Undefined if no attempt is due. The pause doubles, because it is the time from the start of the rollback to its last attempt.
+ * @param startMs when the namespace began to move to the machine's tag
  */
-export function retryTags(machine: Machine, nowMs: number): Tags | undefined {
+export function retryTags(machine: Machine, startMs: number, nowMs: number): Tags | undefined {
   const { serving, isIdle, pinned } = machine.report ?? {};
   if (serving === undefined || isIdle !== true || pinned !== undefined || !hasFailedRollback(machine)) return undefined;
-  if (nowMs - updateStartOf(machine).atMs < retryMs) return undefined;
+  const { atMs } = updateStartOf(machine);
+  if (nowMs - atMs < Math.min(longestPauseMs, Math.max(shortestPauseMs, atMs - startMs))) return undefined;
   return { [tagKeys.previous]: revisionOf(machine), [tagKeys.revision]: serving };
+}
+
+/** Whether mxagent has not read the tag of `retryTags` yet. It would miss a change that is taken back before that. */
+export function awaitsRetryTag(machine: Machine, target: string): boolean {
+  const { failed, pinned } = machine.report ?? {};
+  return failed?.revision === target && pinned === undefined && revisionOf(machine) === machine.report?.serving;
 }
