@@ -2,7 +2,14 @@
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { asObject, isObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
-import { injectKey, type Labels, proxyRevision, revisionKey, revisionName } from '../../core/workload/index.ts';
+import {
+  injectionStatusKey,
+  injectKey,
+  type Labels,
+  proxyRevision,
+  revisionKey,
+  revisionName,
+} from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { injectedResources } from './injected-resources.ts';
 import { notAnApiServer } from './list-objects.ts';
@@ -58,7 +65,8 @@ export async function dryRunSidecar(
         ? container
         : ({ name, image, resources, securityContext, restartPolicy } as JsonObject);
     });
-  return { initContainers: checked('initContainers'), containers: checked('containers') };
+  const { [injectionStatusKey]: injection = '' } = textsAt(objectAt(asObject(body), 'metadata'), 'annotations');
+  return { initContainers: checked('initContainers'), containers: checked('containers'), injection };
 }
 
 /** Parts of a pod's spec. */
@@ -66,11 +74,14 @@ export interface Sidecar {
   readonly initContainers: readonly JsonObject[];
   readonly containers: readonly JsonObject[];
   readonly securityContext?: JsonObject;
+  /** Not a part of the spec: the injector's annotation, by which policies recognize injected pods. */
+  readonly injection?: string;
 }
 
 /** Why the namespace rejects a pod with this result of `dryRunSidecar`. Undefined if it does not. */
-export async function dryRunWith(cluster: ApiServer, namespace: string, sidecar: Sidecar) {
-  const metadata = { labels: { [injectKey]: 'false' }, annotations: { [injectKey]: 'false', ...pastKrispr } };
+export async function dryRunWith(cluster: ApiServer, namespace: string, { injection = '', ...sidecar }: Sidecar) {
+  const annotations = { [injectKey]: 'false', [injectionStatusKey]: injection, ...pastKrispr };
+  const metadata = { labels: { [injectKey]: 'false' }, annotations };
   const answer = await create(cluster, namespace, metadata, sidecar);
   return answer.status === 201 ? undefined : reasonOf(answer);
 }

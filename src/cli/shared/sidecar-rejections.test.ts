@@ -10,7 +10,7 @@ const namespaces = [
   { name: 'shop', labels: { 'istio.io/rev': 'a-1', 'pod-security.kubernetes.io/enforce': 'restricted' } },
 ];
 
-/** The problems of a change from a-1 to b-2. `reject` gets the JSON of each spec that is sent to shop. */
+/** The problems of a change from a-1 to b-2. `reject` gets the JSON of each pod that is sent to shop. */
 async function problemsWith(
   reject: (spec: string) => string | undefined,
   podSpec: object = {},
@@ -19,7 +19,7 @@ async function problemsWith(
     const running = { metadata: { name: 'web', annotations: { 'sidecar.istio.io/status': '{}' } }, spec: podSpec };
     if (method === 'GET') return Promise.resolve({ status: 200, body: { items: [running] } });
     const { metadata, spec } = body as { metadata: { labels: Record<string, string> }; spec: { containers: object[] } };
-    const message = path.includes('/shop/') ? reject(JSON.stringify(spec)) : undefined;
+    const message = path.includes('/shop/') ? reject(JSON.stringify({ spec, metadata })) : undefined;
     if (message !== undefined) return Promise.resolve({ status: 403, body: { message } });
     const revision = metadata.labels['istio.io/rev'];
     const proxy = { name: 'istio-proxy', image: revision, resources: { limits: { cpu: '2' } } };
@@ -83,3 +83,9 @@ for (const [message, severity] of [
     const found = await readSidecarRejections({ send }, [{ namespace: 'shop', from: 'a-1', to: 'b-2' }], namespaces);
     assert.deepEqual([found.problems[0]?.severity, found.namespaces.length], [severity, Number(severity === 'error')]);
   });
+
+test('a policy that exempts injected pods does not reject the next sidecar', async () => {
+  const reject = (pod: string) =>
+    pod.includes('b-2') && !pod.includes('sidecar.istio.io/status') ? 'denied' : undefined;
+  assert.deepEqual(await problemsWith(reject), []);
+});

@@ -4,18 +4,12 @@ import { namesInjector } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import {
-  admitHint,
-  controlPlaneNamespace,
-  injectionStatusKey,
-  type Labels,
-  revisionKey,
-} from '../../core/workload/index.ts';
+import { admitHint, injectionStatusKey, type Labels, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 import { list, noneIfForbidden } from './list-objects.ts';
-import { freeNamespaces } from './template-rejections.ts';
+import { firstNamespaces, freeNamespaces } from './template-rejections.ts';
 
 /** The revisions of a namespace's pods; not tags. */
 export type RevisionChange = Readonly<Record<'namespace' | 'from' | 'to', string>>;
@@ -29,7 +23,6 @@ export interface SidecarRejections {
 }
 
 const code = 'sidecar-rejected';
-const mostNamespaces = 4;
 /** These say nothing about the sidecar: a server is busy or down, or a quota has no room for one more pod. */
 const passingFailure = /failed calling webhook|exceeded quota|timeout|timed out|too many requests|^HTTP \d/i;
 const missingRight = /cannot create resource/;
@@ -107,9 +100,9 @@ async function needsOwnProfile(cluster: ApiServer, namespace: string): Promise<b
 }
 
 /** If a LimitRange rejects both sidecars, the workloads set the size of their proxy by annotation. Pod Security may still reject one. */
-function withoutResources({ initContainers, containers }: Sidecar): Sidecar {
+function withoutResources({ initContainers, containers, ...rest }: Sidecar): Sidecar {
   const strip = (all: Sidecar['containers']) => all.map((each) => ({ ...each, resources: {} }));
-  return { initContainers: strip(initContainers), containers: strip(containers) };
+  return { ...rest, initContainers: strip(initContainers), containers: strip(containers) };
 }
 
 /** The result of `dryRunSidecar`. */
@@ -118,8 +111,7 @@ type ReadSidecar = (revision: string) => Promise<Sidecar | string | undefined>;
 /** The function makes its dry runs once for each revision. */
 function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
   const known = new Map<string, ReturnType<ReadSidecar>>();
-  // The namespaces of teams often have the same limits, but that of the control plane does not.
-  const spare = freeNamespaces(all).filter((name, index) => index < mostNamespaces || name === controlPlaneNamespace);
+  const spare = firstNamespaces(freeNamespaces(all));
   const read: ReadSidecar = async (revision) => {
     const refusals: string[] = [];
     const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);

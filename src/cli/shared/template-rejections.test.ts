@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { readTemplateRejections } from './template-rejections.ts';
+import { firstNamespaces, readTemplateRejections } from './template-rejections.ts';
 
 const customInjection = { 'inject.istio.io/templates': 'sidecar,spire' };
 const injected = (revision: string) => ({
@@ -46,3 +46,6 @@ for (const [rejecting, workloads] of [
     const user = { workload: 'a', namespace: 'shop', customInjection, from: 'a-1', to: 'b-2' };
     assert.deepEqual((await readTemplateRejections({ send }, [user])).workloads, workloads);
   });
+
+test('the namespace of the control plane is tried also if many others come before it', () =>
+  assert.deepEqual(firstNamespaces([...'abcdef', 'istio-system']), [...'abcd', 'istio-system']));

@@ -3,6 +3,7 @@
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
+  controlPlaneNamespace,
   type Labels,
   mayHaveSidecars,
   overridingLabel,
@@ -44,6 +45,11 @@ export function freeNamespaces(namespaces: readonly { readonly name: string; rea
     .map(({ name }) => name);
 }
 
+/** The few that are tried. The namespaces of teams often have the same limits, but that of the control plane does not. */
+export function firstNamespaces(names: readonly string[]): readonly string[] {
+  return names.filter((name, index) => index < mostNamespaces || name === controlPlaneNamespace);
+}
+
 /** @param spare namespaces for the dry runs, if that of a workload rejects them or gives them another revision */
 export async function readTemplateRejections(
   cluster: ApiServer,
@@ -55,7 +61,7 @@ export async function readTemplateRejections(
   const results = await inBatches([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
     const user = group[0] as TemplateUser;
-    const namespaces = [...new Set([user.namespace, ...spare])].slice(0, mostNamespaces);
+    const namespaces = firstNamespaces([...new Set([user.namespace, ...spare])]);
     const found = await tryTemplates(cluster, user, namespaces);
     if (await isHarmless(found, user, (to) => tryTemplates(cluster, { ...user, to }, namespaces)))
       return { workloads: [], problems: [] };

@@ -71,5 +71,5 @@ export const limitRangeFailure = /(?:usage|ratio) per (?:Container|Pod)/;
 
 /** For a namespace whose Pod Security level, LimitRange or quota rejects the sidecar of a revision. */
 export function admitHint(revision: string): string {
-  return `first let the namespace accept the sidecar of ${revision}: check its image, its resources, its seccomp profile and the value pilot.cni.enabled`;
+  return `first let the namespace accept the sidecar of ${revision}: check its injector, its image, its resources, its seccomp profile and the value pilot.cni.enabled`;
 }
