@@ -314,3 +314,10 @@ test('an update that is under way to a higher version than the target is redirec
   const [change] = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs).changes;
   assert.equal(change?.tags[tagKeys.revision], '1-2');
 });
+
+test('in a freeze, a machine that still drains after a rollback is not upgraded again', () => {
+  const report = { isIdle: false, serving: '1-2' };
+  const machines = machinesOf(['old']).map((each) => ({ ...each, tags: tagged('1-1', 1), report }));
+  const { changes } = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs);
+  assert.ok(changes.every(({ kind }) => kind !== 'begin'));
+});

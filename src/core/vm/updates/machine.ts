@@ -57,16 +57,11 @@ export type Versions = Pick<Fleet, 'revisions'> | undefined;
 /** Returns a test of whether a machine had the target before, or runs a higher version. It compares each revision once. */
 export function rollbackTest(target: string, fleet: Versions): (machine: Reporting) => boolean {
   const known = new Map<string, boolean>();
-  const isHigher = (revision: string): boolean => {
-    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
-    return known.get(revision) === true;
-  };
   return (machine) => {
-    const [present, tag] = [presentRevision(machine), revisionOf(machine)];
-    if (present === target && tag !== target && isUpdating(machine)) return true;
-    // An update that makes progress soon brings the revision of the tag.
-    const isOnItsWay = updateOf(machine) === 'running' && machine.report?.downloadError === undefined;
-    return isHigher(present) || (isOnItsWay && isHigher(tag)) || machine.tags[tagKeys.previous] === target;
+    const revision = presentRevision(machine);
+    if (revision === target && revisionOf(machine) !== target && isUpdating(machine)) return true;
+    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
+    return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
   };
 }
 
@@ -105,9 +100,11 @@ export function servedRevision(machine: Reporting): string {
   return report === undefined ? revisionOf(machine) : (report.serving ?? tags[tagKeys.previous] ?? '');
 }
 
-/** The revision that a machine leaves with its next update: that of its proxy. Unlike `servedRevision`, it is that of the tag if no proxy serves. */
+/** The revision that a machine leaves with its next update. An update that makes progress counts as done, unlike in `servedRevision`. */
 export function presentRevision(machine: Reporting): string {
-  return machine.report?.serving ?? revisionOf(machine);
+  const { serving, downloadError } = machine.report ?? {};
+  const isOnItsWay = updateOf(machine) === 'running' && downloadError === undefined;
+  return (isOnItsWay ? undefined : serving) ?? revisionOf(machine);
 }
 
 /** Undefined if the tag of the group is invalid. */
