@@ -48,4 +48,4 @@ for (const [rejecting, workloads] of [
   });
 
 test('the namespace of the control plane is tried also if many others come before it', () =>
-  assert.deepEqual(firstNamespaces([...'abcdef', 'istio-system']), [...'abcd', 'istio-system']));
+  assert.deepEqual(firstNamespaces([...'abcdef'.split(''), 'istio-system']), ['a', 'b', 'c', 'd', 'istio-system']));
