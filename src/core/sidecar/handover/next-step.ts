@@ -152,10 +152,11 @@ function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
   // Liveness probes fail until an agent runs again. A proxy that this call has not closed can still show the problem of an earlier image.
   const hasNoImage = clock.began.has(`close ${own.name}`) && /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
   if (hasNoImage || !isWithin('restart', startMs + graceMs, clock)) return undefined;
+  const end = endClosed(own, 'restart', clock);
+  if (end === undefined) return { kind: 'wait', until: "the pod's own proxy is ready" };
   // Ending the container before the kubelet knows the new image would start the old one again.
-  if ((own.isUnseen === true || isClosedAgain(own, clock)) && !own.isOpen)
-    return { kind: 'wait', until: 'the kubelet has seen the new image' };
-  return endClosed(own, 'restart', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready" };
+  const isEarly = own.isUnseen === true || isClosedAgain(own, clock);
+  return isEarly ? { kind: 'wait', until: 'the kubelet has seen the new image' } : end;
 }
 
 /** Ends the old container of the pod's own proxy, which is closed, if a step has not ended it. Its idle connections can still bring requests. */
