@@ -84,7 +84,10 @@ function chooseProxy(config: KubeConfig, ofEnvironment: string | undefined): boo
 /** The library's default if there is neither a kubeconfig nor a service account. */
 const libraryDefault = { context: 'loaded-context', server: 'http://localhost:8080' };
 
-/** The API server of a context; undefined means the current context. @throws UsageError; TransientError without a kubeconfig or the context's cluster */
+/**
+ * The API server of a context; undefined means the current context.
+ * @throws TransientError if the kubeconfig or the context's cluster is missing, UsageError for other mistakes
+ */
 export function serverUrlOf(config: KubeConfig, context: string | undefined): URL {
   if (
     config.getCurrentContext() === libraryDefault.context &&

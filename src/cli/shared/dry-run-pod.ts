@@ -44,7 +44,10 @@ export async function dryRunPod(cluster: ApiServer, namespace: string, labels: L
     : ({ kind: 'rejected', message: reasonOf(answer) } as const);
 }
 
-/** The containers of a pod that this revision has injected, with only the fields that admission checks. Undefined if the pod does not get that revision, and the reason if it is rejected. */
+/**
+ * The containers of a pod that this revision has injected, with only the fields that admission checks.
+ * Returns the API server's message if the pod is rejected, and undefined if the pod gets another revision.
+ */
 export async function dryRunSidecar(
   cluster: ApiServer,
   namespace: string,

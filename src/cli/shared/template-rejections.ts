@@ -45,7 +45,7 @@ export function freeNamespaces(namespaces: readonly { readonly name: string; rea
     .map(({ name }) => name);
 }
 
-/** The few that are tried. The namespaces of teams often have the same limits, but that of the control plane does not. */
+/** Limits the dry runs to a few namespaces. It keeps that of the control plane, because all others may have the same LimitRange. */
 export function firstNamespaces(names: readonly string[]): readonly string[] {
   return names.filter((name, index) => index < mostNamespaces || name === controlPlaneNamespace);
 }

@@ -72,7 +72,6 @@ export { mergesMetrics, rootNamespaceOf } from './mesh-config.ts';
 export {
   admitHint,
   adoptHint,
-  limitRangeFailure,
   type OverridingLabel,
   overridingKeys,
   overridingLabel,

@@ -66,9 +66,6 @@ export function setTagCommand(tag: string, isAutomatic: boolean): string {
   return `istioctl tag set ${tag} --revision REVISION --overwrite${flag}`;
 }
 
-/** Matches the API server's message for a pod that is outside of the minimum, maximum or ratio of a LimitRange. */
-export const limitRangeFailure = /(?:usage|ratio) per (?:Container|Pod)/;
-
 /** For a namespace whose Pod Security level, LimitRange or quota rejects the sidecar of a revision. */
 export function admitHint(revision: string): string {
   return `first let the namespace accept the sidecar of ${revision}: check its injector, its image, its resources, its seccomp profile and the value pilot.cni.enabled`;

@@ -1,10 +1,12 @@
 // Finds the controllers whose pods the API server rejects after Krispr has changed their label. No roll-out keeps the old pods then, so
 // their workload would lose one pod after the other. Controllers report each rejection in an Event.
 import { asObject, textAt } from '../../std/json.ts';
-import { limitRangeFailure } from '../../workload/index.ts';
 
 /** The field selector of these Events. */
 export const failedCreations = 'reason=FailedCreate';
+
+/** Matches the API server's message for a pod that is outside of the minimum, maximum or ratio of a LimitRange. */
+const limitRangeFailure = /(?:usage|ratio) per (?:Container|Pod)/;
 
 /** Causes that come from the injection. Full quotas, policies and webhooks that are down can end by themselves, or affect every revision. */
 const injectionCause =

@@ -167,7 +167,7 @@ function getsSameRequests(other: Peer, pod: Pod, { metadata, spec }: Service): b
 /** Records that a handover restarts the pod's own proxy now. */
 export function restartedMetadata(pod: Pod, nowMs: number): object {
   const { previous, ...before } = recordOf(pod) ?? {};
-  // If the image stays, nothing else shows later that the proxy has changed.
+  // A later call compares images to find out whether the proxy has restarted. With equal images, only a missing `previous` shows that.
   const isKept = previous?.image !== recordOf(pod)?.image;
   const record = { ...before, ...(isKept && { previous }), restartsMs: [nowMs] };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };

@@ -18,7 +18,7 @@ export const tagKeys = {
   revision: 'mesh-revision',
   /** The revision before the last upgrade. Empty after a rollback. */
   previous: 'mesh-previous',
-  /** The start time of the update, followed by ` unhealthy` if the machine was unhealthy then, and by ` rollback` for one. Empty when the update has succeeded. */
+  /** The start time of the update, then `unhealthy` if the machine was unhealthy at that time, then `rollback` if it goes back. Empty after success. */
   updating: 'mesh-updating-since',
   /** REVISION@TIME: when the machines of the namespace began to move to a revision. */
   rollout: 'mesh-rollout',
