@@ -167,6 +167,18 @@ describe('the authority', () => {
     assert.equal(bundle(kept).length, 1);
   });
 
+  test('after a new install, the caBundle is there before a replica serves, although the old Lease is held', async () => {
+    const { kept, all, start } = replicas('a');
+    await all[0]?.certificate();
+    const leasePath = '/apis/coordination.k8s.io/v1/namespaces/fairway-system/leases/lease';
+    const held = kept.get(leasePath) ?? {};
+    await all[0]?.stop();
+    kept.put(leasePath, held);
+    kept.put(configurationPath, { webhooks: [{ name: 'krispr.fairway.dev', clientConfig: { service } }] });
+    await start('b').certificate();
+    assert.equal(bundle(kept).length, 1);
+  });
+
   test('while a root is replaced, leaves are renewed, and the configurations always trust the served leaf', async () => {
     const { kept, all, advance, runs } = replicas('a');
     const [authority] = all;

@@ -60,7 +60,12 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
       certificates = await performSteps(stored, isNextTrusted, options);
       if (certificates !== stored) await writeSecret(cluster, secret, { certificates, version });
       problems = await writeRoots(certificates, problems, { ...options, active, isSettled: await isSettled() });
-    } else problems = undefined;
+    } else {
+      problems = undefined;
+      // After a new install, the Secret is valid but the configurations are new, and the old leader's Lease has not expired yet.
+      if (leaf === undefined && stored.leaf !== undefined)
+        await writeRoots(stored, undefined, { ...options, active, isSettled: false });
+    }
     leaf = certificates.leaf ?? leaf;
     if (leaf !== undefined) first.resolve();
   };
