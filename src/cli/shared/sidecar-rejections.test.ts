@@ -13,11 +13,12 @@ const namespaces = [
 /** The problems of a change from a-1 to b-2. `reject` gets the JSON of each pod that is sent to shop. */
 async function problemsWith(
   reject: (spec: string) => string | undefined,
-  podSpec: object = {},
+  podSpec: object | 'no pod' = {},
 ): Promise<readonly string[]> {
   const send: ApiServer['send'] = ({ method, path, body }) => {
     const running = { metadata: { name: 'web', annotations: { 'sidecar.istio.io/status': '{}' } }, spec: podSpec };
-    if (method === 'GET') return Promise.resolve({ status: 200, body: { items: [running] } });
+    if (method === 'GET')
+      return Promise.resolve({ status: 200, body: { items: podSpec === 'no pod' ? [] : [running] } });
     const { metadata, spec } = body as { metadata: { labels: Record<string, string> }; spec: { containers: object[] } };
     const message = path.includes('/shop/') ? reject(JSON.stringify({ spec, metadata })) : undefined;
     if (message !== undefined) return Promise.resolve({ status: 403, body: { message } });
@@ -69,6 +70,7 @@ test('a sidecar that has lost its seccomp profile is rejected, unless the worklo
   const reject = (spec: string) =>
     spec.includes('"securityContext":{}') && spec.includes('b-2') ? privileged : undefined;
   assert.match((await problemsWith(reject)).join(), /^error: .* sidecar of b-2/);
+  assert.match((await problemsWith(reject, 'no pod')).join(), /^error: .* sidecar of b-2/);
   assert.deepEqual(await problemsWith(reject, { securityContext: { seccompProfile: { type: 'RuntimeDefault' } } }), []);
 });
 

@@ -89,14 +89,19 @@ async function tryChange(
   return { isUntried: true, refusal: cause };
 }
 
-/** Whether a pod with a proxy lacks a seccomp profile for the whole pod. With `restricted`, its sidecar then needs its own. */
+/**
+ * Whether a pod with a proxy may lack a seccomp profile for the whole pod. With `restricted`, its sidecar then needs its own.
+ * It may if no such pod runs now, as in a namespace with only CronJobs.
+ */
 async function needsOwnProfile(cluster: ApiServer, namespace: string): Promise<boolean> {
-  const needs = (pod: unknown): boolean =>
-    valueAt(asObject(pod), ['metadata', 'annotations', injectionStatusKey]) !== undefined &&
-    valueAt(asObject(pod), ['spec', 'securityContext', 'seccompProfile']) === undefined;
-  return (await list(cluster, `/api/v1/namespaces/${namespace}/pods`, undefined, needs).catch(noneIfForbidden)).some(
-    Boolean,
+  const hasProfile = (pod: unknown): readonly boolean[] =>
+    valueAt(asObject(pod), ['metadata', 'annotations', injectionStatusKey]) === undefined
+      ? []
+      : [valueAt(asObject(pod), ['spec', 'securityContext', 'seccompProfile']) !== undefined];
+  const pods = await list(cluster, `/api/v1/namespaces/${namespace}/pods`, undefined, hasProfile).catch(
+    noneIfForbidden,
   );
+  return pods.flat().includes(false) || !pods.flat().includes(true);
 }
 
 /** If a LimitRange rejects both sidecars, the workloads set the size of their proxy by annotation. Pod Security may still reject one. */
