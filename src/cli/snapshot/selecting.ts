@@ -1,6 +1,11 @@
 // Finds the objects that lose the pods of a workload with another revision. A snapshot has only the result, without labels of pods.
 import { type Fleet, proxyVersions } from '../../core/rollout/fleet/index.ts';
-import { type ClusterInventory, type InventoryWorkload, resolveTag } from '../../core/rollout/inventory/index.ts';
+import {
+  type ClusterInventory,
+  type InventoryWorkload,
+  resolveTag,
+  servedLabels,
+} from '../../core/rollout/inventory/index.ts';
 import {
   haveSameOwnLabels,
   isConfiguration,
@@ -79,7 +84,7 @@ function lostFinder(all: readonly Selecting[], { versions, planned, isChecked }:
         .filter((each) => isChecked(each, to))
         .map(keyOf);
     const { proxies, oldLabels } = presentRevisions(workload);
-    const served = [...installed].flatMap(([revision, { tags = [] }]) => [revision, ...tags]);
+    const served = servedLabels(installed);
     const entries = [...new Set([...served, ...planned])].flatMap((label) => {
       const names = [
         ...oldLabels.flatMap((from) => lost(selectors, from, label)),

@@ -1,7 +1,13 @@
 // The next step for a namespace whose label keeps its pods on another revision: the command that changes the label, or what must
 // happen before it. Users pipe these commands into a shell, so an unsafe one is never returned.
 import { proxyVersions } from '../rollout/fleet/index.ts';
-import { type InventoryWorkload, lostObjectKeys, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
+import {
+  type InventoryWorkload,
+  lostObjectKeys,
+  resolveTag,
+  servedLabels,
+  workloadKey,
+} from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
 import { unpinHint } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
@@ -109,7 +115,7 @@ function losingAfterChange(
 /** Without an injector, new pods have no sidecar. */
 function revisionStep({ namespace, to }: Change, { inventory, silent = [] }: ClusterState): string | undefined {
   if (resolveTag(to, inventory.revisions) !== to) return overridingLabelHint;
-  if (!inventory.revisions.has(to)) return `first install ${to} in this cluster`;
+  if (!servedLabels(inventory.revisions).includes(to)) return `first install ${to} in this cluster`;
   if (inventory.revisions.get(to)?.skips?.includes(namespace))
     return `first let the injector of ${to} select the namespace`;
   if (!silent.includes(to)) return undefined;

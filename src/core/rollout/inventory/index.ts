@@ -12,6 +12,7 @@ export {
   labelledRevision,
   lostObjectKeys,
   resolveTag,
+  servedLabels,
   withOwners,
 } from './inventory.ts';
 export { countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';

@@ -83,6 +83,13 @@ export interface InstalledRevision {
   readonly discoveryAddress?: string;
   /** The namespaces that its injector does not select, although another one does. */
   readonly skips?: readonly string[];
+  /** Only its tags are left: no injector serves its own name. */
+  readonly onlyTags?: true;
+}
+
+/** The values of the revision label that an injector serves. */
+export function servedLabels(revisions: ReadonlyMap<string, InstalledRevision>): readonly string[] {
+  return [...revisions].flatMap(([name, { tags = [], onlyTags }]) => (onlyTags ? tags : [name, ...tags]));
 }
 
 /** What a snapshot knows of one cluster. */

@@ -21,6 +21,7 @@ const clusterShape = {
           .array(name)
           .optional()
           .describe('Namespaces that its injector does not select, although another one does.'),
+        onlyTags: z.literal(true).optional().describe('Only its tags are left: no injector serves its own name.'),
       }),
     )
     .optional()

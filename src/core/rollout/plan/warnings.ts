@@ -6,7 +6,7 @@ import { listNames } from '../../std/list-names.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
-import { type Inventory, type InventoryWorkload, resolveTag, workloadKey } from '../inventory/index.ts';
+import { type Inventory, type InventoryWorkload, resolveTag, servedLabels, workloadKey } from '../inventory/index.ts';
 import { injectorProblems, unassignedProblems, unreachedProblems, unservedBehindLabel } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import { hiddenDefault } from './hidden-default.ts';
@@ -96,7 +96,7 @@ function newlyExcluded(moves: readonly Move[]): Problem[] {
 export function unservedWarnings(findings: Pick<Findings, 'following' | 'revisions'> & Partial<Findings>): Problem[] {
   const { following, revisions, relabels = [] } = findings;
   if (revisions === undefined) return [];
-  const served = [...revisions].flatMap(([name, { tags = [] }]) => [name, ...tags]);
+  const served = servedLabels(revisions);
   const assigned = [...following.values()].filter((one) => one.kind === 'assigned');
   const problems = [...Map.groupBy(assigned, ({ revision }) => revision)].flatMap(([revision, some]) => {
     const names = some.map(({ namespace }) => namespace);
