@@ -207,6 +207,22 @@ for (const [what, fleet, own, isLost] of [
     );
   });
 
+for (const [what, own, joins] of [
+  ['no label', {}, true],
+  ['its own label', { revision: '1-24-5' }, false],
+  ['a running proxy', { running: { '1-24-5': 1 } }, false],
+  ['hostNetwork', { outsideMesh: true }, false],
+] as const)
+  test(`plan: with a new admission.unlabelled, a workload with ${what} ${joins ? 'joins' : 'does not join'} the mesh`, () => {
+    const rules = 'production: {1-24-5: 100}\n';
+    const inventory = ofShop({ namespace: 'shop', kind: 'Deployment', name: 'op', ...own });
+    const { problems } = plan({ from: side(rules), to: side(rules, undefined, optedIn), inventory, nowMs: 0 });
+    assert.equal(
+      problems.some(({ code }) => code === 'joins-mesh'),
+      joins,
+    );
+  });
+
 test('plan: a grace period counts for at most a day', () => {
   const some = ofShop({ ...web, graceSeconds: 9e12 });
   assert.equal(plan({ from: oldSide, to: newSide, inventory: some, nowMs: 0 }).bound.drainMs, 86_400_000);
@@ -426,6 +442,14 @@ test('plan: an upgrade to Istio 1.27 changes the kind of sidecar', () => {
   assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\nclusters: {eu: {}, us: {}}\n'), true);
   const back = planOf(side('production: {1-27-0: 100}\n'), side('production: {1-26-0: 100}\n'));
   assert.deepEqual([back.nativeSidecars, back.classicSidecars], [false, true]);
+  const native = 'production: {1-27-0: 100}\n';
+  const excluded = plan({
+    from: side(native),
+    to: side(native, undefined, 'exclude: [shop]\n'),
+    inventory: ofShop(web),
+    nowMs: 0,
+  });
+  assert.deepEqual([excluded.moves.length, excluded.classicSidecars], [1, false]);
 });
 
 const frozen = 'freezes: [{from: 1970-01-01, to: 1970-01-20}]';

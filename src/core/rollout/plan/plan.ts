@@ -10,7 +10,6 @@ import { type Assignment, createResolver, type Resolver, slots } from '../spec/i
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, latePods } from './late.ts';
-import { lostSidecars } from './lost-sidecars.ts';
 import { type Move, movesOf } from './moves.ts';
 import { movingSettings } from './moving-settings.ts';
 import { changesToSidecars } from './native.ts';
@@ -30,6 +29,7 @@ import { regroupsNamespaces } from './regrouping.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import type { Side } from './side.ts';
+import { unlabelledWarnings } from './unlabelled-pods.ts';
 import { warningsOf } from './warnings.ts';
 
 export interface PlanInput {
@@ -133,7 +133,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       relabels,
       nextSteps,
       unassigned: unassignedIn(inventory, after),
-      lost: from && before && lostSidecars(inventory, { from: { ...from, ...before }, to: { ...to, ...after } }),
+      unlabelled:
+        from && before && unlabelledWarnings(inventory, { from: { ...from, ...before }, to: { ...to, ...after } }),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : { count: slotsMovedNeedlessly, of: 'slot' },
     }),
     somethingMoves:

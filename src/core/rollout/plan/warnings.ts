@@ -31,8 +31,8 @@ interface Findings {
   readonly nextSteps: ReadonlyMap<string, string> | undefined;
   /** Workloads of the mesh whose namespace has no revision. */
   readonly unassigned: readonly string[];
-  /** From `lostSidecars`; undefined without earlier files. */
-  readonly lost: readonly Problem[] | undefined;
+  /** From `unlabelledWarnings`; undefined without earlier files. */
+  readonly unlabelled: readonly Problem[] | undefined;
   /** Moves that the shares did not require. Without an inventory they are counted in slots. */
   readonly needless: { readonly count: number; readonly of: 'namespace' | 'slot' };
 }
@@ -48,7 +48,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...(file === undefined ? ofTheFile : ofTheFile.map((problem) => ({ ...problem, file }))),
     ...shadowedProblems(findings.shadowed, findings.to.fleet, findings),
     ...keptByLabel(findings),
-    ...(findings.lost ?? []),
+    ...(findings.unlabelled ?? []),
     ...newlyExcluded(findings.moves),
     ...unservedWarnings(findings),
     ...hiddenDefault([...findings.resolved.values()], resolveTag('default', findings.revisions), findings.to.fleet),

@@ -1,4 +1,4 @@
-// Finds the workloads whose new pods get no sidecar after an edit, because Krispr no longer labels them.
+// Finds the workloads whose new pods lose or gain a sidecar after an edit, because Krispr stops or starts to label them.
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { revisionKey } from '../../workload/index.ts';
@@ -12,15 +12,17 @@ interface Rules extends Pick<Resolver, 'resolve'> {
   readonly fleet: Fleet;
 }
 
-export function lostSidecars(
+export function unlabelledWarnings(
   { workloads, namespaces }: Inventory,
   { from, to }: Readonly<Record<'from' | 'to', Rules>>,
 ): readonly Problem[] {
   const [wasLabelled, isLabelled] = [labelTest(from), labelTest(to)];
   const injecting = new Set(shadowedBy(namespaces).map(({ namespace }) => namespace));
-  const left = workloads.filter(
-    ({ namespace, outsideMesh, injected, templateProxy }) =>
-      !outsideMesh && (injected ?? templateProxy) === undefined && wasLabelled(namespace) && !isLabelled(namespace),
+  const plain = workloads.filter((each) => !each.outsideMesh && (each.injected ?? each.templateProxy) === undefined);
+  const left = plain.filter(({ namespace }) => wasLabelled(namespace) && !isLabelled(namespace));
+  const arrived = plain.filter(({ namespace }) => !wasLabelled(namespace) && isLabelled(namespace));
+  const joining = arrived.filter(
+    (each) => (each.revision ?? each.running) === undefined && !injecting.has(each.namespace),
   );
   const unlabelled = left.filter(({ revision }) => revision === undefined);
   // Without a template, the label is that of a running pod, and Krispr may have set it.
@@ -28,7 +30,18 @@ export function lostSidecars(
     ({ namespace, kind, revision }) =>
       revision !== undefined && kind !== 'Gateway' && !isWatchedKind(kind, to.fleet.kinds) && !injecting.has(namespace),
   );
-  return [...problemsOf(unlabelled, ''), ...problemsOf(unknown, ', unless their operator labels them')];
+  return [
+    ...problemsOf(unlabelled, ''),
+    ...problemsOf(unknown, ', unless their operator labels them'),
+    ...joinWarnings(joining),
+  ];
+}
+
+function joinWarnings(joining: Inventory['workloads']): readonly Problem[] {
+  if (joining.length === 0) return [];
+  const message = `Krispr starts to label the new pods of ${listNames(joining.map(workloadKey))}, so they get a sidecar`;
+  const hint = 'if they must not get one, add their namespaces to `exclude` in fairway.yml';
+  return [{ code: 'joins-mesh', severity: 'warning', message, hint }];
 }
 
 function problemsOf(losing: Inventory['workloads'], condition: string): readonly Problem[] {
