@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { answer, fakeHost } from '../testing/fake-host.ts';
 import { portsOf } from './layout.ts';
 import { Proxies } from './proxies.ts';
@@ -87,4 +88,17 @@ test('a proxy knows whether a ready one serves while it starts', async () => {
     spawned.map(({ env }) => env['PROXY_ALONE']),
     ['true', 'false'],
   );
+});
+
+test('the Envoy of a draining agent that was killed is ended', async () => {
+  const { proxies, running, closed, fed } = machine();
+  for (const revision of ['a', 'b']) proxies.start(revision);
+  await proxies.poll();
+  await proxies.drain('a');
+  await setImmediate();
+  closed.length = 0;
+  running[0] = 2;
+  await proxies.poll();
+  await setImmediate();
+  assert.deepEqual([fed.at(-1), closed.includes(portsOf(0).admin)], ['drained a', true]);
 });
