@@ -13,6 +13,7 @@ import { pinnedImageOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-context.ts';
 import { undoneByRestart } from './new-pod.ts';
+import { readRollOutObstacle } from './restart-obstacles.ts';
 import { readEntryObstacle } from './service-entries.ts';
 
 interface Request {
@@ -26,7 +27,10 @@ export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, { 
   const { namespace, name, destination, injected } = move;
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
-  const obstacle = (stuck && stuckObstacle(pod, stuck)) ?? (await readEntryObstacle(cluster, namespace, pod));
+  const obstacle =
+    (stuck && stuckObstacle(pod, stuck)) ??
+    (await readEntryObstacle(cluster, namespace, pod)) ??
+    (await readRollOutObstacle(cluster, namespace, pod));
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   return [...undone, ...pinned, ...staying, ...settings];

@@ -43,6 +43,7 @@ import { readWarnings } from './move-warnings.ts';
 import { isTag, newPod, overridden, readTaggedRevision, withoutProxy } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
 import { held, ofGateway, retired, withWayOut } from './refusals.ts';
+import { readRollOutRefusal } from './restart-obstacles.ts';
 import { tryPatches } from './try-patches.ts';
 
 export type Prepared =
@@ -151,8 +152,8 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const quicObstacle = move.isRescue === true ? undefined : await askQuicObstacle(client, pod);
   const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
-  const rewritten = await tryPatches(cluster, pod, move);
-  if (rewritten !== undefined) return refused(rewritten);
+  const ofCluster = (await readRollOutRefusal(cluster, pod, move)) ?? (await tryPatches(cluster, pod, move));
+  if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
   return { kind: 'moves', from: unchangedProxy(pod)?.revision ?? proxyRevision(pod.metadata) ?? '', move, warnings };
 }

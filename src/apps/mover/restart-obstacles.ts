@@ -1,15 +1,47 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import {
+  eagerControllerOf,
+  hasRunningBridge,
+  type Pod,
+  type Refusal,
+  rollOutObstacle,
+} from '../../core/sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { leanBudget } from './lean-objects.ts';
 import { listIfAllowed } from './list-at.ts';
+import type { PodMove } from './move-context.ts';
 
 /** Why the proxy must not restart. Undefined if it may, or if the account may not read the reason. */
 export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
-  return (await readCaObstacle(cluster, pod)) ?? (await readDrainObstacle(cluster, namespace, pod));
+  return (
+    (await readCaObstacle(cluster, pod)) ??
+    (await readRollOutObstacle(cluster, namespace, pod)) ??
+    (await readDrainObstacle(cluster, namespace, pod))
+  );
+}
+
+/** The way back and a move that has begun continue, and keep their bridge. */
+export async function readRollOutRefusal(
+  cluster: Cluster,
+  pod: Pod,
+  move: Pick<PodMove, 'namespace' | 'isRescue'>,
+): Promise<Refusal | undefined> {
+  if (move.isRescue === true || hasRunningBridge(pod)) return undefined;
+  const because = await readRollOutObstacle(cluster, move.namespace, pod);
+  return because === undefined
+    ? undefined
+    : { because, hint: 'wait for the roll-out; if it is stuck, repair or undo it' };
+}
+
+export async function readRollOutObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
+  const controller = eagerControllerOf(pod);
+  if (controller === undefined) return undefined;
+  const selector = encodeURIComponent(`metadata.name=${controller.name}`);
+  const path = `/apis/apps/v1/namespaces/${namespace}/${controller.plural}?fieldSelector=${selector}`;
+  return (await listIfAllowed(cluster, path, (each) => rollOutObstacle(pod, controller, each)))[0];
 }
 
 /** The pod is not ready during the restart, and some budgets protect only ready pods. */

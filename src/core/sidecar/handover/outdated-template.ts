@@ -1,0 +1,51 @@
+// Whether the controller of a pod would replace it during the restart of its proxy. A roll-out stops at the first new pod that does not
+// get ready. But some controllers replace each old pod that is not ready, whatever maxUnavailable says. Sources in Kubernetes:
+// pkg/controller/daemon/update.go, and pkg/controller/statefulset/stateful_set_control.go.
+import { type JsonObject, objectAt, textAt, textsAt } from '../../std/json.ts';
+import { isPodReady, type Pod } from './pod.ts';
+
+const kinds = {
+  DaemonSet: { plural: 'daemonsets', isOutdated: isOutdatedDaemon },
+  StatefulSet: { plural: 'statefulsets', isOutdated: isOutdatedMember },
+} as const;
+
+export interface EagerController {
+  readonly kind: keyof typeof kinds;
+  readonly plural: string;
+  readonly name: string;
+}
+
+/** Undefined if the pod's controller is of another kind, or if the pod is not ready anyway. */
+export function eagerControllerOf(pod: Pod): EagerController | undefined {
+  const { kind, name = '' } = pod.metadata.ownerReferences?.find(({ controller }) => controller === true) ?? {};
+  const isEager = kind === 'DaemonSet' || kind === 'StatefulSet';
+  return isEager && isPodReady(pod) ? { kind, plural: kinds[kind].plural, name } : undefined;
+}
+
+/** Why the proxy must not restart; undefined if it may. `object` is that of the controller. */
+export function rollOutObstacle(pod: Pod, { kind, name }: EagerController, object: JsonObject): string | undefined {
+  const isRolling = textAt(objectAt(objectAt(object, 'spec'), 'updateStrategy'), 'type') !== 'OnDelete';
+  return isRolling && kinds[kind].isOutdated(pod, object)
+    ? `the roll-out of ${kind} ${name} has not finished, and would replace the pod while its proxy restarts`
+    : undefined;
+}
+
+/** After `kubectl rollout undo`, pods are current although they have an older generation. Only the status shows that. */
+function isOutdatedDaemon({ metadata }: Pod, daemonSet: JsonObject): boolean {
+  const generation = textsAt(objectAt(daemonSet, 'metadata'), 'annotations')[
+    'deprecated.daemonset.template.generation'
+  ];
+  const { updatedNumberScheduled = 0, currentNumberScheduled = 0 } = objectAt(daemonSet, 'status');
+  const isUnfinished = Number(updatedNumberScheduled) < Number(currentNumberScheduled);
+  return isUnfinished && metadata.labels?.['pod-template-generation'] !== generation;
+}
+
+/** With the policy OrderedReady, the controller waits for each pod that is not ready. */
+function isOutdatedMember({ metadata: { name, labels = {} } }: Pod, statefulSet: JsonObject): boolean {
+  const spec = objectAt(statefulSet, 'spec');
+  const { partition = 0 } = objectAt(objectAt(spec, 'updateStrategy'), 'rollingUpdate');
+  const { start = 0 } = objectAt(spec, 'ordinals');
+  const isCovered = Number(name.split('-').at(-1)) >= Number(start) + Number(partition);
+  const isOld = labels['controller-revision-hash'] !== textAt(objectAt(statefulSet, 'status'), 'updateRevision');
+  return spec['podManagementPolicy'] === 'Parallel' && isCovered && isOld;
+}
