@@ -110,6 +110,13 @@ const cases: readonly (readonly [
     '',
     'group-stopped,machine-stuck,machine-stuck',
   ],
+  [
+    'a group stays stopped while a failed machine does not answer',
+    ['failed', 'silent', 'old'],
+    limit(2),
+    '',
+    'machine-stuck,machine-stuck',
+  ],
   ['zones take turns', ['running', 'old', 'old', 'elsewhere'], limit(2), '3', ''],
   ['in a freeze only a new machine gets a revision', ['old', 'booted', 'old'], { ...limit(2), ...frozen }, '1', ''],
   [
@@ -261,6 +268,13 @@ test('machines of a namespace without a revision are reported, and not changed',
 test('a roll-out keeps its time if another clock is some seconds ahead', () => {
   const machines = machinesOf(many(4)).map((each) => ({ ...each, tags: rolloutTag('1-2', nowMs + 5000) }));
   assert.equal(rolloutStartMs(machines, '1-2', nowMs), nowMs + 5000);
+});
+
+test('a rollback does not take its start from the upgrade before the last', () => {
+  const tags = [rolloutTag('1-2', nowMs - 50 * dayMs), rolloutTag('1-3', nowMs - dayMs), rolloutTag('1-2', nowMs - 1)];
+  const machines = machinesOf(many(3)).map((each, i) => ({ ...each, tags: tags[i] ?? {} }));
+  assert.equal(rolloutStartMs(machines.slice(0, 2), '1-2', nowMs), undefined);
+  assert.equal(rolloutStartMs(machines, '1-2', nowMs), nowMs - 1);
 });
 
 test('a rollback that has failed is repeated after two minutes, within its limit', () => {

@@ -108,14 +108,19 @@ export function rolloutTag(target: string, startMs: number): Tags {
   return { [tagKeys.rollout]: `${target}@${new Date(startMs).toISOString()}` };
 }
 
-/** The latest recorded time, because a machine that was stopped may have that of an earlier attempt. A time far in the future is from a wrong clock. */
+/**
+ * The latest recorded time, because a machine that was stopped may have that of an earlier attempt. Undefined if that time is of another
+ * revision: the target's is then from an earlier roll-out. A time far in the future is from a wrong clock.
+ */
 export function rolloutStartMs(machines: readonly Machine[], target: string, nowMs: number): number | undefined {
   const texts = new Set(machines.map(({ tags }) => tags[tagKeys.rollout] ?? ''));
-  const times = [...texts]
-    .filter((text) => text.startsWith(`${target}@`))
-    .flatMap((text) => parseTimestamp(text.split('@')[1]) ?? [])
-    .filter((ms) => ms <= nowMs + clockSkewMs);
-  return times.length === 0 ? undefined : Math.max(...times);
+  const starts = [...texts].flatMap((text) => {
+    const [revision, time] = text.split('@');
+    const ms = parseTimestamp(time);
+    return ms === undefined || ms > nowMs + clockSkewMs ? [] : { revision, ms };
+  });
+  const latestMs = Math.max(...starts.map(({ ms }) => ms));
+  return starts.some(({ revision, ms }) => revision === target && ms === latestMs) ? latestMs : undefined;
 }
 
 function retry(machine: Machine, target: string, startMs: number, nowMs: number): TagChange | undefined {

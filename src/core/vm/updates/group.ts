@@ -46,7 +46,7 @@ export function chooseMachines(group: Group): Choice {
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
   const back = isPaused ? [] : returning;
-  const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
+  const isWaiting = isPaused || mayBeStopped(group, failed) || back.length > 0 || lost.length > 0;
   const due = isWaiting ? [] : pending.filter((each) => mayUpgrade(each, group));
   return {
     chosen: [
@@ -61,6 +61,12 @@ export function chooseMachines(group: Group): Choice {
       ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
     ],
   };
+}
+
+/** Only its report shows that a machine has failed. So a group must not continue because one of its failed machines reboots. */
+function mayBeStopped({ machines, target, limits }: Group, failed: readonly Machine[]): boolean {
+  const silent = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'silent');
+  return failed.length > 0 && failed.length + silent.length >= limits.stopAfterFailures;
 }
 
 function needsUpdate(machine: Machine, target: string): boolean {
