@@ -5,7 +5,10 @@ import { parseAppProbes } from './app-probes.ts';
 test('application probes of each kind are parsed', () => {
   const { probes, problems } = parseAppProbes(
     JSON.stringify({
-      '/app-health/a/livez': { httpGet: { port: 80, path: 'x ä%2F', scheme: 'https', host: 'h' }, timeoutSeconds: 3 },
+      '/app-health/a/livez': {
+        httpGet: { port: 80, path: 'x ä%2F#/status', scheme: 'https', host: 'h' },
+        timeoutSeconds: 3,
+      },
       '/app-lifecycle/a/prestopz': { tcpSocket: { port: 81 }, timeoutSeconds: 0 },
       '/app-health/a/startupz': { grpc: { port: 82, service: 's' } },
     }),

@@ -4,6 +4,7 @@
 // pilot/cmd/pilot-agent/status/server.go.
 import type { Problem } from '../../std/errors.ts';
 import { asObject, type JsonObject, parseObject, textAt } from '../../std/json.ts';
+import { requestTarget } from '../../std/request-target.ts';
 
 export type AppProbe = { readonly timeoutMs: number | undefined } & (
   | {
@@ -62,9 +63,8 @@ function parseProbe(handler: JsonObject, defaultTimeoutMs: number | undefined): 
 }
 
 function httpTarget(target: JsonObject): Pick<Extract<AppProbe, { kind: 'http' }>, 'path' | 'tls'> {
-  const path = (textAt(target, 'path') ?? '').toWellFormed().replaceAll(/[^!-~]+/g, (text) => encodeURI(text));
   return {
-    path: path.startsWith('/') ? path : `/${path}`,
+    path: requestTarget(textAt(target, 'path') ?? ''),
     tls: textAt(target, 'scheme')?.toUpperCase() === 'HTTPS',
   };
 }

@@ -2,6 +2,7 @@
 // annotations. Source: Istio's pilot/cmd/pilot-agent/status/server.go.
 import type { Problem } from '../../std/errors.ts';
 import { asList, asObject, type JsonObject, parseObject, textAt } from '../../std/json.ts';
+import { requestTarget } from '../../std/request-target.ts';
 import { reservedPorts } from '../../workload/index.ts';
 
 export interface ScrapeTarget {
@@ -40,7 +41,7 @@ function isScrapable(port: number, statusPort: number): boolean {
 function readTarget(target: JsonObject): ScrapeTarget {
   const port = target['port'] ?? '';
   const path = textAt(target, 'path') || '/metrics';
-  return { port: port === '' ? 80 : Number(port), path: path.startsWith('/') ? path : `/${path}` };
+  return { port: port === '' ? 80 : Number(port), path: requestTarget(path) };
 }
 
 function problem(message: string, severity: Problem['severity'] = 'error'): Problem {

@@ -1,6 +1,7 @@
 // The health of a workload on a VM, where no kubelet probes it: parses the readiness probe of ProxyConfig, and decides
 // which results to report to istiod. Source: Istio's pkg/istio-agent/health.
 import { isObject, type JsonObject, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { requestTarget } from '../../std/request-target.ts';
 import type { Health } from './stream.ts';
 
 export type HealthCheck =
@@ -63,12 +64,11 @@ function httpOf(http: JsonObject): HealthCheck {
     (textAt(header, 'name') ?? '').toLowerCase(),
     textAt(header, 'value') ?? '',
   ]);
-  const path = textAt(http, 'path') ?? '';
   return {
     kind: 'http',
     host: textAt(http, 'host') ?? '',
     port: portIn(http),
-    path: path.startsWith('/') ? path : `/${path}`,
+    path: requestTarget(textAt(http, 'path') ?? ''),
     tls: (textAt(http, 'scheme') ?? '').toLowerCase() === 'https',
     headers: { 'user-agent': 'istio-probe/1.0', ...Object.fromEntries(headers) },
   };
