@@ -77,3 +77,19 @@ for (const [script, expected] of scripts) {
     );
   });
 }
+
+for (const [script, stays] of [
+  ['X=$(hostname | cut -d- -f1); exec app', false],
+  ['sidecar & exec app --id $(hostname | cut -c1) 2>&1', false],
+  ['if hostname | grep -q x; then exec app; fi', false],
+  ['exec app | tee log', true],
+  ['exec app & wait', true],
+  ['exec 2>&1; app | tee log', true],
+] as const)
+  test(`the shell ${stays ? 'stays' : 'does not stay'} PID 1 in: ${script}`, () =>
+    assert.equal(staysShell({ name: 'c', command: ['sh', '-c', script] }), stays));
+
+test('trap accepts the name of a signal in lower case', () => {
+  const parsed = (signal: string) => containerCommand({ name: 'c', command: ['sh', '-c', `trap "exit 0" ${signal}`] });
+  assert.deepEqual(parsed('term'), parsed('TERM'));
+});

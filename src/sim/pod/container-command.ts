@@ -30,8 +30,15 @@ export function staysShell({ command = [], args = [] }: Container): boolean {
   const { kind } = parseCommand(words, { onUnknown: (reason) => reasons.push(reason) });
   const isPipeOrBackground = reasons.some((reason) => /^(?:pipes|background commands) /.test(reason));
   const script = words.at(-1) ?? '';
-  const endsWithLoop = kind === 'supported' && /[;\n][ \t]*done\s*$/.test(script) && !script.includes('exec ');
-  return (isPipeOrBackground || endsWithLoop) && !words.some((text) => text.includes('trap'));
+  const endsWithLoop = kind === 'supported' && /[;\n][ \t]*done\s*$/.test(script);
+  return (isPipeOrBackground || endsWithLoop) && !hasExec(script) && !words.some((text) => text.includes('trap'));
+}
+
+/** Whether `exec` may replace the shell. It does not in a pipe, in the background, or with only redirections. */
+function hasExec(script: string): boolean {
+  const commands = script.replaceAll(/\\\n|\$\([^()]*\)/g, ' ').split(/[;\n]|&&|\|\||(?<=\s&)\s/);
+  const isExec = (command: string): boolean => /^(?:(?:then|else|do)\s+)?exec\s+[^\s\d<>&]/.test(command);
+  return commands.some((command) => isExec(command.trim()) && !/\||&$/.test(command.trim()));
 }
 
 export function execProbeCommand(container: Container, command: readonly string[] = []): ParsedCommand {

@@ -205,7 +205,7 @@ function test(args: readonly Word[]): Statement {
 function trap({ args, parseScript }: Call): Statement {
   const [body = [], ...signals] = args;
   const text = literal(body);
-  const names = signals.map((signal) => signalName(literal(signal)));
+  const names = signals.map((signal) => signalName(literal(signal).toUpperCase()));
   if (names.length === 0) throw new UnsupportedSyntax('trap without a signal');
   if (names.some((name) => name === 'EXIT' || name === '0'))
     throw new UnsupportedSyntax('trap for EXIT is not supported');
