@@ -31,17 +31,20 @@ export class DefectCheck {
   async #find(fresh: ProxyFacts, old: ProxyFacts | undefined): Promise<string | undefined> {
     const { name } = fresh;
     if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name))
-      this.#found.set(name, await findDefect({ old: this.#admin(old.name), fresh: this.#admin(name) }));
+      this.#found.set(
+        name,
+        await findDefect({ old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) }),
+      );
     return this.#found.get(name);
   }
+}
 
-  /** An Envoy without extensions answers with 404. */
-  #admin(container: string): ReadAdmin {
-    return (path, onLines) =>
-      this.#ports('GET', adminPortOf(container), path, onLines).then(onLines, (error: unknown) => {
-        if (!(error instanceof TransientError && error.httpStatus === 404)) throw error;
-      });
-  }
+/** An Envoy without extensions answers with 404. */
+export function readAdminOf(ports: PodPorts, container: string): ReadAdmin {
+  return (path, onLines) =>
+    ports('GET', adminPortOf(container), path, onLines).then(onLines, (error: unknown) => {
+      if (!(error instanceof TransientError && error.httpStatus === 404)) throw error;
+    });
 }
 
 const serves = ({ isOpen, isReady }: ProxyFacts): boolean => isOpen && isReady;

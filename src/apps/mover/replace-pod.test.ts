@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { notDeployment } from '../../core/progress/replace/index.ts';
+import { example, ownedBy, podOf } from '../../core/progress/replace/testing/example.ts';
+import { TransientError } from '../../core/std/errors.ts';
+import { injectionStatusKey, replacedKey } from '../../core/workload/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import type { PodHttp } from '../../ports/pod-http.ts';
 import { replacePod } from './replace-pod.ts';
 
 test('a refused replacement has the hint of its refusal', async () => {
@@ -9,3 +14,54 @@ test('a refused replacement has the hint of its refusal', async () => {
   const outcome = await replacePod({ cluster, nowMs: () => 0, sleep: async () => {} }, { ...metadata, to: '1-26-0' });
   assert.deepEqual(outcome, { kind: 'refused', ...notDeployment });
 });
+
+/** A released pod and its ready successor. The ReplicaSet adopts the pod as soon as that has its label again. */
+function released() {
+  const record = {
+    uid: 'old',
+    deployment: 'web',
+    replicaSet: 'web-h1',
+    hash: 'h1',
+    to: 'b',
+    others: 1,
+    since: '1970-01-01T00:00:00Z',
+  };
+  let pod = podOf('old', true, {
+    labels: { app: 'web' },
+    ownerReferences: [],
+    annotations: { [replacedKey]: JSON.stringify(record) },
+  });
+  const others = [podOf('other'), podOf('new', true, { annotations: { [injectionStatusKey]: '{"revision":"b"}' } })];
+  const { set, replicas } = example({ pod, others });
+  const evicted: string[] = [];
+  const send: Cluster['send'] = ({ method, path, body }) => {
+    const [, , name = ''] = /\/shop\/(\w+)\/?([\w-]*)/.exec(path) ?? [];
+    if (method === 'POST') evicted.push(name);
+    if (method === 'PATCH')
+      pod = podOf('old', true, { ...(body as typeof pod).metadata, ...ownedBy('ReplicaSet', 'web-h1') });
+    const list = { items: path.includes('/pods') ? others : [set] };
+    return Promise.resolve({ status: 200, body: { old: pod, web: replicas.deployment, 'web-h1': set }[name] ?? list });
+  };
+  return { cluster: { send, follow: () => assert.fail() }, evicted };
+}
+
+const route = '"name": "http.8080"';
+const named = '"route_config_name": "http.8080"';
+for (const [what, routes, kind, victim] of [
+  ['has the routes of the old one', route, 'done', 'old'],
+  ['has rejected its routes', '', 'failed', 'new'],
+  ['cannot be reached', undefined, 'done', 'old'],
+] as const)
+  test(`if the new proxy ${what}, the ${victim} pod is evicted`, async () => {
+    const { cluster, evicted } = released();
+    const podHttp: PodHttp = ({ pod, path }) => {
+      if (routes === undefined) return Promise.reject(new TransientError('forbidden'));
+      const loaded = pod === 'old' ? route : routes;
+      const body = path.includes('dynamic_route_configs') ? loaded : path.includes('dynamic_listeners') ? named : '';
+      return Promise.resolve({ status: 200, body });
+    };
+    const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
+    const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
+    assert.deepEqual([outcome.kind, evicted], [kind, [victim]]);
+    if (outcome.kind === 'failed') assert.match(outcome.because, /new Envoy lacks the route http\.8080/);
+  });

@@ -1,5 +1,6 @@
 // Replaces a pod of a Deployment before it evicts it. `core/progress/replace` decides the steps.
 import {
+  defectStep,
   newPodOf,
   nextStep,
   notDeployment,
@@ -10,19 +11,24 @@ import {
   replacementOf,
   type Step,
   selectingRefusal,
+  successorsOf,
   workloadRefusal,
 } from '../../core/progress/replace/index.ts';
 import type { Pod, Refusal } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { proxyRevision, replacedKey, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
+import type { PodHttp } from '../../ports/pod-http.ts';
 import { sourceOf } from './new-pod.ts';
-import { bodyOf, sendTo } from './pod-client.ts';
+import { bodyOf, type PodName, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
+import { findDefective } from './replace-defects.ts';
 import { readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
 
 export interface ReplaceDependencies {
   readonly cluster: Cluster;
+  /** Without it, the proxies of new pods are not checked. */
+  readonly podHttp?: PodHttp;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }
@@ -50,13 +56,16 @@ const pollMs = 2000;
 export async function replacePod(dependencies: ReplaceDependencies, old: OldPod): Promise<Outcome> {
   const { cluster, sleep } = dependencies;
   let { to } = old;
+  const checked = new Set<string>();
   for (;;) {
     const pod = await sendTo<Pod>(cluster, { method: 'GET', path: pathOf(old) });
     if (pod === undefined || pod.metadata.uid !== old.uid || pod.metadata.deletionTimestamp !== undefined)
       return { kind: 'gone' };
     const hasBegun = pod.metadata.annotations?.[replacedKey] !== undefined;
     if (hasBegun) to = undefined;
-    const outcome = await (hasBegun ? proceed : begin)(dependencies, { ...old, to }, pod);
+    const outcome = await (hasBegun
+      ? proceed(dependencies, old, pod, checked)
+      : begin(dependencies, { ...old, to }, pod));
     if (outcome !== undefined) return outcome;
     await sleep(pollMs);
   }
@@ -79,10 +88,26 @@ async function begin({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: 
   return await perform(cluster, old, { kind: 'patch', patch });
 }
 
-async function proceed({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: Pod): Promise<Outcome | undefined> {
+/** `checked` has the names of the new pods whose proxies were checked. */
+async function proceed(
+  { cluster, podHttp, nowMs }: ReplaceDependencies,
+  old: OldPod,
+  pod: Pod,
+  checked: Set<string>,
+): Promise<Outcome | undefined> {
   const record = replacementOf(pod);
   const owners = record && (await readFormerOwners(cluster, old.namespace, record));
-  return await perform(cluster, old, nextStep({ pod, ...owners, isRecalled: old.isRecalled }, nowMs()));
+  const observed = { pod, ...owners, isRecalled: old.isRecalled };
+  const fresh = successorsOf(observed).filter(({ metadata }) => !checked.has(metadata.name));
+  if (podHttp === undefined || fresh.length === 0) return await perform(cluster, old, nextStep(observed, nowMs()));
+  const defective = await findDefective({ cluster, podHttp }, old, fresh);
+  if (defective[0] === undefined) {
+    // The check takes time, so the pods are counted again before an eviction.
+    for (const { metadata } of fresh) checked.add(metadata.name);
+    return undefined;
+  }
+  for (const each of defective) await cluster.send(evictionOf(each));
+  return await perform(cluster, old, defectStep(pod, defective[0].defect));
 }
 
 async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): Promise<Refusal | undefined> {
@@ -132,12 +157,17 @@ function requestFor(old: OldPod, step: Step): ClusterRequest {
   const path = pathOf(old);
   if (step.kind === 'patch')
     return { method: 'PATCH', path, body: step.patch, contentType: 'application/merge-patch+json' };
-  const deleteOptions = { preconditions: { uid: old.uid } };
-  if (step.kind === 'delete') return { method: 'DELETE', path, body: deleteOptions };
-  const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: old.name }, deleteOptions };
-  return { method: 'POST', path: `${path}/eviction`, body };
+  return step.kind === 'delete'
+    ? { method: 'DELETE', path, body: { preconditions: { uid: old.uid } } }
+    : evictionOf(old);
 }
 
-function pathOf({ namespace, name }: OldPod): string {
+function evictionOf(pod: PodName): ClusterRequest {
+  const deleteOptions = { preconditions: { uid: pod.uid } };
+  const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: pod.name }, deleteOptions };
+  return { method: 'POST', path: `${pathOf(pod)}/eviction`, body };
+}
+
+function pathOf({ namespace, name }: PodName): string {
   return `/api/v1/namespaces/${namespace}/pods/${name}`;
 }

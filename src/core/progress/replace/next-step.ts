@@ -1,14 +1,15 @@
 // The next step of a replacement that has begun.
 //
 //   released ── enough other pods are available ─────────────────▶ evicted
-//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod without a proxy
+//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod without a proxy or with a defect
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
-import { hasEnded, isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import { ownerOf, proxyRevision, selects } from '../../workload/index.ts';
+import { ownerOf, proxyRevision, revisionName, selects } from '../../workload/index.ts';
 import { countOthers, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
+import { type Outcome, outcomeOf, refused } from './outcome.ts';
 import {
   hashKey,
   type Replacement,
@@ -17,8 +18,6 @@ import {
   restorePatch,
   type UndoReason,
 } from './record.ts';
-
-export type Outcome = { readonly kind: 'done' | 'gone' } | ({ readonly kind: 'failed' | 'refused' } & Refusal);
 
 export type Step =
   | { readonly kind: 'wait' | 'delete' }
@@ -79,12 +78,40 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
 /** The clocks of the mover and the API server may differ by this much. */
 const skewMs = 30_000;
 
+function newPodsOf({ set, replicas }: Remaining, { since }: Replacement): readonly Pod[] {
+  if (set === undefined || replicas === undefined) return [];
+  return podsOf(set, replicas).filter((pod) => createdMs(pod) >= (parseRfc3339(since) ?? 0) - skewMs);
+}
+
+const createdMs = ({ metadata }: Pod): number => parseRfc3339(metadata.creationTimestamp ?? '') ?? 0;
+
 /** Krispr lets a pod pass if it does not answer in time, so the real pod can differ from that of the dry run. */
-function hasNewPodWithoutProxy({ pod, set, replicas }: Remaining, { since }: Replacement): boolean {
-  if (set === undefined || replicas === undefined || proxyRevision(pod.metadata) === undefined) return false;
-  const isNew = ({ metadata }: Pod): boolean =>
-    (parseRfc3339(metadata.creationTimestamp ?? '') ?? 0) >= (parseRfc3339(since) ?? 0) - skewMs;
-  return podsOf(set, replicas).some((each) => isNew(each) && proxyRevision(each.metadata) === undefined);
+function hasNewPodWithoutProxy(observed: Remaining, record: Replacement): boolean {
+  const hasProxy = ({ metadata }: Pod): boolean => proxyRevision(metadata) !== undefined;
+  return hasProxy(observed.pod) && !newPodsOf(observed, record).every(hasProxy);
+}
+
+/** A scale-up can add hundreds of pods. */
+const mostSuccessors = 5;
+
+/** The ready new pods whose proxies must be as good as that of the released pod. None if that is not ready. */
+export function successorsOf(observed: Remaining): readonly Pod[] {
+  const { pod, isRecalled = false } = observed;
+  const record = replacementOf(pod);
+  const isReleased = ownerOf(pod) === undefined && pod.metadata.labels?.[hashKey] === undefined;
+  if (record === undefined || !isReleased || isRecalled || !isPodReady(pod)) return [];
+  const isSuccessor = (each: Pod): boolean =>
+    isPodReady(each) && revisionName(proxyRevision(each.metadata) ?? '') === record.to;
+  return newPodsOf(observed, record)
+    .filter(isSuccessor)
+    .toSorted((a, b) => createdMs(b) - createdMs(a))
+    .slice(0, mostSuccessors);
+}
+
+/** Undoes the replacement. Evict the defective pods before it, or the ReplicaSet may delete a good pod in their place. */
+export function defectStep(pod: Pod, defect: string): Step {
+  const record = replacementOf(pod);
+  return record === undefined ? wait : { kind: 'patch', patch: restorePatch(pod, { ...record, defect }, 'defect') };
 }
 
 function allowsExtraPod(deployment: Deployment): boolean {
@@ -106,26 +133,4 @@ function undo({ pod, set }: Remaining, record: Replacement, reason: UndoReason):
 
 function leave(pod: Pod, outcome: Outcome): Step {
   return { kind: 'patch', patch: removeRecordPatch(pod), outcome };
-}
-
-function outcomeOf({ undone, deployment, to }: Replacement): Outcome {
-  if (undone === 'not-ready')
-    return {
-      kind: 'failed',
-      because: `a new pod of Deployment ${deployment} with ${to} was not ready within progressDeadlineSeconds`,
-    };
-  // This says nothing about the new revision, so it must not stop the moves of other workloads.
-  if (undone === 'never-ready') return refused(`neither the pod nor a new one with ${to} is ready`);
-  if (undone === 'no-proxy')
-    return {
-      kind: 'refused',
-      because: `a new pod of Deployment ${deployment} got no proxy, so the replacement was undone`,
-      hint: 'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
-    };
-  if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
-  return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);
-}
-
-function refused(because: string): Outcome {
-  return { kind: 'refused', because };
 }

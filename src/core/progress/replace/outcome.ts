@@ -1,0 +1,29 @@
+// How a replacement has ended.
+import type { Refusal } from '../../sidecar/handover/index.ts';
+import type { Replacement } from './record.ts';
+
+export type Outcome = { readonly kind: 'done' | 'gone' } | ({ readonly kind: 'failed' | 'refused' } & Refusal);
+
+/** That of a replacement that was undone. */
+export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outcome {
+  if (undone === 'defect') return { kind: 'failed', because: `in a new pod with ${to}, ${defect}` };
+  if (undone === 'not-ready')
+    return {
+      kind: 'failed',
+      because: `a new pod of Deployment ${deployment} with ${to} was not ready within progressDeadlineSeconds`,
+    };
+  // This says nothing about the new revision, so it must not stop the moves of other workloads.
+  if (undone === 'never-ready') return refused(`neither the pod nor a new one with ${to} is ready`);
+  if (undone === 'no-proxy')
+    return {
+      kind: 'refused',
+      because: `a new pod of Deployment ${deployment} got no proxy, so the replacement was undone`,
+      hint: 'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
+    };
+  if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
+  return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);
+}
+
+export function refused(because: string): Outcome {
+  return { kind: 'refused', because };
+}
