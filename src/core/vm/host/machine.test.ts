@@ -166,3 +166,9 @@ test('a pin to the serving revision keeps the failure in the state, but a tag do
   const after = (isPin: boolean) => run(failed, { kind: 'tag', text: '1-25-2', isPin })[0].failed;
   assert.deepEqual([after(true), after(false)], [failed.failed, undefined]);
 });
+
+test('a tag that has changed during the pin ends the failure after it', () => {
+  const pinned = { ...onOld, failed: { revision: '1-26-0', because: 'exit code 1' } };
+  const after = (isPin: boolean) => run(pinned, { kind: 'tag', text: '1-25-2', isPin })[0].failed;
+  assert.deepEqual([after(true), after(false)], [pinned.failed, undefined]);
+});

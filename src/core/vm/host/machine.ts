@@ -57,7 +57,8 @@ function onInput(policy: HostPolicy, state: HostState, input: HostInput, nowMs: 
 /** A missing or invalid tag changes nothing. */
 function onTag(state: HostState, text = '', isPin = false): Step {
   const revision = text.trim();
-  if (revision === '' || revision === state.requested) return [state, []];
+  if (revision === '') return [state, []];
+  if (revision === state.requested) return [isPin ? state : withoutOldFailure(state), []];
   const problem = revisionNameProblem(revision);
   if (problem !== undefined)
     return [state, [{ kind: 'log', level: 'warn', message: `tag ignored: ${problem.message}` }]];
@@ -70,6 +71,13 @@ function onTag(state: HostState, text = '', isPin = false): Step {
   if (state.phase.at === 'joining') return [requested, []];
   const unfinished = state.phase.at === 'testing' ? [stop(state.phase.revision)] : [];
   return after(begin({ ...requested, phase: idle }), unfinished);
+}
+
+/** The failure of another revision is left if the tag has changed during a pin, or while that revision joined. */
+function withoutOldFailure(state: HostState): HostState {
+  const { requested, serving, failed, phase } = state;
+  const isOld = phase.at === 'idle' && requested === serving && failed !== undefined && failed.revision !== requested;
+  return isOld ? { ...state, failed: undefined } : state;
 }
 
 /** Begins with the requested revision, unless it serves already or has failed. */

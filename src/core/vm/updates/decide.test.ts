@@ -13,6 +13,7 @@ import {
   tagKeys,
   type UpdateRules,
 } from './index.ts';
+import { updateTags } from './machine.ts';
 
 const nowMs = Date.UTC(2026, 0, 5);
 const tagged = (revision: string, minutes?: number) => ({
@@ -275,6 +276,12 @@ test('a rollback does not take its start from the upgrade before the last', () =
   const machines = machinesOf(many(3)).map((each, i) => ({ ...each, tags: tags[i] ?? {} }));
   assert.equal(rolloutStartMs(machines.slice(0, 2), '1-2', nowMs), undefined);
   assert.equal(rolloutStartMs(machines, '1-2', nowMs), nowMs - 1);
+});
+
+test('a machine that still drains leaves the revision of its tag', () => {
+  const [machine = assert.fail()] = machinesOf(['running']);
+  const draining = { ...machine, report: { isIdle: false, serving: '1-1' } };
+  assert.equal(updateTags(draining, '1-3', nowMs, undefined)[tagKeys.previous], '1-2');
 });
 
 test('a rollback that has failed is repeated after two minutes, within its limit', () => {

@@ -77,8 +77,8 @@ export function updateTags(machine: Machine, revision: string, nowMs: number, fl
 
 /** The revision that the machine leaves. Empty if it still runs the one that it gets, because an update has failed. */
 function previousOf(machine: Machine, revision: string): string {
-  const served = servedRevision(machine);
-  return served === revision ? '' : served;
+  const left = updateOf(machine) === 'running' ? presentRevision(machine) : servedRevision(machine);
+  return left === revision ? '' : left;
 }
 
 export function updateStartOf({ tags }: CloudMachine) {
