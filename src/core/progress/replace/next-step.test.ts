@@ -46,6 +46,11 @@ for (const [title, observed, expected] of [
   ['minReadySeconds have not passed', seen({ available: 1 }), 'wait'],
   ['the ReplicaSet is about to delete a pod', seen({ setReplicas: 1 }), 'wait'],
   ['it has created one pod too many', seen({ others: [...others, podOf('extra', false)] }), 'wait'],
+  [
+    'an evicted pod is left',
+    seen({ others: [...others, { ...podOf('gone', false), status: { phase: 'Failed' } }] }),
+    'evict, or wait',
+  ],
   ['a ready pod terminates', seen({ others: [podOf('a'), podOf('b', true, { deletionTimestamp: 'x' })] }), 'wait'],
   ['a ready pod has another owner', seen({ others: [podOf('a'), podOf('b', true, ownedBy('Job', 'j'))] }), 'wait'],
   ['the Deployment was scaled up', seen({ spec: { replicas: 3 } }), 'wait'],

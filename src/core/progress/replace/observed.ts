@@ -1,5 +1,5 @@
 // The parts of a Deployment and its ReplicaSets that a replacement reads, as the API server returns them.
-import { isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
 import type { JsonObject } from '../../std/json.ts';
 import { type Labels, ownerOf, type Selector } from '../../workload/index.ts';
 
@@ -49,8 +49,9 @@ export function setsOf({ deployment, sets }: Replicas): readonly ListedSet[] {
   return sets.filter((set) => isOwnedBy(set, 'Deployment', deployment));
 }
 
+/** Without pods that have ended, such as evicted ones: a ReplicaSet does not count them either. */
 export function podsOf(set: ListedSet, { pods }: Pick<Replicas, 'pods'>): readonly Pod[] {
-  return pods.filter((pod) => isOwnedBy(pod, 'ReplicaSet', set));
+  return pods.filter((pod) => isOwnedBy(pod, 'ReplicaSet', set) && !hasEnded(pod));
 }
 
 /**
