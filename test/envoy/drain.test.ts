@@ -1,11 +1,14 @@
 // Drains with the real Envoy at 200 requests per second: which requests each setting loses, and how long the drain
 // takes. docs/how-to/drain.md names these tests as proofs.
 import assert from 'node:assert/strict';
-import { get } from 'node:http';
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { holdHook } from '../../src/core/workload/index.ts';
+import { podListeners, putListeners } from './bootstrap.ts';
 import { getOnce, startLoad } from './load.ts';
 import { runConcurrently } from './run-concurrently.ts';
 import {
@@ -18,7 +21,7 @@ import {
   until,
   waitUntilReady,
 } from './scene.ts';
-import { type AppServer, startApp } from './servers.ts';
+import { type AppServer, largeBytes, startApp } from './servers.ts';
 
 const test = runConcurrently('drain under load');
 
@@ -292,6 +295,23 @@ test('an idle connection delays exit on zero connections, but not exit on zero r
     idle.destroy();
     assert.deepEqual(cutBy(agent), cut, `exit on zero ${unit}`);
   }
+});
+
+test('exit on zero requests waits for a response that only Envoy still has', timeLimit, async (t) => {
+  const { agent, ports } = await startPod(t, {
+    args: ['--exit-on-zero', 'requests'],
+    env: { MINIMUM_DRAIN_DURATION: '0s', FAIRWAY_DRAIN_DEADLINE: '60s' },
+    prepare: ({ folder, ports: own }) =>
+      putListeners(folder, 'large', [
+        { ...podListeners(folder, own).inbound, per_connection_buffer_limit_bytes: 2 * largeBytes },
+      ]),
+  });
+  const [response] = (await once(get({ host: '127.0.0.1', port: ports.inbound, path: '/large' }), 'response')) as [
+    IncomingMessage,
+  ];
+  terminate(agent);
+  await pause(5000);
+  assert.deepEqual([(await buffer(response)).length, (await agent.ended).code], [largeBytes, 0]);
 });
 
 test('a second SIGTERM ends the drain, and /quitquitquit stops Envoy at once', timeLimit, async (t) => {

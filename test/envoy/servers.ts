@@ -34,8 +34,12 @@ export async function startApp(t: Pick<TestContext, 'after'>, port: number): Pro
   return { upgraded, close: () => closed(server) };
 }
 
+/** The size of `/large`: more than the kernel buffers. */
+export const largeBytes = 16 * 2 ** 20;
+
 function answer(request: IncomingMessage, response: ServerResponse): void {
   const ms = Number(/^\/ms\/(\d+)/.exec(request.url ?? '')?.[1] ?? 0);
+  if (request.url === '/large') return void response.end(Buffer.alloc(largeBytes));
   if (request.url !== '/stream') return void setTimeout(() => response.end('done'), ms);
   const timer = setInterval(() => response.write('.'), 50);
   response.on('close', () => clearInterval(timer));

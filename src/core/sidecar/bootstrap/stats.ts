@@ -39,7 +39,12 @@ const neededRegexps = ['vhost\\..*\\.route\\..*'];
 const drainSuffixes = {
   off: [],
   connections: ['downstream_cx_active'],
-  requests: ['downstream_cx_active', 'downstream_rq_active'],
+  requests: [
+    'downstream_cx_active',
+    'downstream_rq_active',
+    'downstream_cx_tx_bytes_buffered',
+    'http2.pending_send_bytes',
+  ],
 } as const;
 const defaultFlushMs = 5000;
 

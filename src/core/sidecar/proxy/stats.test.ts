@@ -63,6 +63,9 @@ const bodies: readonly (readonly [what: string, body: string, connections: numbe
     0,
     0,
   ],
+  ['a response in the buffer of a connection', 'http.inbound.downstream_cx_tx_bytes_buffered: 900000', 0, 1],
+  ['a response that waits for the window of HTTP/2', 'http2.pending_send_bytes: 900000', 0, 1],
+  ['a scrape in the buffer', 'http.stats.downstream_cx_tx_bytes_buffered: 900000', 0, 0],
   ['other counters only', 'cluster.x.upstream_cx_active: 5', 0, 0],
 ];
 for (const [what, body, connections, requests] of bodies) {
@@ -90,5 +93,8 @@ test('names may contain colons, and lines that are not counters are returned', (
 
 test('the queries select used counters by the end of their names', () => {
   assert.equal(countQuery('connections'), '/stats?usedonly&filter=downstream_cx_active%24');
-  assert.equal(decodeURIComponent(countQuery('requests')), '/stats?usedonly&filter=downstream_(cx|rq)_active$');
+  assert.equal(
+    decodeURIComponent(countQuery('requests')),
+    '/stats?usedonly&filter=(downstream_(cx|rq)_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)$',
+  );
 });

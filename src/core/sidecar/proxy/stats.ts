@@ -37,15 +37,20 @@ export function parseStats(body: string): Stats {
   return { values, skipped };
 }
 
+/** A request ends when its response is in Envoy's buffers: that of the connection, or with HTTP/2 that of its stream. */
+const [bufferedBytes, pendingBytes] = ['downstream_cx_tx_bytes_buffered', 'http2.pending_send_bytes'];
+
 /** The path on Envoy's admin port whose answer `countActive` reads. */
 export function countQuery(unit: CountUnit): string {
-  const counters = unit === 'connections' ? 'downstream_cx_active' : 'downstream_(cx|rq)_active';
+  const counters =
+    unit === 'connections' ? 'downstream_cx_active' : `(downstream_(cx|rq)_active|${bufferedBytes}|^${pendingBytes})`;
   return `/stats?usedonly&filter=${encodeURIComponent(`${counters}$`)}`;
 }
 
 /**
  * The number of active connections or requests. `connections`: the sum over all listeners, inbound and outbound, except the agent's own.
  * `requests`: HTTP requests, plus the connections that are not HTTP, because Envoy counts nothing smaller for them.
+ * Responses that are still being sent count as at least one.
  */
 export function countActive(body: string, unit: CountUnit, own: OwnListeners): Reading {
   if (body.trim() === '') return { kind: 'absent' };
@@ -54,7 +59,8 @@ export function countActive(body: string, unit: CountUnit, own: OwnListeners): R
   if (unit === 'connections') return { kind: 'active', count: connections, skipped };
   const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active'));
   const http = sum(values, (name) => isTrafficHttp(name, 'downstream_cx_active'));
-  return { kind: 'active', count: requests + Math.max(0, connections - http), skipped };
+  const unsent = sum(values, (name) => name === pendingBytes || isTrafficHttp(name, bufferedBytes));
+  return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, connections - http), skipped };
 }
 
 function sum(values: ReadonlyMap<string, number>, counts: (name: string) => boolean): number {
