@@ -136,3 +136,23 @@ for (const [name, machines] of [
     await runPass(failing, signal, await runPass(failing, signal));
     assert.equal(tried.size, machines);
   });
+
+for (const [what, report, message] of [
+  ['pinned', { pinned: '1-1' }, /waits for `mxagent unpin`/],
+  ['tagged by hand and failed', { failed: { revision: '1-2', because: 'no roots' } }, /has failed: no roots/],
+] as const)
+  test(`a machine that is ${what} is reported, although the mover does not update it`, async () => {
+    const context = new Simulation(0).context(async (perform) => perform());
+    const machines = (await context.cloud.list()).map((each) => ({
+      ...each,
+      tags: { ...each.tags, [tagKeys.revision]: '1-2' },
+    }));
+    const metadata = { namespace: 'shop', annotations: { 'istio.io/workloadController': 'istiod-1-1-abc-defgh' } };
+    const sources = {
+      cloud: { ...context.cloud, list: async () => machines },
+      readEntries: async () => machines.map(({ address }) => ({ metadata, spec: { address } })),
+      readReport: async () => ({ isIdle: true, serving: '1-1', ...report }),
+    };
+    const [problem] = await runPass({ ...context, ...sources }, new AbortController().signal);
+    assert.match(problem?.message ?? '', message);
+  });

@@ -1,8 +1,11 @@
 // One pass of mxrc: observes all machines, and changes the tags that core has chosen.
+import { connectedRevision } from '../../../core/rollout/inventory/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
+  type CloudMachine,
   decideUpdates,
+  entryFinder,
   healthTest,
   isUpdating,
   type Machine,
@@ -83,17 +86,37 @@ export async function observeMachines(sources: Sources, rules: UpdateRules): Pro
   const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
   const updating = machines.filter((each) => isUpdating(each) || revisionOf(each) === '');
-  const reports = new Map<string, HostReport | undefined>();
-  for (let i = 0; i < updating.length; i += reportsAtOnce)
-    await Promise.all(
-      updating.slice(i, i + reportsAtOnce).map(async ({ id, address }) => reports.set(id, await readReport(address))),
-    );
+  const reports = await readReports(updating, readReport);
   const reporting = machines.map((each) => ({ ...each, report: reports.get(each.id) }));
   const configurations = await readConfigurations(reporting, rules, readConfiguration);
   const entries = await readEntries();
   const isHealthy = healthTest(entries);
-  const observed = reporting.map((each) => ({ ...each, isHealthy: isHealthy(each) }));
+  const differing = machines.filter((each) => !reports.has(each.id)).filter(otherRevisionTest(entries));
+  const more = await readReports(differing, readReport);
+  const observed = reporting.map((each) => ({
+    ...each,
+    report: each.report ?? more.get(each.id),
+    isHealthy: isHealthy(each),
+  }));
   return withLost(observed, entries, rules, configurations);
+}
+
+/** Whether a machine uses another istiod than its tag says: it is pinned, or a tag that a person has set has failed. */
+function otherRevisionTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
+  const entriesOf = entryFinder(entries);
+  return (machine) => {
+    const connected = connectedRevision(entriesOf(machine)?.[0]?.metadata.annotations ?? {});
+    return connected !== undefined && connected !== revisionOf(machine);
+  };
+}
+
+async function readReports(machines: readonly CloudMachine[], read: Sources['readReport']) {
+  const reports = new Map<string, HostReport | undefined>();
+  for (let i = 0; i < machines.length; i += reportsAtOnce)
+    await Promise.all(
+      machines.slice(i, i + reportsAtOnce).map(async ({ id, address }) => reports.set(id, await read(address))),
+    );
+  return reports;
 }
 
 const messages = {

@@ -15,7 +15,7 @@ export {
   servedLabels,
   withOwners,
 } from './inventory.ts';
-export { countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
+export { connectedRevision, countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
 export { type Namespace, parseNamespaces } from './namespaces.ts';
 export { parseSnapshot, type Snapshot, snapshotJsonSchema } from './snapshot.ts';
 export { withWritten } from './with-written.ts';

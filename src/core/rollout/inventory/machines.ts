@@ -2,6 +2,8 @@
 import { type JsonObject, nameOf, objectAt, textAt, textsAt } from '../../std/json.ts';
 import { limitName, validRevisionName } from '../../workload/index.ts';
 
+const controllerKey = 'istio.io/workloadController';
+
 /** The virtual machines of one workload that have the same revision. */
 export interface Machines {
   readonly namespace: string;
@@ -33,12 +35,17 @@ function machineOf(entry: JsonObject, usual: string | undefined): Omit<Machines,
   const namespace = textAt(metadata, 'namespace') ?? usual;
   const annotations = textsAt(metadata, 'annotations');
   const group = limitName(annotations['istio.io/autoRegistrationGroup']) || undefined;
-  const istiod = annotations['istio.io/workloadController'];
+  const istiod = annotations[controllerKey];
   if (namespace === undefined || ((group ?? istiod) === undefined && !declaresProxy(entry))) return undefined;
   const workload = group === undefined ? `WorkloadEntry/${nameOf(metadata)}` : `WorkloadGroup/${group}`;
+  return { namespace, workload, revision: connectedRevision(annotations) };
+}
+
+/** The revision of the istiod that a WorkloadEntry with these annotations connected to last. Undefined: unknown. */
+export function connectedRevision(annotations: Readonly<Record<string, string>>): string | undefined {
   // A pod of the Deployment istiod or istiod-REVISION.
-  const match = /^istiod(?:-(.+))?-\w+-\w{5}$/.exec(limitName(istiod));
-  return { namespace, workload, revision: match === null ? undefined : validRevisionName(match[1] ?? '') };
+  const match = /^istiod(?:-(.+))?-\w+-\w{5}$/.exec(limitName(annotations[controllerKey]));
+  return match === null ? undefined : validRevisionName(match[1] ?? '');
 }
 
 /** Entries can also describe hosts without a proxy. istiod uses the same fields to choose mutual TLS. */

@@ -40,7 +40,7 @@ export interface Machine extends CloudMachine {
   readonly wasRejected?: boolean;
   /** Istio's configuration that would not apply to the machine with the revision of its namespace. */
   readonly lost?: readonly Problem[];
-  /** Undefined if the machine is not being updated, or does not answer. */
+  /** Undefined if the machine was not asked, or does not answer. */
   readonly report?: HostReport | undefined;
 }
 
@@ -59,7 +59,7 @@ export function rollbackTest(target: string, fleet: Versions): (machine: Reporti
   const known = new Map<string, boolean>();
   return (machine) => {
     const revision = presentRevision(machine);
-    if (revision === target && revisionOf(machine) !== target && isUpdating(machine)) return true;
+    if (revision === target && revisionOf(machine) !== target && updateOf(machine) !== 'none') return true;
     if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
     return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
   };
@@ -118,9 +118,14 @@ export type UpdateState = 'none' | 'silent' | 'running' | 'arrived' | 'failed' |
 
 export function updateOf(machine: Reporting): UpdateState {
   const { report } = machine;
-  if (!isUpdating(machine)) return 'none';
-  if (report === undefined) return 'silent';
-  const revision = revisionOf(machine);
+  if (report === undefined) return isUpdating(machine) ? 'silent' : 'none';
+  const state = reportedState(report, revisionOf(machine));
+  // A person can set a tag or a pin without the mover.
+  const isStuck = revisionOf(machine) !== '' && (state === 'failed' || state === 'pinned');
+  return isUpdating(machine) || isStuck ? state : 'none';
+}
+
+function reportedState(report: HostReport, revision: string): UpdateState {
   const hasFailed = report.failed?.revision === revision;
   // A machine without a ready proxy repeats its attempt. Its group must stay stopped meanwhile.
   if (!report.isIdle) return hasFailed ? 'failed' : 'running';
