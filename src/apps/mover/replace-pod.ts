@@ -16,6 +16,7 @@ import {
 } from '../../core/progress/replace/index.ts';
 import type { Pod, Refusal } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
+import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { proxyRevision, replacedKey, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
@@ -46,11 +47,18 @@ interface OldPod {
 interface Wanted {
   readonly namespace: string;
   readonly to: string;
+  /** Krispr keeps the label of a workload that was deployed after this time. */
+  readonly youngSinceMs?: number | undefined;
   /** A further check of the pod that a dry run has created. */
   readonly checkNewPod?: (pod: Pod) => Promise<Refusal | undefined>;
 }
 
 const pollMs = 2000;
+
+/** This refusal ends by itself. */
+export const youngLabel: Refusal = {
+  because: 'new pods keep their label until remutateAfter has passed since the last deploy',
+};
 
 /** Begins a replacement, or continues the one that the pod records. After any error, a later call can continue. */
 export async function replacePod(dependencies: ReplaceDependencies, old: OldPod): Promise<Outcome> {
@@ -123,7 +131,7 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
 async function newPodRefusal(
   cluster: Cluster,
   set: ReplicaSet,
-  { namespace, to, checkNewPod }: Wanted,
+  { namespace, to, youngSinceMs = Number.POSITIVE_INFINITY, checkNewPod }: Wanted,
 ): Promise<Refusal | undefined> {
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   try {
@@ -134,6 +142,8 @@ async function newPodRefusal(
     if (revisionName(revision) === to) return await checkNewPod?.(pod);
     const label = set.spec.template.metadata.labels?.[revisionKey];
     const { because, hint, cause } = await sourceOf(cluster, pod, { namespace, label, revision: to });
+    const isKept = cause === undefined && label !== undefined && label === pod.metadata.labels?.[revisionKey];
+    if (isKept && (parseRfc3339(set.metadata.creationTimestamp ?? '') ?? 0) > youngSinceMs) return youngLabel;
     return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint, cause };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

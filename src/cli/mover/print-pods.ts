@@ -52,7 +52,7 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
     isUrgent: isUrgent(pending),
     hasBegun: reason === 'bridged' || reason === 'crashed',
   });
-  if ('because' in choice) return `none: ${choice.because}`;
+  if ('because' in choice) return `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}`;
   return choice.kind === 'replace' && !hasPreStop(pod)
     ? 'replace: can lose requests without a preStop hook'
     : choice.kind;

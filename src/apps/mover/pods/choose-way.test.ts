@@ -60,26 +60,39 @@ const rows: readonly Row[] = [
   ],
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
+/** A Deployment that was deployed five seconds ago. A dry run returns `created`. */
+function replaceable(created: object, tag?: string, selecting: ReturnType<typeof selectingOf> = []) {
+  const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
+  const template = { ...set.spec.template, metadata: { labels: pod.metadata.labels } };
+  const deployed = {
+    ...set,
+    metadata: { ...set.metadata, creationTimestamp: '1970-01-01T00:00:01Z' },
+    spec: { ...set.spec, template },
+  };
+  const bodies: Readonly<Record<string, object>> = {
+    'replicasets/web-h1': deployed,
+    'deployments/web': replicas.deployment,
+    replicasets: { items: replicas.sets },
+    pods: { items: replicas.pods },
+  };
+  const send = async ({ method, path }: ClusterRequest) => ({
+    status: 200,
+    body: method === 'POST' ? created : (bodies[path.replace(/.*shop\/|\?.*/g, '')] ?? {}),
+  });
+  const context = {
+    cluster: { send, follow: () => assert.fail() },
+    podHttp: () => assert.fail(),
+    isServed: () => true,
+    nowMs: () => 6000,
+    readSelecting: async () => selecting,
+    readMetrics: () => assert.fail('this way has no right to read metrics'),
+  };
+  return { pod, context };
+}
+
 for (const [what, object, tag, expected, isUrgent = false] of rows)
   test(`the way replace checks ${what}`, async () => {
-    const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
-    const bodies: Readonly<Record<string, object>> = {
-      'replicasets/web-h1': set,
-      'deployments/web': replicas.deployment,
-      replicasets: { items: replicas.sets },
-      pods: { items: replicas.pods },
-    };
-    const send = async ({ method, path }: ClusterRequest) => ({
-      status: 200,
-      body: method === 'POST' ? injected('b', '1.26.0', tag) : (bodies[path.replace(/.*shop\/|\?.*/g, '')] ?? {}),
-    });
-    const context = {
-      cluster: { send, follow: () => assert.fail() },
-      podHttp: () => assert.fail(),
-      isServed: () => true,
-      readSelecting: async () => selectingOf(object),
-      readMetrics: () => assert.fail('this way has no right to read metrics'),
-    };
+    const { pod, context } = replaceable(injected('b', '1.26.0', tag), tag, selectingOf(object));
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent });
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
@@ -95,6 +108,7 @@ for (const [what, request, expected] of [
       cluster: { send: async () => ({ status: 200, body: injectedPod('b') }), follow: () => assert.fail() },
       podHttp: () => assert.fail(),
       isServed: () => true,
+      nowMs: () => 6000,
       readSelecting: async () => [],
       readMetrics: async () => new Map(),
     };
@@ -124,6 +138,7 @@ for (const [what, request, isReady, expected] of [
       cluster: { send: async () => ({ status: 200, body: first }), follow: () => assert.fail() },
       podHttp: () => assert.fail(),
       isServed: () => true,
+      nowMs: () => 6000,
       readSelecting: async () => [],
       readMetrics: async () => new Map(),
     };
@@ -135,3 +150,13 @@ test('the way replace does not upgrade a pod that is not ready', async () => {
   const request = { namespace: 'shop', to: 'b', ways: ['replace'], isForward: true } as const;
   assert.match(JSON.stringify(await chooseWay({} as WayContext, podOf('old', false), request)), /refused.*not ready/);
 });
+
+for (const [remutateAfterMs, kind] of [
+  [10_000, 'later'],
+  [1000, 'refused'],
+] as const)
+  test(`if new pods keep their label, and remutateAfter is ${remutateAfterMs} ms, the way replace answers ${kind}`, async () => {
+    const { pod, context } = replaceable(injected('a', '1.25.2'));
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], remutateAfterMs });
+    assert.equal(choice.kind, kind);
+  });

@@ -9,9 +9,10 @@ import type { PodMove } from '../move-context.ts';
 import type { Access } from '../pod-client.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { readReplicaRefusal } from '../readiness.ts';
-import { replaceRefusal } from '../replace-pod.ts';
+import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 
 export interface WayContext extends Access {
+  readonly nowMs: () => number;
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
   readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
@@ -26,6 +27,8 @@ interface Request {
   readonly isUrgent?: boolean;
   /** The revision has a higher version than the pod's, so the move does not go back, even if the pod was created with it. */
   readonly isForward?: boolean;
+  /** See `Pending`. */
+  readonly remutateAfterMs?: number;
   /** An earlier move of the pod continues. */
   readonly hasBegun?: boolean;
 }
@@ -88,7 +91,9 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
   if (request.isForward === true && !isPodReady(pod))
     return refused('replace', { because: 'it is not ready', hint: 'repair the workload, or restart it' });
   const checkNewPod = (created: Pod) => lossRefusal(context, { pod, created }, request);
-  const refusal = await replaceRefusal(context.cluster, pod, { ...request, checkNewPod });
+  const youngSinceMs = request.remutateAfterMs === undefined ? undefined : context.nowMs() - request.remutateAfterMs;
+  const refusal = await replaceRefusal(context.cluster, pod, { ...request, youngSinceMs, checkNewPod });
+  if (refusal === youngLabel) return { kind: 'later', because: refusal.because };
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
 }
 

@@ -23,7 +23,7 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, refused, type WayContext } from './choose-way.ts';
 
-export type PodMoverContext = WayContext & Pick<MoveContext, 'nowMs' | 'sleep'>;
+export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
   /** Called repeatedly while the move waits for connections to end, or for a pod that is not ready. */

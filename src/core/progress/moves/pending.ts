@@ -1,5 +1,5 @@
 // The pods that the mover still has to move.
-import type { Fleet } from '../../rollout/fleet/index.ts';
+import { type Fleet, remutateAfterMs } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { hasUnfinishedCall, startKey } from '../../sidecar/handover/index.ts';
@@ -41,6 +41,8 @@ export interface Pending {
   readonly hasCrashed?: true;
   /** An upgrade to a higher version. Others lead to a lower version, or to one that is not known. */
   readonly isForward?: true;
+  /** For an upgrade at a pace that is a duration: how long new pods keep the old revision after a deploy. */
+  readonly remutateAfterMs?: number;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
   readonly labelled?: string | undefined;
 }
@@ -127,10 +129,16 @@ function directionOf(
   group: Group,
   target: Target | undefined,
   rules: MoveRules,
-): Pick<Pending, 'isRecalled' | 'isForward'> {
-  if (reason === 'upgrade')
-    return isLowerVersion(group.revision, target?.revision ?? '', rules.fleet) ? { isForward: true } : {};
-  return reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true } : {};
+): Pick<Pending, 'isRecalled' | 'isForward' | 'remutateAfterMs'> {
+  if (reason !== 'upgrade')
+    return reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true } : {};
+  const { fleet } = rules;
+  const afterMs =
+    typeof fleet.mover.pace === 'number' ? remutateAfterMs(fleet, target?.bucket ?? '', group.revision) : 0;
+  return {
+    ...(isLowerVersion(group.revision, target?.revision ?? '', fleet) && { isForward: true }),
+    ...(afterMs > 0 && { remutateAfterMs: afterMs }),
+  };
 }
 
 function mustLeave(group: Group, target: Target | undefined, { fleet, isPaused }: MoveRules): boolean {

@@ -9,7 +9,10 @@ const record = { uid: 'old', deployment: 'web', replicaSet: 'web-h1', hash: 'h1'
 const late = { since: '1970-01-01T00:00:00Z' };
 const nowMs = 600_000;
 const others = [podOf('other'), podOf('new')];
-const unready = [podOf('other'), podOf('new', false)];
+const created = { creationTimestamp: '1970-01-01T00:10:00Z' };
+const unready = [podOf('other'), podOf('new', false, created)];
+const [early, fresh] = ['09:20', '09:50'].map((time) => ({ since: `1970-01-01T00:${time}Z` }));
+const degraded = [podOf('other', false), podOf('new', true, created)];
 const owned = ownedBy('ReplicaSet', 'web-h1');
 
 function old(changes: object = {}, metadata: object = {}, isReady = true) {
@@ -40,8 +43,14 @@ for (const [title, observed, expected] of [
   ['it has none', beside('00:05:01', {}), 'undo no-proxy'],
   ['an older pod has none', beside('00:01:00', {}), 'evict, or wait'],
   ['a hold wants another revision', { ...seen({}), isRecalled: true }, 'undo changed'],
-  ['the pod is not released yet', seen({ pod: old({}, owned) }), 'wait'],
-  ['it is never released', seen({ pod: old(late, owned) }), 'undo changed'],
+  ['the pod is not released yet', seen({ pod: old(fresh, owned) }), 'wait'],
+  ['it is never released', seen({ pod: old(early, owned) }), 'undo not-released'],
+  ['another old pod is not ready', seen({ pod: old(early), others: degraded }), 'wait'],
+  [
+    'it is not ready for a minute',
+    seen({ pod: old({ since: '1970-01-01T00:09:00Z' }), others: degraded }),
+    'undo others',
+  ],
   ['the status still counts the old pod', seen({ others: unready }), 'wait'],
   ['minReadySeconds have not passed', seen({ available: 1 }), 'wait'],
   ['the ReplicaSet is about to delete a pod', seen({ setReplicas: 1 }), 'wait'],

@@ -56,10 +56,16 @@ export function nextStep(observed: Remaining, nowMs: number): Step {
   return isUndone ? undo(observed, record, 'changed') : awaitReplacement(observed, record, nowMs);
 }
 
+/** If a policy denies the release, the ReplicaSet creates and deletes no pod until the label is back. */
+const releaseMs = 30_000;
+
 function awaitRelease({ pod, replicas }: Remaining, record: Replacement, nowMs: number): Step {
-  if (replicas !== undefined && !isOverdue(record, replicas.deployment, nowMs)) return wait;
-  return { kind: 'patch', patch: restorePatch(pod, record, 'changed') };
+  if (replicas !== undefined && ageMs(record, nowMs) < releaseMs) return wait;
+  return { kind: 'patch', patch: restorePatch(pod, record, replicas === undefined ? 'changed' : 'not-released') };
 }
+
+/** The other pods of the Deployment cannot move meanwhile, and one that is not ready may need that most. */
+const othersMs = 60_000;
 
 function awaitReplacement(observed: Remaining, record: Replacement, nowMs: number): Step {
   const { pod, set, replicas } = observed;
@@ -72,7 +78,8 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   const needed = isPodReady(pod) ? desired : Math.min(desired, record.others + 1);
   if (countOthers(pod, replicas) >= needed) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
   if (set === undefined || podsOf(set, replicas).every(isPodReady)) return waitOrUndo('changed');
-  return waitOrUndo(isPodReady(pod) ? 'not-ready' : 'never-ready');
+  if (!newPodsOf(observed, record).every(isPodReady)) return waitOrUndo(isPodReady(pod) ? 'not-ready' : 'never-ready');
+  return ageMs(record, nowMs) < othersMs ? wait : undo(observed, record, 'others');
 }
 
 /** The clocks of the mover and the API server may differ by this much. */
@@ -118,10 +125,14 @@ function allowsExtraPod(deployment: Deployment): boolean {
   return !isDeleted(deployment) && deployment.spec.replicas > 0 && deployment.spec.strategy?.type !== 'Recreate';
 }
 
-/** A forged time far in the future counts as overdue too. */
-function isOverdue({ since }: Replacement, { spec }: Deployment, nowMs: number): boolean {
+/** A forged time far in the future counts as old too. */
+function ageMs({ since }: Replacement, nowMs: number): number {
+  return Math.abs(nowMs - (parseRfc3339(since) ?? 0));
+}
+
+function isOverdue(record: Replacement, { spec }: Deployment, nowMs: number): boolean {
   const limitMs = Math.min(spec.progressDeadlineSeconds ?? longestWaitSeconds, longestWaitSeconds) * 1000;
-  return Math.abs(nowMs - (parseRfc3339(since) ?? 0)) >= limitMs;
+  return ageMs(record, nowMs) >= limitMs;
 }
 
 /** Without a ReplicaSet, Kubernetes would have deleted the pod whatever its budget says. An eviction might never be allowed. */

@@ -1,5 +1,6 @@
 // How a replacement has ended.
 import type { Refusal } from '../../sidecar/handover/index.ts';
+import { replacedKey } from '../../workload/index.ts';
 import type { Replacement } from './record.ts';
 
 export type Outcome = { readonly kind: 'done' | 'gone' } | ({ readonly kind: 'failed' | 'refused' } & Refusal);
@@ -19,6 +20,13 @@ export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outc
       kind: 'refused',
       because: `a new pod of Deployment ${deployment} got no proxy, so the replacement was undone`,
       hint: 'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
+    };
+  if (undone === 'others') return refused(`another old pod of Deployment ${deployment} is not ready`);
+  if (undone === 'not-released')
+    return {
+      kind: 'refused',
+      because: 'its ReplicaSet did not release the pod, for example because a policy forbids pods without an owner',
+      hint: `let the policy accept pods with the annotation ${replacedKey}, or restart the workload`,
     };
   if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
   return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);

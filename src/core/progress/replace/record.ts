@@ -21,7 +21,9 @@ const schema = z.object({
   /** How many other pods were available at the beginning. */
   others: z.number(),
   /** Why the label was restored. */
-  undone: z.enum(['not-ready', 'never-ready', 'not-evicted', 'no-proxy', 'defect', 'changed']).optional(),
+  undone: z
+    .enum(['not-ready', 'never-ready', 'others', 'not-released', 'not-evicted', 'no-proxy', 'defect', 'changed'])
+    .optional(),
   /** What the proxy of a new pod lacked. */
   defect: z.string().optional(),
 });
