@@ -1,6 +1,7 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
 import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
 import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
+import { objectAt, textsAt } from '../../core/std/json.ts';
 import {
   injectedRevision,
   type Labels,
@@ -15,6 +16,7 @@ import {
 import type { ApiServer, Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-context.ts';
 import { sendTo } from './pod-client.ts';
+import { readController } from './pod-controller.ts';
 import { injectionOff, notServed } from './refusals.ts';
 
 interface Wanted {
@@ -25,8 +27,20 @@ interface Wanted {
 
 /** A new pod like this one, as injectors return it. */
 export async function newPod(cluster: Cluster, pod: Pod, { namespace, revision }: Wanted): Promise<Pod | undefined> {
-  const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
-  return await sendTo<Pod>(cluster, { method: 'POST', path, body: asNewPod(pod, revision) });
+  const body = revision === undefined ? await asItsOwnerCreates(cluster, namespace, pod) : asNewPod(pod, revision);
+  return await dryRun(cluster, namespace, body);
+}
+
+async function dryRun(cluster: Cluster, namespace: string, body: object): Promise<Pod | undefined> {
+  return await sendTo<Pod>(cluster, { method: 'POST', path: `/api/v1/namespaces/${namespace}/pods?dryRun=All`, body });
+}
+
+async function asItsOwnerCreates(cluster: Cluster, namespace: string, pod: Pod): Promise<Pod> {
+  const template = await readController(cluster, namespace, pod, (each) => {
+    const metadata = objectAt(objectAt(objectAt(each, 'spec'), 'template'), 'metadata');
+    return { label: textsAt(metadata, 'labels')[revisionKey] };
+  });
+  return asNewPod(pod, undefined, template) as Pod;
 }
 
 /** A warning if the next new pod gets another revision than the moved one. */
@@ -35,11 +49,11 @@ export async function undoneByRestart(
   pod: Pod,
   { namespace, destination }: PodMove,
 ): Promise<readonly Problem[]> {
-  const next = await newPod(cluster, pod, { namespace, revision: undefined }).catch(ignoreRefusal);
+  const created = await asItsOwnerCreates(cluster, namespace, pod).catch(ignoreRefusal);
+  const next = created && (await dryRun(cluster, namespace, created).catch(ignoreRefusal));
   const revision = next && destinationOf(next)?.revision;
   if (next === undefined || revision === undefined || revision === destination.revision) return [];
-  const { metadata } = asNewPod(pod, undefined) as Pod;
-  const asked = { namespace, label: metadata.labels?.[revisionKey], revision: destination.revision };
+  const asked = { namespace, label: created?.metadata.labels?.[revisionKey], revision: destination.revision };
   const { because, hint } = await sourceOf(cluster, next, asked);
   const message = `new pods get ${revisionName(revision)}, because ${because}. So the next restart undoes the move`;
   return [{ code: 'move-undone', severity: 'warning', path: namespace, message, hint }];

@@ -1,8 +1,8 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import {
-  eagerControllerOf,
   hasRunningBridge,
+  needsRollOutCheck,
   type Pod,
   type Refusal,
   rollOutObstacle,
@@ -13,6 +13,7 @@ import { readCaObstacle } from './certificate-authority.ts';
 import { leanBudget } from './lean-objects.ts';
 import { listIfAllowed } from './list-at.ts';
 import type { PodMove } from './move-context.ts';
+import { readController } from './pod-controller.ts';
 
 /** Why the proxy must not restart. Undefined if it may, or if the account may not read the reason. */
 export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
@@ -37,11 +38,8 @@ export async function readRollOutRefusal(
 }
 
 export async function readRollOutObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
-  const controller = eagerControllerOf(pod);
-  if (controller === undefined) return undefined;
-  const selector = encodeURIComponent(`metadata.name=${controller.name}`);
-  const path = `/apis/apps/v1/namespaces/${namespace}/${controller.plural}?fieldSelector=${selector}`;
-  return (await listIfAllowed(cluster, path, (each) => rollOutObstacle(pod, controller, each)))[0];
+  if (!needsRollOutCheck(pod)) return undefined;
+  return await readController(cluster, namespace, pod, (each) => rollOutObstacle(pod, each));
 }
 
 /** The pod is not ready during the restart, and some budgets protect only ready pods. */

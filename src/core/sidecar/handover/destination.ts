@@ -21,12 +21,17 @@ import { configOf, variableOf } from './variables.ts';
 /**
  * The pod as a new one, for a dry run.
  * @param revision undefined: as its owner would create it now
+ * @param template the revision label in its owner's template, if that is known. Krispr may have given the pod another one
  */
-export function asNewPod(pod: Pod, revision: string | undefined): object {
+export function asNewPod(
+  pod: Pod,
+  revision: string | undefined,
+  template?: { readonly label: string | undefined },
+): object {
   const { metadata, spec } = withoutInjectedProxy(pod);
   const { generateName, name, labels = {}, annotations = {}, ownerReferences = [] } = metadata;
   const from = recordOf(pod)?.from;
-  const label = revision ?? (from === undefined ? labels[revisionKey] : from.label);
+  const label = revision ?? (template ?? from ?? { label: labels[revisionKey] }).label;
   const original = { ...annotations, [addressKey]: from === undefined ? annotations[addressKey] : from.address };
   return {
     apiVersion: 'v1',

@@ -2,30 +2,24 @@
 // get ready. But some controllers replace each old pod that is not ready, whatever maxUnavailable says. Sources in Kubernetes:
 // pkg/controller/daemon/update.go, and pkg/controller/statefulset/stateful_set_control.go.
 import { type JsonObject, objectAt, textAt, textsAt } from '../../std/json.ts';
+import { ownerOf } from '../../workload/index.ts';
 import { isPodReady, type Pod } from './pod.ts';
 
-const kinds = {
-  DaemonSet: { plural: 'daemonsets', isOutdated: isOutdatedDaemon },
-  StatefulSet: { plural: 'statefulsets', isOutdated: isOutdatedMember },
-} as const;
+const outdatedTests = new Map([
+  ['DaemonSet', isOutdatedDaemon],
+  ['StatefulSet', isOutdatedMember],
+]);
 
-export interface EagerController {
-  readonly kind: keyof typeof kinds;
-  readonly plural: string;
-  readonly name: string;
+/** False if the pod's controller is of another kind, or if the pod is not ready anyway. */
+export function needsRollOutCheck(pod: Pod): boolean {
+  return outdatedTests.has(ownerOf(pod)?.kind ?? '') && isPodReady(pod);
 }
 
-/** Undefined if the pod's controller is of another kind, or if the pod is not ready anyway. */
-export function eagerControllerOf(pod: Pod): EagerController | undefined {
-  const { kind, name = '' } = pod.metadata.ownerReferences?.find(({ controller }) => controller === true) ?? {};
-  const isEager = kind === 'DaemonSet' || kind === 'StatefulSet';
-  return isEager && isPodReady(pod) ? { kind, plural: kinds[kind].plural, name } : undefined;
-}
-
-/** Why the proxy must not restart; undefined if it may. `object` is that of the controller. */
-export function rollOutObstacle(pod: Pod, { kind, name }: EagerController, object: JsonObject): string | undefined {
-  const isRolling = textAt(objectAt(objectAt(object, 'spec'), 'updateStrategy'), 'type') !== 'OnDelete';
-  return isRolling && kinds[kind].isOutdated(pod, object)
+/** Why the proxy must not restart; undefined if it may. */
+export function rollOutObstacle(pod: Pod, controller: JsonObject): string | undefined {
+  const { kind = '', name } = ownerOf(pod) ?? {};
+  const isRolling = textAt(objectAt(objectAt(controller, 'spec'), 'updateStrategy'), 'type') !== 'OnDelete';
+  return isRolling && outdatedTests.get(kind)?.(pod, controller) === true
     ? `the roll-out of ${kind} ${name} has not finished, and would replace the pod while its proxy restarts`
     : undefined;
 }

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { newPod } from './new-pod.ts';
+
+const withLabels = (labels: object) => ({
+  status: 200,
+  body: { items: [{ spec: { template: { metadata: { labels } } } }] },
+});
+
+for (const [what, sets, label] of [
+  ['the label of its template', withLabels({ 'istio.io/rev': 'new' }), 'new'],
+  ['no label if its template has none', withLabels({}), undefined],
+  ['the label of the running pod if its owner may not be read', { status: 403, body: {} }, 'held'],
+] as const)
+  test(`a new pod has ${what}`, async () => {
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-h1', controller: true }];
+    const pod = injectedPod('old', { metadata: { name: 'web', labels: { 'istio.io/rev': 'held' }, ownerReferences } });
+    const send: Cluster['send'] = ({ method, body }) =>
+      Promise.resolve(method === 'POST' ? { status: 201, body } : sets);
+    const created = await newPod({ send, follow: () => assert.fail() }, pod, {
+      namespace: 'shop',
+      revision: undefined,
+    });
+    assert.equal(created?.metadata.labels?.['istio.io/rev'], label);
+  });
