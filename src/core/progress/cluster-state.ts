@@ -65,9 +65,9 @@ export interface ClusterState extends InjectedKinds {
   readonly mover?: MoverState & { readonly isPaused: boolean };
 }
 
-/** Undefined if fairway.yml lets no mover move pods. */
+/** Undefined if fairway.yml lets no mover move pods. A pause also stops machines, which need no pace. */
 export function moverCondition({ fleet, mover }: ClusterState, nowMs: number): Progress['movers'][string] | undefined {
-  if (fleet.mover.pace === 'off') return undefined;
+  if (fleet.mover.pace === 'off') return mover?.isPaused === true ? 'paused' : undefined;
   if (mover === undefined || nowMs - (parseRfc3339(mover.seenAt) ?? 0) > clockSkewMs) return 'not-running';
   return mover.isPaused ? 'paused' : 'running';
 }

@@ -1,6 +1,7 @@
 // The two dates of a cluster. The promised one follows from fairway.yml, the expected one from what the cluster does.
 
 import { completionBound, machinesMovedByMs, podsMovedByMs, promisedBound, type Work } from '../rollout/fleet/index.ts';
+import { resolveTag } from '../rollout/inventory/index.ts';
 import { latestDateMs, longestDrainMs } from '../rollout/plan/index.ts';
 import { isMovable, movableSizes } from '../rollout/reach/index.ts';
 import { dayMs } from '../std/duration.ts';
@@ -86,8 +87,15 @@ function moverForecast(cluster: ClusterState, moving: readonly Counted[], times:
     const endMs = podsMovedByMs(mover, { sizes, isBack: wave.every(isBack) }, { ...times, sinceMs });
     for (const each of wave) ends.set(each, endMs);
   }
-  return (workload) =>
-    workload.isMachines ? machinesMovedByMs(mover, workLeft([workload]), times) : (ends.get(workload) ?? never);
+  return (workload) => {
+    if (!workload.isMachines) return ends.get(workload) ?? never;
+    return machinesWait(cluster, workload) ? never : machinesMovedByMs(mover, workLeft([workload]), times);
+  };
+}
+
+/** The mover updates no machine in a pause, or to a revision that the cluster lacks. */
+function machinesWait({ mover, inventory: { revisions } }: ClusterState, { remaining }: Counted): boolean {
+  return mover?.isPaused === true || (revisions.size > 0 && !revisions.has(resolveTag(remaining.to, revisions)));
 }
 
 function workLeft(workloads: readonly Counted[]): Work {

@@ -191,6 +191,14 @@ test('virtual machines with a known revision count, and an upgrade waits for the
   assert.deepEqual([state, dayOf(doneBy), buckets, owners], ['on-time', 14, { production: share }, { sales: share }]);
 });
 
+test('virtual machines are late in a pause, and if the cluster lacks their revision', () => {
+  const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: '1-25-2', count: 2 }];
+  const inventory = { workloads: [], machines };
+  const paused = progress({ inventory, state: { isPaused: true } });
+  assert.deepEqual([paused.state, paused.movers], ['late', { '': 'paused' }]);
+  assert.equal(progress({ inventory, assigned: '1-27-0' }).state, 'late');
+});
+
 test('a tag in rollouts.yml stands for its revision', () => {
   const inventory = { revisions: new Map([[to, { tags: ['stable'] }]]) };
   assert.equal(progress({ assigned: 'stable', inventory, workload: { running: { [to]: 3 } } }).state, 'finished');

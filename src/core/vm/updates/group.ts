@@ -146,10 +146,9 @@ function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | und
     severity: 'warning',
     path: name,
     message,
-    hint:
-      hasFailedRollback(machine) && machine.report?.pinned === undefined
-        ? 'remove the cause; the mover repeats the rollback'
-        : 'run `mxagent status` on the machine',
+    hint: hasFailedRollback(machine)
+      ? `remove the cause${machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`'}; the mover repeats the rollback`
+      : 'run `mxagent status` on the machine',
   };
 }
 
