@@ -33,6 +33,7 @@ const states = {
   noCluster: { isHealthy: false, tags: { ...tagged('1-3'), [tagKeys.cluster]: '' } },
   booted: { isHealthy: false, tags: tagged('') },
   running: { tags: tagged('1-2', 1), report: { isIdle: false } },
+  offline: { tags: tagged('1-2', 1), report: { isIdle: false, downloadError: 'HTTP 503' } },
   silent: { tags: tagged('1-2', 60) },
   arrived: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-2' } },
   broken: { isHealthy: false, tags: tagged('1-2', 60), report: { isIdle: true, serving: '1-2' } },
@@ -128,6 +129,8 @@ const cases: readonly (readonly [
     '',
   ],
   ['a rollback does not wait for an update that hangs', ['silent', 'ahead'], {}, '1', 'machine-stuck'],
+  ['a rollback does not wait for a machine that cannot download', ['offline', 'ahead'], {}, '1', 'machine-stuck'],
+  ['an upgrade waits for it, and reports it at once', ['offline', 'old'], {}, '', 'machine-stuck'],
   ['a rollback waits for its own updates', ['running', 'ahead'], {}, '', ''],
   ['a rollback waits for a machine that it has broken', ['broken', 'ahead'], {}, '', 'machine-stuck'],
   ['the previous revision is a rollback with any name', ['upgraded'], frozen, '0', ''],
@@ -151,7 +154,7 @@ test('an update that does not end is reported with the error of its download', (
   const report = parseReport('{"isIdle": false, "downloadError": "no artifact"}');
   const machines = machinesOf(['silent']).map((each) => ({ ...each, report }));
   const [problem] = decideUpdates(machines, usual, nowMs).problems;
-  assert.match(problem?.message ?? '', /after 30 minutes, because the download fails: no artifact$/);
+  assert.match(problem?.message ?? '', /waits, because the download fails: no artifact$/);
 });
 
 test('in a pause only a new machine gets a revision, and begun updates end', () => {

@@ -79,11 +79,12 @@ function mayUpgrade(machine: Machine, { isDue, isInstalled, nowMs }: Group): boo
   return isDue(machine) && !isStarting(machine, nowMs);
 }
 
-/** The limit of a rollback counts running updates, and machines that the rollback has made unhealthy. Updates that hang do not count. */
+/** The limit of a rollback counts running updates, and machines that the rollback has made unhealthy. Updates that hang or cannot download do not count. */
 function chooseRollbacks(candidates: readonly Machine[], group: Group): readonly Machine[] {
   if (candidates.length === 0) return [];
   const counted = group.machines.filter((each) => {
     if (!each.isHealthy && revisionOf(each) === group.target && updateStartOf(each).wasHealthy) return true;
+    if (each.isHealthy && each.report?.downloadError !== undefined) return false;
     return (each.isHealthy ? isChanging(each) : updateOf(each) === 'running') && !isOverdue(each, group.nowMs);
   });
   return [...candidates.filter(isUnavailable), ...withinLimit(candidates.filter(isAvailable), counted, group)];
@@ -131,25 +132,27 @@ function withinLimit(
 function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | undefined {
   const state = updateOf(machine);
   if (state === 'none' || (state === 'arrived' && machine.isHealthy)) return undefined;
-  if (state !== 'failed' && state !== 'pinned' && !isOverdue(machine, nowMs)) return undefined;
   const downloadError = machine.report?.downloadError;
+  if (state !== 'failed' && state !== 'pinned' && downloadError === undefined && !isOverdue(machine, nowMs))
+    return undefined;
   const reasons: Readonly<Record<Exclude<UpdateState, 'none'>, string>> = {
     failed: `has failed: ${machine.report?.failed?.because}`,
     pinned: `waits for \`mxagent unpin\``,
     silent: 'is not confirmed after 30 minutes, because mxagent does not answer',
-    running: `has not ended after 30 minutes${downloadError ? `, because the download fails: ${downloadError}` : ''}`,
+    running:
+      downloadError === undefined
+        ? 'has not ended after 30 minutes'
+        : `waits, because the download fails: ${downloadError}`,
     arrived: 'has ended, but the machine is not healthy',
   };
   const message = `the update of ${machine.id} to ${revisionOf(machine)} ${reasons[state]}`;
-  return {
-    code: 'machine-stuck',
-    severity: 'warning',
-    path: name,
-    message,
-    hint: hasFailedRollback(machine)
-      ? `remove the cause${machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`'}; the mover repeats the rollback`
-      : 'run `mxagent status` on the machine',
-  };
+  return { code: 'machine-stuck', severity: 'warning', path: name, message, hint: hintFor(machine) };
+}
+
+function hintFor(machine: Machine): string {
+  if (!hasFailedRollback(machine)) return 'run `mxagent status` on the machine';
+  const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
+  return `remove the cause${unpin}; the mover repeats the rollback`;
 }
 
 /** One for each object. */
