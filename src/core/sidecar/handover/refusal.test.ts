@@ -110,6 +110,7 @@ for (const [key, value, isRefused] of [
   ['status.sidecar.istio.io/port', '15025', true],
   ['status.sidecar.istio.io/port', '15020', true],
   ['proxy.istio.io/config', 'statusPort: 15020', true],
+  ['proxy.istio.io/config', 'concurrency: 2\n# statusPort: 15020', false],
   ['proxy.istio.io/config', '{"proxyAdminPort":15000}', true],
   ['proxy.istio.io/config', 'concurrency: 2', false],
 ] as const)

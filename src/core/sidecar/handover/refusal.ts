@@ -81,7 +81,7 @@ function portRefusal(pod: Pod): Refusal | undefined {
 
 const portAnnotations = [
   ['status.sidecar.istio.io/port', /./],
-  ['proxy.istio.io/config', /\b(?:status_?port|proxy_?admin_?port)["']? *:/i],
+  ['proxy.istio.io/config', /^(?![ \t]*#).*?\b(?:status_?port|proxy_?admin_?port)["']? *:/im],
 ] as const;
 
 /** Without these files or variables the bridge would get ready, but might lose requests. */

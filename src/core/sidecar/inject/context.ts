@@ -3,7 +3,7 @@ import { type JsonObject, type JsonValue, objectAt, textAt, valueAt } from '../.
 import { proxyDefaults } from '../mesh/index.ts';
 import { proxyConfigOfLifecycle, respectPodExitOnZero } from './lifecycle.ts';
 import type { ProxyLifecycle } from './lifecycle-options.ts';
-import { type Mesh, proxyConfigOf, withLayers, withProxyConfig } from './mesh.ts';
+import { type Mesh, proxyConfigOf, readAnnotation, withLayers, withProxyConfig } from './mesh.ts';
 import type { InjectRequest } from './params.ts';
 import { annotationsOf, type Overrides, savedOverrides } from './previous-injection.ts';
 import { isNative } from './render.ts';
@@ -81,12 +81,9 @@ function holdsIstio({ config }: InjectRequest, mesh: Mesh): boolean {
 
 /** The pod's annotation, else fairway.yml, else Istio's configuration. */
 function holdsFairway(request: InjectRequest, mesh: Mesh, annotation: string | undefined): boolean {
-  if (
-    annotation !== undefined &&
-    /holdApplicationUntilProxyStarts|hold_application_until_proxy_starts/.test(annotation)
-  ) {
+  const own = readAnnotation(annotation ?? '');
+  if ((own['holdApplicationUntilProxyStarts'] ?? own['hold_application_until_proxy_starts'] ?? null) !== null)
     return proxyConfigOf(mesh)['holdApplicationUntilProxyStarts'] === true;
-  }
   return request.lifecycle?.hold ?? holdsIstio(request, mesh);
 }
 

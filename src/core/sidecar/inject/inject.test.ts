@@ -126,6 +126,13 @@ const hookCases: readonly HookCase[] = [
     hooks: { postStart: wait, preStop: drainAndSleep(15) },
   },
   {
+    name: 'a comment in the annotation does not override fairway.yml',
+    pod: { annotations: { 'proxy.istio.io/config': '# holdApplicationUntilProxyStarts: true\nconcurrency: 2' } },
+    native: false,
+    options: { lifecycle: { hold: true } },
+    hooks: { postStart: wait, preStop: drainAndSleep(15) },
+  },
+  {
     name: 'the annotation overrides fairway.yml',
     pod: { annotations: { 'proxy.istio.io/config': 'holdApplicationUntilProxyStarts: false' } },
     native: false,

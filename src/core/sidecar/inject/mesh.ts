@@ -60,9 +60,14 @@ export function proxyConfigOf({ config }: Mesh): JsonObject {
   return objectAt(config, 'defaultConfig');
 }
 
+/** @throws InjectError */
+export function readAnnotation(yaml: string): JsonObject {
+  return readMap(yaml, 'the annotation proxy.istio.io/config');
+}
+
 /** Overrides the mesh's ProxyConfig with the annotation `proxy.istio.io/config`. @throws InjectError */
 export function withProxyConfig(mesh: Mesh, yaml: string): Mesh {
-  const settings = readMap(yaml, 'the annotation proxy.istio.io/config');
+  const settings = readAnnotation(yaml);
   return { config: { ...mesh.config, defaultConfig: mergeProxyConfig(proxyConfigOf(mesh), settings, reportInvalid) } };
 }
 
