@@ -81,6 +81,7 @@ export class Handover {
     if (step.kind === 'stopped' && step.keepsEarlier === true) await this.#changes.keepEarlier(pod);
     const hasSettled = own.isNew && own.readyMs >= clock.policy.settleMs && isPodReady(pod);
     if (hasSettled) await gate.leave(this.#move.name);
+    else if (this.#began.has('restart') && !own.isNew) await gate.keep(this.#move.name);
     if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#changes.finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
   }

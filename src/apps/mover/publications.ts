@@ -16,13 +16,18 @@ import { patchAt } from './pod-client.ts';
 
 /** The time in which the control plane learns of a changed Service. */
 const settleMs = 1000;
+/** A third of the time after which the delay of roll-outs expires. */
+const renewalMs = 20_000;
 
 export class Publications {
   readonly #cluster: Cluster;
   readonly #namespace: string;
   readonly #nowMs: () => number;
   /** By the name of the pod. */
-  readonly #published = new Map<string, { readonly services: readonly Service[]; readonly sinceMs: number }>();
+  readonly #published = new Map<
+    string,
+    { readonly services: readonly Service[]; readonly sinceMs: number; readMs?: number }
+  >();
 
   constructor(cluster: Cluster, namespace: string, nowMs: () => number) {
     this.#cluster = cluster;
@@ -60,6 +65,14 @@ export class Publications {
   async renew(pod: string, services: readonly Service[]): Promise<void> {
     for (const service of services.filter((each) => needsRenewal(each, pod, this.#nowMs())))
       await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
+  }
+
+  /** As `renew`, but reads the Services, and does so only now and then. */
+  async keepRenewed(pod: string): Promise<void> {
+    const published = this.#published.get(pod);
+    if (published === undefined || this.#nowMs() - (published.readMs ?? published.sinceMs) < renewalMs) return;
+    await this.renew(pod, await listAt(this.#cluster, this.#path('services'), leanService));
+    published.readMs = this.#nowMs();
   }
 
   /** Whether the endpoints of all its Services say that the pod is ready. */

@@ -129,6 +129,11 @@ export class RestartGate {
     if (hasFailed || found === undefined || !needsPublishing(found)) await this.#published.restore(pod);
   }
 
+  /** Call it repeatedly while the old proxy ends. Its preStop hook can take longer than the delay of roll-outs. */
+  async keep(pod: string): Promise<void> {
+    await this.#published.keepRenewed(pod);
+  }
+
   publishes(pod: string): boolean {
     return this.#published.has(pod);
   }

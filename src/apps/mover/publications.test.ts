@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Service } from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { Publications } from './publications.ts';
+
+test('during a long preStop hook, the time of a publication is renewed every 20 seconds', async () => {
+  let [nowMs, service]: [number, Service] = [0, { metadata: { name: 'web' } }];
+  const times: unknown[] = [];
+  const send: Cluster['send'] = ({ method, body }) => {
+    if (method === 'PATCH') {
+      service = { metadata: { ...(body as Service).metadata, name: 'web' } };
+      times.push(service.metadata.labels?.['fairway.dev/published-at']);
+    }
+    return Promise.resolve({ status: 200, body: { items: [service] } });
+  };
+  const publications = new Publications({ send, follow: () => assert.fail() }, 'shop', () => nowMs);
+  await publications.publish('web-1', [service]);
+  for (; nowMs < 70_000; nowMs += 1000) await publications.keepRenewed('web-1');
+  assert.deepEqual(times, ['0', '20', '40', '60']);
+});
