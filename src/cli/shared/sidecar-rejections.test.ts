@@ -74,6 +74,12 @@ test('a sidecar that has lost its seccomp profile is rejected, unless the worklo
   assert.deepEqual(await problemsWith(reject, { securityContext: { seccompProfile: { type: 'RuntimeDefault' } } }), []);
 });
 
+test('without running pods, a sidecar is also tried with a profile for the whole pod', async () => {
+  const reject = (spec: string) =>
+    spec.includes('"securityContext":{}') || spec.includes('b-2') ? privileged : undefined;
+  assert.match((await problemsWith(reject, 'no pod')).join(), /^error: .* sidecar of b-2/);
+});
+
 for (const [message, severity] of [
   ['failed calling webhook "rev.object.sidecar-injector.istio.io": connection refused', 'error'],
   ['Pod "fairway-doctor-x" is invalid: spec.containers[1].resources.requests: Invalid value: "2Gi"', 'error'],

@@ -41,8 +41,9 @@ export async function readSidecarRejections(
     all.filter(({ labels }) => podSecurityLevel(labels) === 'restricted').map(({ name }) => name),
   );
   const results = await inBatches([...open.values()], async (change) => {
-    const lacksProfile = restricted.has(change.namespace) && (await needsOwnProfile(cluster, change.namespace));
-    return { ...change, ...(await tryChange(cluster, change, sidecarOf, lacksProfile ? { securityContext: {} } : {})) };
+    const attempt = (pod: Partial<Sidecar>) => tryChange(cluster, change, sidecarOf, pod);
+    const need = restricted.has(change.namespace) ? await needsOwnProfile(cluster, change.namespace) : 'no';
+    return { ...change, ...(await tryProfiles(attempt, need)) };
   });
   const rejecting = results.filter(({ cause }) => cause !== undefined);
   const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
@@ -50,6 +51,14 @@ export async function readSidecarRejections(
     namespaces: rejecting.map(({ namespace }) => namespace),
     problems: [...errors, ...warningsOf(results, all)],
   };
+}
+
+type Need = 'yes' | 'no' | 'maybe';
+
+async function tryProfiles(attempt: (pod: Partial<Sidecar>) => Promise<Result>, need: Need): Promise<Result> {
+  const first = await attempt(need === 'no' ? {} : { securityContext: {} });
+  // If the present sidecar has no seccomp profile of its own either, the workloads have one.
+  return need === 'maybe' && first.isUntried === true ? await attempt({}) : first;
 }
 
 function warningsOf(results: readonly (RevisionChange & Result)[], all: Namespaces): readonly Problem[] {
@@ -90,10 +99,10 @@ async function tryChange(
 }
 
 /**
- * Whether a pod with a proxy may lack a seccomp profile for the whole pod. With `restricted`, its sidecar then needs its own.
- * It may if no such pod runs now, as in a namespace with only CronJobs.
+ * Whether a pod with a proxy lacks a seccomp profile for the whole pod. With `restricted`, its sidecar then needs its own.
+ * `maybe`: no such pod runs now, as in a namespace with only CronJobs.
  */
-async function needsOwnProfile(cluster: ApiServer, namespace: string): Promise<boolean> {
+async function needsOwnProfile(cluster: ApiServer, namespace: string): Promise<Need> {
   const hasProfile = (pod: unknown): readonly boolean[] =>
     valueAt(asObject(pod), ['metadata', 'annotations', injectionStatusKey]) === undefined
       ? []
@@ -101,7 +110,8 @@ async function needsOwnProfile(cluster: ApiServer, namespace: string): Promise<b
   const pods = await list(cluster, `/api/v1/namespaces/${namespace}/pods`, undefined, hasProfile).catch(
     noneIfForbidden,
   );
-  return pods.flat().includes(false) || !pods.flat().includes(true);
+  if (pods.flat().length === 0) return 'maybe';
+  return pods.flat().includes(false) ? 'yes' : 'no';
 }
 
 /** If a LimitRange rejects both sidecars, the workloads set the size of their proxy by annotation. Pod Security may still reject one. */

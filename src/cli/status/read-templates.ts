@@ -1,6 +1,6 @@
 // Tries the injection templates and the sidecars of the workloads that have yet to move.
 import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progress/index.ts';
-import { type InventoryWorkload, resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
+import { type InventoryWorkload, isInstalled, resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readSidecarRejections, untriedWarning } from '../shared/sidecar-rejections.ts';
@@ -36,7 +36,7 @@ function changesOf(state: ClusterState) {
     const assignment = resolve(namespace);
     if (from === undefined || assignment.kind !== 'assigned') return [];
     const to = resolveTag(holds.get(namespace)?.revision ?? assignment.revision, inventory.revisions);
-    if (to === from || !inventory.revisions.has(to)) return [];
+    if (to === from || !isInstalled(inventory.revisions, to)) return [];
     const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
     return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };
   });

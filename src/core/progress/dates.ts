@@ -1,7 +1,7 @@
 // The two dates of a cluster. The promised one follows from fairway.yml, the expected one from what the cluster does.
 
 import { completionBound, machinesMovedByMs, podsMovedByMs, promisedBound, type Work } from '../rollout/fleet/index.ts';
-import { resolveTag } from '../rollout/inventory/index.ts';
+import { servedLabels } from '../rollout/inventory/index.ts';
 import { latestDateMs, longestDrainMs } from '../rollout/plan/index.ts';
 import { isMovable, movableSizes } from '../rollout/reach/index.ts';
 import { dayMs } from '../std/duration.ts';
@@ -95,7 +95,7 @@ function moverForecast(cluster: ClusterState, moving: readonly Counted[], times:
 
 /** The mover updates no machine in a pause, or to a revision that the cluster lacks. */
 function machinesWait({ mover, inventory: { revisions } }: ClusterState, { remaining }: Counted): boolean {
-  return mover?.isPaused === true || (revisions.size > 0 && !revisions.has(resolveTag(remaining.to, revisions)));
+  return mover?.isPaused === true || (revisions.size > 0 && !servedLabels(revisions).includes(remaining.to));
 }
 
 function workLeft(workloads: readonly Counted[]): Work {

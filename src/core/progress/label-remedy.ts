@@ -3,9 +3,9 @@
 import { proxyVersions } from '../rollout/fleet/index.ts';
 import {
   type InventoryWorkload,
+  isInstalled,
   lostObjectKeys,
   resolveTag,
-  servedLabels,
   workloadKey,
 } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
@@ -115,7 +115,7 @@ function losingAfterChange(
 /** Without an injector, new pods have no sidecar. */
 function revisionStep({ namespace, to }: Change, { inventory, silent = [] }: ClusterState): string | undefined {
   if (resolveTag(to, inventory.revisions) !== to) return overridingLabelHint;
-  if (!servedLabels(inventory.revisions).includes(to)) return `first install ${to} in this cluster`;
+  if (!isInstalled(inventory.revisions, to)) return `first install ${to} in this cluster`;
   if (inventory.revisions.get(to)?.skips?.includes(namespace))
     return `first let the injector of ${to} select the namespace`;
   if (!silent.includes(to)) return undefined;

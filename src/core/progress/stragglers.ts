@@ -13,7 +13,7 @@
 //   its roll-out fails                              failing-rollout
 //   the mover has left a pod on a bridge            move-unfinished
 import { type Hold, releaseCommand } from '../rollout/hold/index.ts';
-import { labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
+import { isInstalled, labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
 import { isMovable, unreachedHint } from '../rollout/reach/index.ts';
 import { unfinishedCallHint } from '../sidecar/handover/index.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
@@ -107,7 +107,7 @@ function labelReasonFinder(cluster: ClusterState): (workload: Counted) => Reason
     const labelled = labelledOf(workload);
     if (labelled === undefined) return undefined;
     const isKept = isBehind(workload)
-      ? labelled !== remaining.to || !cluster.inventory.revisions.has(remaining.to)
+      ? labelled !== remaining.to || !isInstalled(cluster.inventory.revisions, remaining.to)
       : labelled !== remaining.to && stuck !== 'own-proxy' && stuck !== 'gateway';
     if (!isKept) return undefined;
     const message = remaining.from.length === 0 ? { message: `new pods get ${labelled}` } : {};

@@ -8,6 +8,7 @@ export {
   type InstalledRevision,
   type Inventory,
   type InventoryWorkload,
+  isInstalled,
   joinInventories,
   labelledRevision,
   lostObjectKeys,

@@ -87,6 +87,11 @@ export interface InstalledRevision {
   readonly onlyTags?: true;
 }
 
+/** Whether an injector serves the revision by its own name. */
+export function isInstalled(revisions: ReadonlyMap<string, InstalledRevision>, revision: string): boolean {
+  return revisions.has(revision) && revisions.get(revision)?.onlyTags !== true;
+}
+
 /** The values of the revision label that an injector serves. */
 export function servedLabels(revisions: ReadonlyMap<string, InstalledRevision>): readonly string[] {
   return [...revisions].flatMap(([name, { tags = [], onlyTags }]) => (onlyTags ? tags : [name, ...tags]));

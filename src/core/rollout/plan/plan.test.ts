@@ -215,8 +215,8 @@ for (const [what, own, joins] of [
 ] as const)
   test(`plan: with a new admission.unlabelled, a workload with ${what} ${joins ? 'joins' : 'does not join'} the mesh`, () => {
     const rules = 'production: {1-24-5: 100}\n';
-    const inventory = ofShop({ namespace: 'shop', kind: 'Deployment', name: 'op', ...own });
-    const { problems } = plan({ from: side(rules), to: side(rules, undefined, optedIn), inventory, nowMs: 0 });
+    const shop = ofShop({ namespace: 'shop', kind: 'Deployment', name: 'op', ...own });
+    const { problems } = plan({ from: side(rules), to: side(rules, undefined, optedIn), inventory: shop, nowMs: 0 });
     assert.equal(
       problems.some(({ code }) => code === 'joins-mesh'),
       joins,
