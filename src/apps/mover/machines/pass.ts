@@ -92,7 +92,7 @@ export async function observeMachines(sources: Sources, rules: UpdateRules): Pro
   const entries = await readEntries();
   const isHealthy = healthTest(entries);
   const differing = machines.filter((each) => !reports.has(each.id)).filter(otherRevisionTest(entries));
-  const more = await readReports(differing, readReport);
+  const more = await readReports(differing.slice(0, reportsAtOnce), readReport);
   const observed = reporting.map((each) => ({
     ...each,
     report: each.report ?? more.get(each.id),
@@ -101,12 +101,13 @@ export async function observeMachines(sources: Sources, rules: UpdateRules): Pro
   return withLost(observed, entries, rules, configurations);
 }
 
-/** Whether a machine uses another istiod than its tag says: it is pinned, or a tag that a person has set has failed. */
+/** Whether a machine uses no istiod, or another one than its tag says. It may be pinned, or have failed with a tag that the mover has not set. */
 function otherRevisionTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
   const entriesOf = entryFinder(entries);
   return (machine) => {
-    const connected = connectedRevision(entriesOf(machine)?.[0]?.metadata.annotations ?? {});
-    return connected !== undefined && connected !== revisionOf(machine);
+    const [entry] = entriesOf(machine) ?? [];
+    if (entry === undefined) return true;
+    return (connectedRevision(entry.metadata.annotations ?? {}) ?? revisionOf(machine)) !== revisionOf(machine);
   };
 }
 

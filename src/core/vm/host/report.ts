@@ -9,6 +9,8 @@ export interface HostReport {
   readonly requested?: string | undefined;
   /** Changes when the old proxy has drained. */
   readonly serving?: string | undefined;
+  /** The revision that gets all new connections while the old proxy drains. */
+  readonly joined?: string | undefined;
   /** False from the start of a download until the change has ended or failed. */
   readonly isIdle: boolean;
   /** Why the last attempt of a download failed, or why none can begin. It is repeated. */
@@ -24,5 +26,6 @@ export function reportHost(
   { pinned, diskError }: Readonly<Record<'pinned' | 'diskError', string | undefined>>,
 ): HostReport {
   const downloadError = diskError ?? (phase.at === 'downloading' ? phase.downloadError : undefined);
-  return { requested, serving, isIdle: phase.at === 'idle', downloadError, failed, pinned };
+  const joined = phase.at === 'draining' ? phase.revision : undefined;
+  return { requested, serving, joined, isIdle: phase.at === 'idle', downloadError, failed, pinned };
 }

@@ -117,7 +117,7 @@ const cases: readonly (readonly [
     ['failed', 'silent', 'old'],
     limit(2),
     '',
-    'machine-stuck,machine-stuck',
+    'group-stopped,machine-stuck,machine-stuck',
   ],
   ['zones take turns', ['running', 'old', 'old', 'elsewhere'], limit(2), '3', ''],
   ['in a freeze only a new machine gets a revision', ['old', 'booted', 'old'], { ...limit(2), ...frozen }, '1', ''],
@@ -130,6 +130,13 @@ const cases: readonly (readonly [
   ],
   ['a rollback does not wait for an update that hangs', ['silent', 'ahead'], {}, '1', 'machine-stuck'],
   ['a rollback does not wait for a machine that cannot download', ['offline', 'ahead'], {}, '1', 'machine-stuck'],
+  [
+    'a rollback waits for more of them than its limit',
+    ['offline', 'offline', 'ahead'],
+    {},
+    '',
+    'machine-stuck,machine-stuck',
+  ],
   ['an upgrade waits for it, and reports it at once', ['offline', 'old'], {}, '', 'machine-stuck'],
   ['a rollback waits for its own updates', ['running', 'ahead'], {}, '', ''],
   ['a rollback waits for a machine that it has broken', ['broken', 'ahead'], {}, '', 'machine-stuck'],
@@ -283,7 +290,7 @@ test('a rollback does not take its start from the upgrade before the last', () =
 
 test('a machine that still drains leaves the revision of its tag', () => {
   const [machine = assert.fail()] = machinesOf(['running']);
-  const draining = { ...machine, report: { isIdle: false, serving: '1-1' } };
+  const draining = { ...machine, report: parseReport('{"isIdle":false,"serving":"1-1","joined":"1-2"}') };
   assert.equal(updateTags(draining, '1-3', nowMs, undefined)[tagKeys.previous], '1-2');
 });
 

@@ -40,13 +40,13 @@ export interface Choice {
 export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const failed = machines.filter((each) => revisionOf(each) === target && hasFailedUpgrade(each));
-  const isStopped = failed.length >= group.limits.stopAfterFailures;
+  const isStopped = hasTooManyFailures(group, failed);
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
   const back = isPaused ? [] : returning;
-  const isWaiting = isPaused || mayBeStopped(group, failed) || back.length > 0 || lost.length > 0;
+  const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
   const due = isWaiting ? [] : pending.filter((each) => mayUpgrade(each, group));
   return {
     chosen: [
@@ -64,7 +64,7 @@ export function chooseMachines(group: Group): Choice {
 }
 
 /** Only its report shows that a machine has failed. So a group must not continue because one of its failed machines reboots. */
-function mayBeStopped({ machines, target, limits }: Group, failed: readonly Machine[]): boolean {
+function hasTooManyFailures({ machines, target, limits }: Group, failed: readonly Machine[]): boolean {
   const silent = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'silent');
   return failed.length > 0 && failed.length + silent.length >= limits.stopAfterFailures;
 }
@@ -82,9 +82,13 @@ function mayUpgrade(machine: Machine, { isDue, isInstalled, nowMs }: Group): boo
 /** The limit of a rollback counts running updates, and machines that the rollback has made unhealthy. Updates that hang or cannot download do not count. */
 function chooseRollbacks(candidates: readonly Machine[], group: Group): readonly Machine[] {
   if (candidates.length === 0) return [];
+  // These change together when the download works again, so their number is limited too.
+  const offline = group.machines
+    .filter((each) => each.isHealthy && each.report?.downloadError !== undefined)
+    .slice(0, limitOf(group));
   const counted = group.machines.filter((each) => {
     if (!each.isHealthy && revisionOf(each) === group.target && updateStartOf(each).wasHealthy) return true;
-    if (each.isHealthy && each.report?.downloadError !== undefined) return false;
+    if (offline.includes(each)) return false;
     return (each.isHealthy ? isChanging(each) : updateOf(each) === 'running') && !isOverdue(each, group.nowMs);
   });
   return [...candidates.filter(isUnavailable), ...withinLimit(candidates.filter(isAvailable), counted, group)];

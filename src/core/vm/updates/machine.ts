@@ -77,7 +77,7 @@ export function updateTags(machine: Machine, revision: string, nowMs: number, fl
 
 /** The revision that the machine leaves. Empty if it still runs the one that it gets, because an update has failed. */
 function previousOf(machine: Machine, revision: string): string {
-  const left = updateOf(machine) === 'running' ? presentRevision(machine) : servedRevision(machine);
+  const left = machine.report?.joined ?? servedRevision(machine);
   return left === revision ? '' : left;
 }
 
@@ -141,9 +141,9 @@ export function parseReport(text: string): HostReport | undefined {
   if (typeof isIdle !== 'boolean') return undefined;
   const [revision, because = ''] = ['revision', 'because'].map((key) => textAt(objectAt(data, 'failed'), key));
   const failed = revision === undefined ? undefined : { revision, because: because.slice(0, 300) };
-  const [serving, pinned] = ['serving', 'pinned'].map((key) => textAt(data, key));
+  const [serving, joined, pinned] = ['serving', 'joined', 'pinned'].map((key) => textAt(data, key));
   const downloadError = textAt(data, 'downloadError')?.slice(0, 300);
-  return { isIdle, ...withoutUndefined({ serving, pinned, failed, downloadError }) };
+  return { isIdle, ...withoutUndefined({ serving, joined, pinned, failed, downloadError }) };
 }
 
 export interface WorkloadEntry {
