@@ -4,7 +4,7 @@ import type { Service } from '../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { Publications } from './publications.ts';
 
-test('during a long preStop hook, the time of a publication is renewed every 20 seconds', async () => {
+test('during a long preStop hook, the time of a publication is renewed every 10 seconds', async () => {
   let [nowMs, service]: [number, Service] = [0, { metadata: { name: 'web' } }];
   const times: unknown[] = [];
   const send: Cluster['send'] = ({ method, body }) => {
@@ -16,6 +16,6 @@ test('during a long preStop hook, the time of a publication is renewed every 20 
   };
   const publications = new Publications({ send, follow: () => assert.fail() }, 'shop', () => nowMs);
   await publications.publish('web-1', [service]);
-  for (; nowMs < 70_000; nowMs += 1000) await publications.keepRenewed('web-1');
-  assert.deepEqual(times, ['0', '20', '40', '60']);
+  for (; nowMs < 35_000; nowMs += 1000) await publications.keepRenewed('web-1');
+  assert.deepEqual(times, ['0', '10', '20', '30']);
 });

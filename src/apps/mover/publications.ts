@@ -5,6 +5,7 @@ import {
   needsRenewal,
   publishedFor,
   publishingPatch,
+  renewalMs,
   restoringPatch,
   type Service,
 } from '../../core/sidecar/handover/index.ts';
@@ -16,8 +17,6 @@ import { patchAt } from './pod-client.ts';
 
 /** The time in which the control plane learns of a changed Service. */
 const settleMs = 1000;
-/** A third of the time after which the delay of roll-outs expires. */
-const renewalMs = 20_000;
 
 export class Publications {
   readonly #cluster: Cluster;

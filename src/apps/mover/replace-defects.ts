@@ -1,27 +1,45 @@
-// Compares the proxies of new pods with that of the pod that they replace, because an Envoy also gets ready without its routes.
+// Compares the proxies of new pods with that of the pod that they replace, because an Envoy can be ready although it has rejected its routes.
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { findDefect } from '../shared/proxy-defects.ts';
+import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
 import { readAdminOf } from './defect-check.ts';
 import { type Access, PodClient, type PodName } from './pod-client.ts';
 
-export interface Defective extends PodName {
-  readonly defect: string;
-}
+/** After these, a proxy that cannot be reached counts as good, because some clusters forbid port forwarding. */
+const mostAttempts = 4;
 
-/** A proxy that cannot be reached counts as good, because some clusters forbid port forwarding. */
-export async function findDefective(access: Access, old: PodName, pods: readonly Pod[]): Promise<readonly Defective[]> {
-  const adminOf = (pod: PodName) => {
-    const client = new PodClient(access, pod);
-    return readAdminOf((...request) => client.request(...request), proxyName);
-  };
-  const found: Defective[] = [];
-  for (const { metadata } of pods) {
-    const fresh = { namespace: old.namespace, name: metadata.name, uid: metadata.uid };
-    const defect = await findDefect({ old: adminOf(old), fresh: adminOf(fresh) }).catch((error: unknown) => {
-      if (!(error instanceof TransientError)) throw error;
-    });
-    if (defect !== undefined) found.push({ ...fresh, defect });
+export class SuccessorCheck {
+  readonly #access: Access;
+  readonly #old: PodName;
+  /** By the name of the new pod. */
+  readonly #attempts = new Map<string, number>();
+
+  constructor(access: Access, old: PodName) {
+    this.#access = access;
+    this.#old = old;
   }
-  return found;
+
+  /** The first of the pods that still needs a check. */
+  next(pods: readonly Pod[]): PodName | undefined {
+    const { metadata } = pods.find((each) => (this.#attempts.get(each.metadata.name) ?? 0) < mostAttempts) ?? {};
+    return metadata && { namespace: this.#old.namespace, name: metadata.name, uid: metadata.uid };
+  }
+
+  /** The defect of the pod's proxy. Undefined if it has none, or does not answer. */
+  async check(pod: PodName): Promise<string | undefined> {
+    this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
+    try {
+      const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod) });
+      if (defect === undefined) this.#attempts.set(pod.name, mostAttempts);
+      return defect;
+    } catch (error) {
+      if (error instanceof TransientError) return undefined;
+      throw error;
+    }
+  }
+
+  #admin(pod: PodName): ReadAdmin {
+    const client = new PodClient(this.#access, pod);
+    return readAdminOf((...request) => client.request(...request), proxyName);
+  }
 }

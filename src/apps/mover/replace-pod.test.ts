@@ -47,21 +47,23 @@ function released() {
 
 const route = '"name": "http.8080"';
 const named = '"route_config_name": "http.8080"';
-for (const [what, routes, kind, victim] of [
+for (const [what, routes, kind, victim, silentPolls = 0] of [
   ['has the routes of the old one', route, 'done', 'old'],
   ['has rejected its routes', '', 'failed', 'new'],
+  ['has rejected its routes, and answers late', '', 'failed', 'new', 2],
   ['cannot be reached', undefined, 'done', 'old'],
 ] as const)
   test(`if the new proxy ${what}, the ${victim} pod is evicted`, async () => {
     const { cluster, evicted } = released();
+    let polls = 0;
     const podHttp: PodHttp = ({ pod, path }) => {
-      if (routes === undefined) return Promise.reject(new TransientError('forbidden'));
+      if (routes === undefined || polls < silentPolls) return Promise.reject(new TransientError('forbidden'));
       const loaded = pod === 'old' ? route : routes;
       const body = path.includes('dynamic_route_configs') ? loaded : path.includes('dynamic_listeners') ? named : '';
       return Promise.resolve({ status: 200, body });
     };
     const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
-    const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
+    const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => void polls++ }, old);
     assert.deepEqual([outcome.kind, evicted], [kind, [victim]]);
     if (outcome.kind === 'failed') assert.match(outcome.because, /new Envoy lacks the route http\.8080/);
   });

@@ -23,7 +23,7 @@ import type { PodHttp } from '../../ports/pod-http.ts';
 import { sourceOf } from './new-pod.ts';
 import { bodyOf, type PodName, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
-import { findDefective } from './replace-defects.ts';
+import { SuccessorCheck } from './replace-defects.ts';
 import { readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
 
 export interface ReplaceDependencies {
@@ -62,9 +62,9 @@ export const youngLabel: Refusal = {
 
 /** Begins a replacement, or continues the one that the pod records. After any error, a later call can continue. */
 export async function replacePod(dependencies: ReplaceDependencies, old: OldPod): Promise<Outcome> {
-  const { cluster, sleep } = dependencies;
+  const { cluster, podHttp, sleep } = dependencies;
   let { to } = old;
-  const checked = new Set<string>();
+  const successors = podHttp && new SuccessorCheck({ cluster, podHttp }, old);
   for (;;) {
     const pod = await sendTo<Pod>(cluster, { method: 'GET', path: pathOf(old) });
     if (pod === undefined || pod.metadata.uid !== old.uid || pod.metadata.deletionTimestamp !== undefined)
@@ -72,7 +72,7 @@ export async function replacePod(dependencies: ReplaceDependencies, old: OldPod)
     const hasBegun = pod.metadata.annotations?.[replacedKey] !== undefined;
     if (hasBegun) to = undefined;
     const outcome = await (hasBegun
-      ? proceed(dependencies, old, pod, checked)
+      ? proceed(dependencies, old, pod, successors)
       : begin(dependencies, { ...old, to }, pod));
     if (outcome !== undefined) return outcome;
     await sleep(pollMs);
@@ -96,26 +96,23 @@ async function begin({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: 
   return await perform(cluster, old, { kind: 'patch', patch });
 }
 
-/** `checked` has the names of the new pods whose proxies were checked. */
 async function proceed(
-  { cluster, podHttp, nowMs }: ReplaceDependencies,
+  { cluster, nowMs }: ReplaceDependencies,
   old: OldPod,
   pod: Pod,
-  checked: Set<string>,
+  successors?: SuccessorCheck,
 ): Promise<Outcome | undefined> {
   const record = replacementOf(pod);
   const owners = record && (await readFormerOwners(cluster, old.namespace, record));
   const observed = { pod, ...owners, isRecalled: old.isRecalled };
-  const fresh = successorsOf(observed).filter(({ metadata }) => !checked.has(metadata.name));
-  if (podHttp === undefined || fresh.length === 0) return await perform(cluster, old, nextStep(observed, nowMs()));
-  const defective = await findDefective({ cluster, podHttp }, old, fresh);
-  if (defective[0] === undefined) {
-    // The check takes time, so the pods are counted again before an eviction.
-    for (const { metadata } of fresh) checked.add(metadata.name);
-    return undefined;
-  }
-  for (const each of defective) await cluster.send(evictionOf(each));
-  return await perform(cluster, old, defectStep(pod, defective[0].defect));
+  const fresh = successors?.next(successorsOf(observed));
+  if (fresh === undefined) return await perform(cluster, old, nextStep(observed, nowMs()));
+  const defect = await successors?.check(fresh);
+  // The check takes time, so the pods are counted again before an eviction.
+  if (defect === undefined) return undefined;
+  // The old pod still serves, so the Deployment can do without this one.
+  await perform(cluster, fresh, { kind: 'evict', ifDenied: { kind: 'delete' } });
+  return await perform(cluster, old, defectStep(pod, defect));
 }
 
 async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): Promise<Refusal | undefined> {
@@ -152,7 +149,7 @@ async function newPodRefusal(
 }
 
 /** Undefined if the replacement goes on. */
-async function perform(cluster: Cluster, old: OldPod, step: Step): Promise<Outcome | undefined> {
+async function perform(cluster: Cluster, old: PodName, step: Step): Promise<Outcome | undefined> {
   if (step.kind === 'wait') return undefined;
   const request = requestFor(old, step);
   const response = await cluster.send(request);
@@ -163,19 +160,14 @@ async function perform(cluster: Cluster, old: OldPod, step: Step): Promise<Outco
   return step.kind === 'patch' ? step.outcome : { kind: step.kind === 'evict' ? 'done' : 'gone' };
 }
 
-function requestFor(old: OldPod, step: Step): ClusterRequest {
-  const path = pathOf(old);
+function requestFor(pod: PodName, step: Step): ClusterRequest {
+  const path = pathOf(pod);
   if (step.kind === 'patch')
     return { method: 'PATCH', path, body: step.patch, contentType: 'application/merge-patch+json' };
-  return step.kind === 'delete'
-    ? { method: 'DELETE', path, body: { preconditions: { uid: old.uid } } }
-    : evictionOf(old);
-}
-
-function evictionOf(pod: PodName): ClusterRequest {
   const deleteOptions = { preconditions: { uid: pod.uid } };
+  if (step.kind === 'delete') return { method: 'DELETE', path, body: deleteOptions };
   const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: pod.name }, deleteOptions };
-  return { method: 'POST', path: `${pathOf(pod)}/eviction`, body };
+  return { method: 'POST', path: `${path}/eviction`, body };
 }
 
 function pathOf({ namespace, name }: PodName): string {

@@ -12,7 +12,6 @@ import type { Cluster } from '../../ports/cluster.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { leanBudget } from './lean-objects.ts';
 import { listIfAllowed } from './list-at.ts';
-import type { PodMove } from './move-context.ts';
 import { readController } from './pod-controller.ts';
 
 /** Why the proxy must not restart. Undefined if it may, or if the account may not read the reason. */
@@ -28,7 +27,7 @@ export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod
 export async function readRollOutRefusal(
   cluster: Cluster,
   pod: Pod,
-  move: Pick<PodMove, 'namespace' | 'isRescue'>,
+  move: { readonly namespace: string; readonly isRescue?: boolean },
 ): Promise<Refusal | undefined> {
   if (move.isRescue === true || hasRunningBridge(pod)) return undefined;
   const because = await readRollOutObstacle(cluster, move.namespace, pod);

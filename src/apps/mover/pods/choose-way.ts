@@ -41,9 +41,11 @@ type Choice =
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const [way = 'in-place', ...others] = request.ways;
   const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request);
-  if (first.kind !== 'refused' || others.length === 0) return first;
+  const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
+  if (!isImpossible || others.length === 0) return first;
   const next = await chooseWay(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;
+  if (first.kind !== 'refused') return first;
   return { ...first, because: `${first.because}; ${next.way}: ${next.because}`, cause: first.cause ?? next.cause };
 }
 

@@ -51,6 +51,11 @@ for (const [title, observed, expected] of [
     seen({ pod: old({ since: '1970-01-01T00:09:00Z' }), others: degraded }),
     'undo others',
   ],
+  [
+    'the new pod has not been ready for minReadySeconds and a minute',
+    seen({ pod: old({ since: '1970-01-01T00:09:00Z' }), others: degraded, spec: { minReadySeconds: 30 } }),
+    'wait',
+  ],
   ['the status still counts the old pod', seen({ others: unready }), 'wait'],
   ['minReadySeconds have not passed', seen({ available: 1 }), 'wait'],
   ['the ReplicaSet is about to delete a pod', seen({ setReplicas: 1 }), 'wait'],

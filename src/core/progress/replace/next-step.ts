@@ -79,7 +79,12 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   if (countOthers(pod, replicas) >= needed) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
   if (set === undefined || podsOf(set, replicas).every(isPodReady)) return waitOrUndo('changed');
   if (!newPodsOf(observed, record).every(isPodReady)) return waitOrUndo(isPodReady(pod) ? 'not-ready' : 'never-ready');
-  return ageMs(record, nowMs) < othersMs ? wait : undo(observed, record, 'others');
+  const { minReadySeconds = 0 } = replicas.deployment.spec;
+  const readyMs = Math.min(
+    ageMs(record, nowMs),
+    ...newPodsOf(observed, record).map((each) => nowMs - readySinceMs(each)),
+  );
+  return readyMs < othersMs + minReadySeconds * 1000 ? waitOrUndo('others') : undo(observed, record, 'others');
 }
 
 /** The clocks of the mover and the API server may differ by this much. */
@@ -90,6 +95,8 @@ function newPodsOf({ set, replicas }: Remaining, { since }: Replacement): readon
   return podsOf(set, replicas).filter((pod) => createdMs(pod) >= (parseRfc3339(since) ?? 0) - skewMs);
 }
 
+const readySinceMs = ({ status }: Pod): number =>
+  parseRfc3339(status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? '') ?? 0;
 const createdMs = ({ metadata }: Pod): number => parseRfc3339(metadata.creationTimestamp ?? '') ?? 0;
 
 /** Krispr lets a pod pass if it does not answer in time, so the real pod can differ from that of the dry run. */
@@ -115,7 +122,7 @@ export function successorsOf(observed: Remaining): readonly Pod[] {
     .slice(0, mostSuccessors);
 }
 
-/** Undoes the replacement. Evict the defective pods before it, or the ReplicaSet may delete a good pod in their place. */
+/** Undoes the replacement. Evict the defective pod before it, or the ReplicaSet may delete a good pod in its place. */
 export function defectStep(pod: Pod, defect: string): Step {
   const record = replacementOf(pod);
   return record === undefined ? wait : { kind: 'patch', patch: restorePatch(pod, { ...record, defect }, 'defect') };

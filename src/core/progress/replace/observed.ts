@@ -9,6 +9,7 @@ export interface Deployment {
     readonly replicas: number;
     readonly selector: Selector;
     readonly paused?: boolean;
+    readonly minReadySeconds?: number;
     readonly progressDeadlineSeconds?: number;
     readonly strategy?: { readonly type?: string; readonly rollingUpdate?: { readonly maxSurge?: number | string } };
   };

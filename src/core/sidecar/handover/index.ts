@@ -77,6 +77,7 @@ export {
   publishedAtKey,
   publishedFor,
   publishingPatch,
+  renewalMs,
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';

@@ -10,7 +10,8 @@ import { publishedForKey, type Service } from './restart.ts';
 export const publishedAtKey = 'fairway.dev/published-at';
 
 const delaySeconds = 60;
-const renewalSeconds = 10;
+/** A publication that is older is renewed. */
+export const renewalMs = 10_000;
 
 /** The patch that makes a Service publish a pod. It fails if another call has changed the Service meanwhile. */
 export function publishingPatch({ metadata: { resourceVersion } }: Service, pod: string, nowMs: number): object {
@@ -29,7 +30,7 @@ export const restoringPatch = {
 /** Whether the Service has published the pod for so long that the delay could expire during a restart that begins now. */
 export function needsRenewal({ metadata: { labels, annotations } }: Service, pod: string, nowMs: number): boolean {
   return (
-    annotations?.[publishedForKey] === pod && nowMs / 1000 - Number(labels?.[publishedAtKey] ?? 0) > renewalSeconds
+    annotations?.[publishedForKey] === pod && nowMs / 1000 - Number(labels?.[publishedAtKey] ?? 0) >= renewalMs / 1000
   );
 }
 
