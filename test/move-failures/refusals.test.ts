@@ -60,6 +60,22 @@ test('pods that start or end do not move', async () => {
   await expectRefusal('ending', /being deleted/);
 });
 
+test('the last good pod of a DaemonSet whose roll-out is stuck does not move', async () => {
+  const labels = { app: 'logs', 'istio.io/rev': older };
+  const spec = {
+    selector: { matchLabels: { app: 'logs' } },
+    updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
+    template: { metadata: { labels, annotations: small }, spec: { containers: [app] } },
+  };
+  apply({ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'logs', namespace }, spec });
+  inNamespace('rollout', 'status', 'daemonset/logs', '--timeout=180s');
+  const name = inNamespace('get', 'pods', '-l', 'app=logs', '-o', 'jsonpath={.items[0].metadata.name}');
+  inNamespace('set', 'image', 'daemonset/logs', 'app=rig.test/pause:missing');
+  inNamespace('wait', 'daemonset/logs', '--for=jsonpath={.status.observedGeneration}=2');
+  await expectRefusal(name, /the roll-out of DaemonSet logs has not finished/);
+  inNamespace('delete', 'daemonset/logs', '--wait=false');
+});
+
 const nodeName = (): string => kubectl(['get', 'nodes', '-o', 'jsonpath={.items[0].metadata.name}']);
 
 test('a mirror pod does not move', async () => {
