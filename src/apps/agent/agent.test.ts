@@ -92,7 +92,7 @@ test('exit on zero reads the counters and waits for the application', async () =
 });
 
 for (const [args, filter] of [
-  [[], 'downstream_(cx|rq)_active'],
+  [[], '(downstream_(cx|rq)_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)'],
   [['--without', 'exit-on-zero'], 'downstream_cx_active'],
   [['--compat', 'istio'], 'downstream_cx_active'],
 ] as const)
