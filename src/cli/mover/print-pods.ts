@@ -8,6 +8,7 @@ import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { replacedKey } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { table, writeLine } from '../shared/print.ts';
 
@@ -46,6 +47,7 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
     path: `/api/v1/namespaces/${namespace}/pods/${name}`,
   });
   if (pod === undefined) return 'none: it has ended';
+  if (pod.metadata.annotations?.[replacedKey] !== undefined) return 'replace: has begun';
   const choice = await chooseWay(context, pod, {
     ...pending,
     ways,

@@ -147,7 +147,7 @@ export class PodMover {
     const outcome = await replacePod({ ...this.#context, sleep }, { namespace, ...pod, to, isRecalled });
     if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
     if (outcome.kind === 'failed') return failed('replace', outcome.because);
-    if (outcome.kind === 'refused') return refused('replace', outcome);
+    if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };
     return outcome.kind === 'done' ? { kind: 'moved', way: 'replace' } : gone;
   }
 }

@@ -223,6 +223,13 @@ test('a refused pod delays no other, is tried less and less often, and is forgot
   assert.deepEqual([cluster.schedule.stops, cluster.schedule.waves, cluster.schedule.tried.size], [[], [], 0]);
 });
 
+test('a refusal with a pause delays all pods of the workload', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1']);
+  cluster.pass();
+  cluster.end({ ...refused, pauseMs: 60_000 });
+  assert.deepEqual([cluster.pass(50_000), cluster.pass(20_000)], [[], ['shop/a/0']]);
+});
+
 test('the back-off of a refused pod ends when the label of its namespace changes', () => {
   const cluster = new Cluster({}, ['shop/a/0']);
   cluster.labelled = older;

@@ -17,10 +17,13 @@ import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 export type MoveResult =
   /** `staysBecause`: why a bridge still serves the pod. */
   | { readonly kind: 'moved'; readonly way: Way; readonly staysBecause?: string }
-  | ({ readonly kind: 'failed' | 'refused'; readonly way: Way; readonly because: string } & Pick<
-      Stop,
-      'remedy' | 'cause'
-    >)
+  /** `pauseMs`: no pod of the workload is tried for this time. */
+  | ({
+      readonly kind: 'failed' | 'refused';
+      readonly way: Way;
+      readonly because: string;
+      readonly pauseMs?: number | undefined;
+    } & Pick<Stop, 'remedy' | 'cause'>)
   /** Nothing is wrong with the pod. For example, it is starting or has gone. */
   | { readonly kind: 'later'; readonly because: string };
 
@@ -138,12 +141,17 @@ export function markDraining(schedule: Schedule, { pod }: Move): Schedule {
 export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
   const key = triedKey(move.pod.uid, move);
   const count = schedule.tried.get(key)?.count ?? 0;
-  const againMs = nowMs + Math.min(backOff.firstMs * 2 ** count, backOff.longestMs);
+  const pauseMs = result.kind === 'refused' ? result.pauseMs : undefined;
+  const next = {
+    count: count + 1,
+    againMs: nowMs + (pauseMs ?? Math.min(backOff.firstMs * 2 ** count, backOff.longestMs)),
+  };
+  const keys = pauseMs === undefined ? [key] : Array.from(move.pods.keys(), (uid) => triedKey(uid, move));
   return {
     ...schedule,
     running: schedule.running.filter((each) => each !== move),
     draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
-    tried: new Map(schedule.tried).set(key, { count: count + 1, againMs }),
+    tried: new Map([...schedule.tried, ...keys.map((each) => [each, next] as const)]),
     proven: result.kind === 'moved' ? new Set(schedule.proven).add(move.to) : schedule.proven,
     stops: stopsAfter(schedule.stops, move, result),
   };

@@ -3,7 +3,10 @@ import type { Refusal } from '../../sidecar/handover/index.ts';
 import { replacedKey } from '../../workload/index.ts';
 import type { Replacement } from './record.ts';
 
-export type Outcome = { readonly kind: 'done' | 'gone' } | ({ readonly kind: 'failed' | 'refused' } & Refusal);
+export type Outcome =
+  | { readonly kind: 'done' | 'gone' }
+  /** `pauseMs`: no pod of the workload should be tried for this time. */
+  | ({ readonly kind: 'failed' | 'refused'; readonly pauseMs?: number } & Refusal);
 
 /** That of a replacement that was undone. */
 export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outcome {
@@ -27,6 +30,8 @@ export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outc
       kind: 'refused',
       because: 'its ReplicaSet did not release the pod, for example because a policy forbids pods without an owner',
       hint: `let the policy accept pods with the annotation ${replacedKey}, or restart the workload`,
+      // Each attempt stops the ReplicaSet for half a minute.
+      pauseMs: 3_600_000,
     };
   if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
   return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);

@@ -81,7 +81,7 @@ const policySpec = {
   validations: [
     {
       expression: reasonsToAllow.join(' || '),
-      message: `Fairway restarts the proxy of a pod of this Deployment; new pods can be created again within ${delaySeconds} s`,
+      message: 'Fairway restarts the proxy of a pod of this Deployment; new pods can be created again after that',
       reason: 'Forbidden',
     },
   ],
