@@ -26,7 +26,7 @@ export function installedRevisions(
         tags: unlessEmpty(tags),
         discoveryAddress: discoveryAddressOf(revision, configurations),
         skips: unlessEmpty(skips.map(({ name }) => name)),
-        onlyTags: own.every(({ tag }) => tag !== undefined && tag !== revision) || undefined,
+        onlyTags: own.every(({ tag = revision }) => tag !== revision) || undefined,
       };
       return [revision, withoutUndefined(facts)];
     }),

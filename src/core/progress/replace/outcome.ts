@@ -8,6 +8,14 @@ export type Outcome =
   /** `pauseMs`: no pod of the workload should be tried for this time. */
   | ({ readonly kind: 'failed' | 'refused'; readonly pauseMs?: number } & Refusal);
 
+const notReleased: Outcome = {
+  kind: 'refused',
+  because: 'its ReplicaSet did not release the pod, for example because a policy forbids pods without an owner',
+  hint: `let the policy accept pods with the annotation ${replacedKey}, or restart the workload`,
+  // Each attempt stops the ReplicaSet for half a minute.
+  pauseMs: 3_600_000,
+};
+
 /** That of a replacement that was undone. */
 export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outcome {
   if (undone === 'defect') return { kind: 'failed', because: `in a new pod with ${to}, ${defect}` };
@@ -25,14 +33,7 @@ export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outc
       hint: 'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
     };
   if (undone === 'others') return refused(`another old pod of Deployment ${deployment} is not ready`);
-  if (undone === 'not-released')
-    return {
-      kind: 'refused',
-      because: 'its ReplicaSet did not release the pod, for example because a policy forbids pods without an owner',
-      hint: `let the policy accept pods with the annotation ${replacedKey}, or restart the workload`,
-      // Each attempt stops the ReplicaSet for half a minute.
-      pauseMs: 3_600_000,
-    };
+  if (undone === 'not-released') return notReleased;
   if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
   return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);
 }
