@@ -119,6 +119,7 @@ async function moveByRollouts(
   put(join(tags, machine.name), 'mesh-cluster', 'eu');
   put(join(tags, machine.name), 'address', machine.address);
   put(site.folder, 'rollouts.yml', 'production: {1-32-0: 100}');
+  put(site.folder, 'fairway.yml', 'mover: {machines: {spread: 0}}');
   const [old] = machine.status().proxies;
   const flags = ['--machines', `folder:${tags}`, '--config', site.folder, '-n', 'shop', '--interval', '1s'];
   const serve = [cli, 'mover', 'serve', '--kubeconfig', mesh.kubeconfig, '--cluster', 'eu'];
