@@ -16,7 +16,7 @@ const notReleased: Outcome = {
   pauseMs: 3_600_000,
 };
 
-/** That of a replacement that was undone. */
+/** The outcome of a replacement that was undone. */
 export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outcome {
   if (undone === 'defect') return { kind: 'failed', because: `in a new pod with ${to}, ${defect}` };
   if (undone === 'not-ready')

@@ -10,7 +10,7 @@ import { publishedForKey, type Service } from './restart.ts';
 export const publishedAtKey = 'fairway.dev/published-at';
 
 const delaySeconds = 60;
-/** A publication that is older is renewed. */
+/** How often a running move renews the time in the label. */
 export const renewalMs = 10_000;
 
 /** The patch that makes a Service publish a pod. It fails if another call has changed the Service meanwhile. */

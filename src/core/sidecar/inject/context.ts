@@ -81,7 +81,7 @@ function holdsIstio({ config }: InjectRequest, mesh: Mesh): boolean {
 
 /** The pod's annotation, else fairway.yml, else Istio's configuration. */
 function holdsFairway(request: InjectRequest, mesh: Mesh, annotation: string | undefined): boolean {
-  const own = readAnnotation(annotation ?? '');
+  const own = annotation === undefined ? {} : readAnnotation(annotation);
   if ((own['holdApplicationUntilProxyStarts'] ?? own['hold_application_until_proxy_starts'] ?? null) !== null)
     return proxyConfigOf(mesh)['holdApplicationUntilProxyStarts'] === true;
   return request.lifecycle?.hold ?? holdsIstio(request, mesh);

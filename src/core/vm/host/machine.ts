@@ -73,7 +73,7 @@ function onTag(state: HostState, text = '', isPin = false): Step {
   return after(begin({ ...requested, phase: idle }), unfinished);
 }
 
-/** Clears the failure of another revision. That remains if the tag has changed during a pin, or while that revision joined. */
+/** Clears the failure of a revision that is no longer requested. The tag may have changed during a pin, or while that revision joined. */
 function withoutOldFailure(state: HostState): HostState {
   const { requested, serving, failed, phase } = state;
   const isOld = phase.at === 'idle' && requested === serving && failed !== undefined && failed.revision !== requested;

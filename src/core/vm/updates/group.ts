@@ -63,7 +63,7 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** Only its report shows that a machine has failed. So a group must not continue because one of its failed machines reboots. */
+/** Machines that do not answer count too, because a failed machine cannot report its failure while it reboots. */
 function hasTooManyFailures({ machines, target, limits }: Group, failed: readonly Machine[]): boolean {
   const silent = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'silent');
   return failed.length > 0 && failed.length + silent.length >= limits.stopAfterFailures;
