@@ -6,7 +6,7 @@ import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { chooseMachines } from './group.ts';
+import { chooseMachines } from './choose.ts';
 import {
   groupOf,
   hasCluster,

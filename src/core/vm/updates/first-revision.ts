@@ -1,5 +1,6 @@
 // Chooses the revision of machines that have no proxy. Such a machine cannot keep an old proxy if a revision fails, so it does not try one first.
 import { compareCodePoints } from '../../std/order.ts';
+import type { Group } from './group.ts';
 import {
   isOverdue,
   isUpdating,
@@ -9,22 +10,14 @@ import {
   servedRevision,
   tagKeys,
   updateOf,
-  type Versions,
 } from './machine.ts';
-
-interface Group {
-  readonly machines: readonly Machine[];
-  readonly target: string;
-  readonly fleet: Versions;
-  readonly isInstalled: (revision: string) => boolean;
-  readonly isPaused: boolean;
-  readonly nowMs: number;
-}
 
 /** New machines, and those whose first proxy has failed. */
 export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly (readonly [Machine, string])[] {
   const { machines, target, nowMs } = group;
-  const waiting = machines.filter((each) => isNew(each) || hasFailedFirst(each, nowMs));
+  const waiting = machines.filter(
+    (each) => isNew(each) || hasFailedFirst(each, nowMs) || hasFailedAtLaunch(each, target),
+  );
   if (waiting.length === 0) return [];
   const working = workingRevision(group) ?? target;
   const hasWorked = machines.some(
@@ -47,6 +40,12 @@ export function isStarting(machine: Machine, nowMs: number): boolean {
 
 function hasFailedFirst(machine: Machine, nowMs: number): boolean {
   return isStarting(machine, nowMs) && (updateOf(machine) === 'failed' || isOverdue(machine, nowMs));
+}
+
+/** Whether it has no proxy, and its tag is not from the mover but, for example, from a launch template. */
+function hasFailedAtLaunch(machine: Machine, target: string): boolean {
+  if (machine.isHealthy || machine.tags[tagKeys.updating] !== undefined || revisionOf(machine) !== target) return false;
+  return updateOf(machine) === 'failed' && machine.report?.serving === undefined;
 }
 
 /** The revision that most healthy machines run before their upgrade. It is not one that a rollback leaves, unless that cannot begin. */

@@ -1,0 +1,107 @@
+// Chooses the machines of one workload group whose updates begin now.
+import type { Problem } from '../../std/errors.ts';
+import { chooseFirstRevisions, isNew, isStarting } from './first-revision.ts';
+import { type Group, isBroken, limitOf } from './group.ts';
+import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
+import { limitProblems, lostProblems, machineProblem, rollbackProblems, stopped, withoutEntries } from './problems.ts';
+import { awaitsRetryTag, hasFailedRollback } from './retry.ts';
+
+export interface Choice {
+  readonly chosen: readonly (readonly [Machine, revision: string])[];
+  readonly problems: readonly Problem[];
+}
+
+export function chooseMachines(group: Group): Choice {
+  const { machines, target, isPaused } = group;
+  const failed = machines.filter((each) => revisionOf(each) === target && hasFailedUpgrade(each));
+  const isStopped = hasTooManyFailures(group, failed);
+  const pending = machines.filter((each) => needsUpdate(each, target));
+  const returning = pending.filter(rollbackTest(target, group.fleet));
+  // The labels of a machine without an entry are not known, so the whole group waits.
+  const lost = returning.length > 0 ? [] : lostProblems(group, pending);
+  const back = isPaused ? [] : returning;
+  const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
+  const due = isWaiting ? [] : pending.filter((each) => mayUpgrade(each, group));
+  return {
+    chosen: [
+      ...chooseFirstRevisions(group, isStopped || lost.length > 0),
+      ...[...chooseRollbacks(back, group), ...chooseUpgrades(due, group)].map((each) => [each, target] as const),
+    ],
+    problems: [
+      ...(isStopped ? [stopped(group, failed)] : []),
+      ...machines.flatMap((each) => machineProblem(each, group) ?? []),
+      ...lost,
+      ...limitProblems(group, due),
+      ...(back.some(isAvailable) ? rollbackProblems(group) : []),
+      ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
+    ],
+  };
+}
+
+/** Machines that do not answer count too, because a failed machine cannot report its failure while it reboots. */
+function hasTooManyFailures({ machines, target, limits }: Group, failed: readonly Machine[]): boolean {
+  const silent = machines.filter((each) => revisionOf(each) === target && updateOf(each) === 'silent');
+  return failed.length > 0 && failed.length + silent.length >= limits.stopAfterFailures;
+}
+
+function needsUpdate(machine: Machine, target: string): boolean {
+  return revisionOf(machine) !== target && !isNew(machine) && !awaitsRetryTag(machine, target);
+}
+
+/** A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn. */
+function mayUpgrade(machine: Machine, { isDue, isInstalled, nowMs }: Group): boolean {
+  if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;
+  return isDue(machine) && !isStarting(machine, nowMs);
+}
+
+/** The limit of a rollback counts running updates, and machines that the rollback has made unhealthy. Updates that hang or cannot download do not count. */
+function chooseRollbacks(candidates: readonly Machine[], group: Group): readonly Machine[] {
+  if (candidates.length === 0) return [];
+  // These change together when the download works again, so their number is limited too.
+  const offline = group.machines
+    .filter((each) => each.isHealthy && each.report?.downloadError !== undefined)
+    .slice(0, limitOf(group));
+  const counted = group.machines.filter((each) => {
+    if (isBroken(each, group)) return true;
+    if (offline.includes(each)) return false;
+    return (each.isHealthy ? isChanging(each) : updateOf(each) === 'running') && !isOverdue(each, group.nowMs);
+  });
+  return [...candidates.filter(isUnavailable), ...withinLimit(candidates.filter(isAvailable), counted, group)];
+}
+
+/** Unhealthy machines are unavailable already. Their updates are limited too, because a machine without a WorkloadEntry may still serve. */
+function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly Machine[] {
+  if (candidates.length === 0) return [];
+  const unavailable = group.machines.filter(isUnavailable);
+  const unhealthy = candidates.filter((each) => !each.isHealthy && !isUpdating(each));
+  return [
+    ...candidates.filter((each) => isUnavailable(each) && isUpdating(each)),
+    ...withinLimit(unhealthy, unavailable.filter(isUpdating), group),
+    ...withinLimit(candidates.filter(isAvailable), unavailable, group),
+  ];
+}
+
+const hasFailedUpgrade = (machine: Machine): boolean => updateOf(machine) === 'failed' && !hasFailedRollback(machine);
+const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
+const isChanging = (machine: Machine): boolean => ['running', 'silent'].includes(updateOf(machine));
+const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
+
+/** As many candidates as the limit allows. Zones with fewer unavailable machines come first. */
+function withinLimit(
+  candidates: readonly Machine[],
+  unavailable: readonly Machine[],
+  group: Group,
+): readonly Machine[] {
+  const counts = new Map<string, number>();
+  const count = ({ zone }: Machine): number => {
+    const before = counts.get(zone) ?? 0;
+    counts.set(zone, before + 1);
+    return before;
+  };
+  for (const machine of unavailable) count(machine);
+  return candidates
+    .map((machine) => ({ machine, rank: machine.wasRejected === true ? group.machines.length : count(machine) }))
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, Math.max(0, limitOf(group) - unavailable.length))
+    .map(({ machine }) => machine);
+}

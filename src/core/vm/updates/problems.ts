@@ -1,0 +1,76 @@
+// Says why updates of a group have failed or wait.
+import type { Problem } from '../../std/errors.ts';
+import { listNames } from '../../std/list-names.ts';
+import { type Group, isBroken, limitOf } from './group.ts';
+import { isOverdue, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
+import { hasFailedRollback } from './retry.ts';
+
+export function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | undefined {
+  const state = updateOf(machine);
+  if (state === 'none' || (state === 'arrived' && machine.isHealthy)) return undefined;
+  const downloadError = machine.report?.downloadError;
+  if (state !== 'failed' && state !== 'pinned' && downloadError === undefined && !isOverdue(machine, nowMs))
+    return undefined;
+  const reasons: Readonly<Record<Exclude<UpdateState, 'none'>, string>> = {
+    failed: `has failed: ${machine.report?.failed?.because}`,
+    pinned: `waits for \`mxagent unpin\``,
+    silent: 'is not confirmed after 30 minutes, because mxagent does not answer',
+    running:
+      downloadError === undefined
+        ? 'has not ended after 30 minutes'
+        : `waits, because the download fails: ${downloadError}`,
+    arrived: 'has ended, but the machine is not healthy',
+  };
+  const message = `the update of ${machine.id} to ${revisionOf(machine)} ${reasons[state]}`;
+  return { code: 'machine-stuck', severity: 'warning', path: name, message, hint: hintFor(machine) };
+}
+
+function hintFor(machine: Machine): string {
+  if (!hasFailedRollback(machine)) return 'run `mxagent status` on the machine';
+  const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
+  return `remove the cause${unpin}; the mover repeats the rollback`;
+}
+
+/** One for each object. */
+export function lostProblems({ name }: Group, pending: readonly Machine[]): readonly Problem[] {
+  const byObject = new Map(pending.flatMap(({ lost = [] }) => lost).map((each) => [each.path, each]));
+  return Array.from(byObject.values(), (each) => ({
+    ...each,
+    message: `${each.message}; the updates of ${name} wait`,
+  }));
+}
+
+export function stopped({ name, target }: Group, failed: readonly Machine[]): Problem {
+  const message = `no further update begins, because ${target} has failed on ${namesOf(failed)}`;
+  const hint = 'go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml';
+  return { code: 'group-stopped', severity: 'error', path: name, message, hint };
+}
+
+/** The rollback still begins, because a bad revision also makes istiod delete the entries. */
+export function withoutEntries({ name, target }: Group): Problem {
+  const message = `no machine has a healthy WorkloadEntry in this cluster, so all go back to ${target} at once`;
+  const hint = `check that the mover is connected to the cluster that their tag ${tagKeys.cluster} names`;
+  return { code: 'machine-group', severity: 'warning', path: name, message, hint };
+}
+
+export function limitProblems(group: Group, due: readonly Machine[]): readonly Problem[] {
+  const { machines, name: path } = group;
+  if (due.length === 0) return [];
+  const common = { code: 'group-limit', severity: 'warning', path } as const;
+  if (machines.length > 1 && limitOf(group) >= machines.length)
+    return [{ ...common, message: 'maxUnavailable lets all machines change at once', hint: 'lower it in fairway.yml' }];
+  const unhealthy = machines.filter(({ isHealthy }) => !isHealthy);
+  if (unhealthy.length < limitOf(group)) return [];
+  const message = `updates wait, because machines without a healthy WorkloadEntry use up maxUnavailable: ${namesOf(unhealthy)}`;
+  return [{ ...common, message, hint: repairHint }];
+}
+
+export function rollbackProblems(group: Group): readonly Problem[] {
+  const broken = group.machines.filter((each) => isBroken(each, group));
+  if (broken.length < limitOf(group)) return [];
+  const message = `the rollback waits, because machines have become unhealthy during it: ${namesOf(broken)}`;
+  return [{ code: 'group-limit', severity: 'warning', path: group.name, message, hint: repairHint }];
+}
+
+const repairHint = 'repair or stop these machines, or raise maxUnavailable in fairway.yml';
+const namesOf = (machines: readonly Machine[]): string => listNames(machines.map(({ id }) => id));
