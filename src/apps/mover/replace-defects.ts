@@ -13,6 +13,8 @@ export class SuccessorCheck {
   readonly #old: PodName;
   /** By the name of the new pod. */
   readonly #attempts = new Map<string, number>();
+  /** Why the last attempt has failed, by the name of the new pod. */
+  readonly #errors = new Map<string, string>();
 
   constructor(access: Access, old: PodName) {
     this.#access = access;
@@ -30,12 +32,19 @@ export class SuccessorCheck {
     this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
     try {
       const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod) });
+      this.#errors.delete(pod.name);
       if (defect === undefined) this.#attempts.set(pod.name, mostAttempts);
       return defect;
     } catch (error) {
-      if (error instanceof TransientError) return undefined;
-      throw error;
+      if (!(error instanceof TransientError)) throw error;
+      this.#errors.set(pod.name, error.message);
+      return undefined;
     }
+  }
+
+  /** Undefined if each new proxy was checked. */
+  uncheckedBecause(): string | undefined {
+    return this.#errors.values().next().value;
   }
 
   #admin(pod: PodName): ReadAdmin {

@@ -65,5 +65,6 @@ for (const [what, routes, kind, victim, silentPolls = 0] of [
     const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
     const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => void polls++ }, old);
     assert.deepEqual([outcome.kind, evicted], [kind, [victim]]);
+    if (outcome.kind === 'done') assert.equal(outcome.uncheckedBecause, routes === undefined ? 'forbidden' : undefined);
     if (outcome.kind === 'failed') assert.match(outcome.because, /new Envoy lacks the route http\.8080/);
   });

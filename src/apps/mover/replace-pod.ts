@@ -74,6 +74,8 @@ export async function replacePod(dependencies: ReplaceDependencies, old: OldPod)
     const outcome = await (hasBegun
       ? proceed(dependencies, old, pod, successors)
       : begin(dependencies, { ...old, to }, pod));
+    const uncheckedBecause = successors?.uncheckedBecause();
+    if (outcome?.kind === 'done' && uncheckedBecause !== undefined) return { kind: 'done', uncheckedBecause };
     if (outcome !== undefined) return outcome;
     await sleep(pollMs);
   }

@@ -148,7 +148,7 @@ export class PodMover {
     if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
     if (outcome.kind === 'failed') return failed('replace', outcome.because);
     if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };
-    return outcome.kind === 'done' ? { kind: 'moved', way: 'replace' } : gone;
+    return outcome.kind === 'done' ? { ...outcome, kind: 'moved', way: 'replace' } : gone;
   }
 }
 

@@ -23,10 +23,15 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
   const { namespace, kind, name, uid, pod, to } = move;
   const message =
     result.kind === 'moved'
-      ? `${pod.name} has moved to revision ${to} (${result.way})${result.staysBecause ? `. A second proxy stays, because ${result.staysBecause}` : ''}`
+      ? `${pod.name} has moved to revision ${to} (${result.way})${remarkOf(result)}`
       : `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`;
   const regarding = { namespace, kind, name, uid };
   await sendEvent(context, { component: 'mover', action: 'Move', ...events[result.kind], message, regarding });
+}
+
+function remarkOf({ staysBecause, uncheckedBecause }: Extract<MoveResult, { kind: 'moved' }>): string {
+  if (uncheckedBecause !== undefined) return `. The proxy of its new pod was not checked: ${uncheckedBecause}`;
+  return staysBecause === undefined ? '' : `. A second proxy stays, because ${staysBecause}`;
 }
 
 export function logFields(move: Move): object {

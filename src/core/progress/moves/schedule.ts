@@ -15,8 +15,8 @@ import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } f
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
 export type MoveResult =
-  /** `staysBecause`: why a bridge still serves the pod. */
-  | { readonly kind: 'moved'; readonly way: Way; readonly staysBecause?: string }
+  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. */
+  | { readonly kind: 'moved'; readonly way: Way; readonly staysBecause?: string; readonly uncheckedBecause?: string }
   /** `pauseMs`: no pod of the workload is tried for this time. */
   | ({
       readonly kind: 'failed' | 'refused';

@@ -4,7 +4,9 @@ import { replacedKey } from '../../workload/index.ts';
 import type { Replacement } from './record.ts';
 
 export type Outcome =
-  | { readonly kind: 'done' | 'gone' }
+  | { readonly kind: 'gone' }
+  /** `uncheckedBecause`: why the new proxy was not compared with the old one. */
+  | { readonly kind: 'done'; readonly uncheckedBecause?: string }
   /** `pauseMs`: no pod of the workload should be tried for this time. */
   | ({ readonly kind: 'failed' | 'refused'; readonly pauseMs?: number } & Refusal);
 
