@@ -2,6 +2,7 @@
 // and is ten times slower. Aliases are never expanded.
 import { COLLECTION_STYLE, EVENT_ID, type Event, parseEvents, SCALAR_STYLE, type YAMLException } from 'js-yaml';
 import type { ByteString } from './bytes.ts';
+import { lineEnd, repaired, startsComment } from './repair.ts';
 import { closeNode, endOf, kinds, pushNode, setProperties, sliceOf, type Tape } from './tape.ts';
 
 /** A syntax error with its offset in the stream. */
@@ -73,39 +74,9 @@ function eventsOf(source: ByteString, start: number): Event[] | ParseFailure {
   }
 }
 
-/**
- * Replaces what libyaml, and so kubectl, accepts but YAML 1.2 forbids: too little indentation in brackets and quotes,
- * `\'`, `[-]`, and a comment without a space before it. Offsets do not change, and values are read from the original.
- */
-function repaired(text: ByteString, reason: string, at: number): ByteString | undefined {
-  const put = (part: string) => text.slice(0, at) + part + text.slice(at + part.length);
-  if (reason === 'deficient indentation') {
-    const before = text.lastIndexOf('\n', at - 1);
-    return before === -1 ? undefined : joinLine(text, before);
-  }
-  if (reason === 'unknown escape sequence') return text.charAt(at) === "'" ? put('t') : undefined;
-  if (/^-[,\]}]/.test(text.slice(at, at + 2))) return put('x');
-  return text.charAt(at) === '#' && startsComment(text, at) ? put(' '.repeat(lineEnd(text, at) - at)) : undefined;
-}
-
-/** Whether a `#` between two tokens starts a comment. */
-function startsComment(text: ByteString, at: number): boolean {
-  return ' \t\n\r,"\'[]{}'.includes(text.charAt(at - 1));
-}
-
 /** Checks the name, because the bundle loads js-yaml on first use and cannot import its class here. */
 function isYamlException(error: unknown): error is YAMLException {
   return error instanceof Error && error.name === 'YAMLException';
-}
-
-/** Joins a line with the next one by spaces. Offsets do not change, and the line break is not significant there. */
-function joinLine(text: ByteString, end: number): ByteString {
-  const line = text.slice(text.lastIndexOf('\n', end - 1) + 1, end);
-  const content = /^(?:"(?:[^"\\]|\\.)*"|'[^']*'|(?<!\s)#|[^"'#])*/.exec(line)?.[0] ?? line;
-  const comment = line.charAt(content.length) === '#';
-  const kept = comment ? content.trimEnd().length : line.replace(/\r$/, '').length;
-  const from = end - line.length + kept;
-  return text.slice(0, from) + ' '.repeat(end + 1 - from) + text.slice(end + 1);
 }
 
 type NodeEvent = Exclude<Event, { type: typeof EVENT_ID.DOCUMENT | typeof EVENT_ID.POP }>;
@@ -226,9 +197,4 @@ function skipToContent(text: ByteString, from: number, characters: string): numb
     if (character === '#' && startsComment(text, at)) at = lineEnd(text, at);
   }
   return at;
-}
-
-function lineEnd(text: ByteString, at: number): number {
-  const end = text.indexOf('\n', at);
-  return end === -1 ? text.length : end;
 }

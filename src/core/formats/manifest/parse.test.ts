@@ -86,6 +86,7 @@ const likeKubectl: readonly (readonly [text: string, value: unknown])[] = [
   ['a: [# ]\n  "b"# ]\n  ,# ]\n  ]\nc:\n', { a: ['b'], c: null }],
   ['a: |\n  b\n  \t\n\nc: |2-\n  d\n  \t\n', { a: 'b\n\t\n', c: 'd\n\t' }],
   ['a: |\n  b\n  \t\nc: d\n', { a: 'b\n\t\n', c: 'd' }],
+  ['a:\n  b: ["c",\t"d\te"]\n  f:\t{}\n  g: h\ti\n', { a: { b: ['c', 'd\te'], f: {}, g: 'h\ti' } }],
 ];
 for (const [text, value] of likeKubectl)
   test(`${JSON.stringify(text)} has the value that kubectl reads`, () => {
