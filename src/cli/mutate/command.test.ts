@@ -288,6 +288,7 @@ test('--stamp writes the given time once, into the workload’s own metadata', a
   assert.match(stdout, /^ {2}annotations:\n {4}fairway\.dev\/stamped-at: "2026-01-31T12:00:00Z"$/m);
   assert.equal((await capture(flags, { stdin: stdout })).stdout, stdout);
   assert.equal((await capture([...revision, '--stamp'], { stdin: deployment })).code, 2);
+  assert.match((await capture([...revision, ...flags.slice(-2)], { stdin: deployment })).stderr, /need --stamp/);
 });
 
 test('a stamp in the future is a warning', async () => {
@@ -328,6 +329,10 @@ test('--stamp uses the last commit that changed the file, or its merge', async (
   git('', 'switch', '-');
   git('2026-04-01T00:00:00Z', 'merge', '--no-ff', '--no-edit', 'review');
   assert.match((await capture([...revision, '--stamp', 'a.yaml'], { cwd })).stdout, /stamped-at: "2026-04-01T/);
+  symlinkSync('a.yaml', join(cwd, 'link.yaml'));
+  symlinkSync('.', join(cwd, 'here'));
+  for (const path of ['link.yaml', 'here/a.yaml'])
+    assert.match((await capture([...revision, '--stamp', path], { cwd })).stdout, /stamped-at: "2026-04-01T/, path);
 });
 
 test('an empty path does not mean the current folder', async () => {
@@ -634,3 +639,33 @@ for (const [to, labels, isReported] of [
     const { stderr } = await capture(['mutate', '--revision', to], { stdin });
     assert.equal(/warning: .*\[gateway-revision\]/.test(stderr), isReported, stderr);
   });
+
+test('--diff has the bytes of --write if JSON has an empty object, also for a path with ./', async () => {
+  const object = { apiVersion: 'apps/v1', kind: 'Deployment', spec: { template: { metadata: {}, spec: {} } } };
+  const cwd = folderWith({ 'a.json': `${JSON.stringify(object, undefined, 2)}\n` });
+  const whole = await capture([...revision, 'a.json'], { cwd });
+  execFileSync('git', ['apply', '-'], {
+    cwd,
+    input: (await capture([...revision, '--diff', './a.json'], { cwd })).stdout,
+  });
+  assert.match(whole.stdout, /istio\.io\/rev/);
+  assert.equal(readFileSync(join(cwd, 'a.json'), 'utf8'), whole.stdout);
+});
+
+for (const [path, value, expected] of [
+  ['/spec/tolerations/-', '{key: b}', /tolerations:\n {6}- key: a\n {6}- \{.*b.*\}\n/],
+  ['/spec/tolerations', '[{key: b}]', /tolerations:\n {8}\[\{.*b.*\}\]\n/],
+] as const)
+  test(`a mutator changes ${path} in a list that is not indented, beside a script`, async () => {
+    const cwd = folderWith({ 'own.yaml': `name: own\npatch: [{op: add, path: ${path}, value: ${value}}]\n` });
+    const spec = ['spec:', 'tolerations:', '- key: a', 'containers:', '- args:', '  - |', '    echo'].join('\n      ');
+    const stdin = deployment.replace('spec: {}', spec);
+    const { stdout, stderr } = await capture([...revision, '--mutator', 'own.yaml'], { stdin, cwd });
+    assert.match(stdout, expected, stderr);
+  });
+
+test('JSON in a stream of YAML has no escapes that kubectl rejects there', async () => {
+  const cwd = folderWith({ 'a.yaml': deployment, 'b.json': String.raw`{"a": "\uD83D\uDE80 \/ \\ud83d"}` });
+  const { stdout } = await capture([...revision, '.'], { cwd });
+  assert.equal(stdout, `${labelled}---\n{"a": "🚀 / \\\\ud83d"}`);
+});

@@ -1,5 +1,7 @@
 // `fairway mutate`: adds the revision label to manifests, and changes nothing else.
+
 import { Command } from 'commander';
+import { UsageError } from '../../core/std/errors.ts';
 import { examples } from '../shared/examples.ts';
 import type { Io } from '../shared/io.ts';
 import { maxBytesOption } from '../shared/max-bytes.ts';
@@ -43,6 +45,10 @@ export function build(io: Io): Command {
       }),
     )
     .action(async (paths: readonly string[], flags: MutateFlags) => {
+      if (flags.stamp !== true && (flags.stampPath ?? flags.stampTime) !== undefined)
+        throw new UsageError('--stamp-path and --stamp-time need --stamp', {
+          hint: 'without --stamp, no time is written',
+        });
       const { run } = await import('./run.ts');
       await run(paths, flags, io);
     });

@@ -1,4 +1,5 @@
 // Makes a unified diff from edits by position. Only the edited lines are compared, so large files are fast.
+import { posix } from 'node:path';
 import { type ByteString, type Edit, toByteString } from '../../core/formats/manifest/index.ts';
 import { quotedName } from './quoted-name.ts';
 
@@ -20,7 +21,7 @@ interface Text {
 export function unifiedDiff(name: string, text: ByteString, edits: readonly Edit[]): ByteString {
   if (edits.length === 0) return '';
   const old: Text = { text, starts: lineStarts(text) };
-  const path = name.replace(/^\/+/, '');
+  const path = posix.normalize(name).replace(/^\/+/, '');
   let body = toByteString(`--- ${quotedName(`a/${path}`)}\n+++ ${quotedName(`b/${path}`)}\n`);
   let shift = 0;
   for (const regions of hunksOf(regionsOf(old, edits))) {
@@ -35,7 +36,7 @@ export function unifiedDiff(name: string, text: ByteString, edits: readonly Edit
 function regionsOf({ text, starts }: Text, edits: readonly Edit[]): readonly Region[] {
   const regions: Region[] = [];
   for (const edit of edits) {
-    const below = edit.remove === 0 && /^\r?\n/.test(edit.insert) && edit.at < text.length;
+    const below = edit.remove === 0 && isLineBreak(edit.insert, 0) && isLineBreak(text, edit.at);
     const from = lineOf(starts, edit.at) + (below ? 1 : 0);
     const to = below ? from : Math.min(starts.length, lineOf(starts, edit.at + edit.remove) + 1);
     const last = regions.at(-1);
@@ -45,6 +46,8 @@ function regionsOf({ text, starts }: Text, edits: readonly Edit[]): readonly Reg
   }
   return regions;
 }
+
+const isLineBreak = (text: ByteString, at: number): boolean => text[at] === '\n' || text.startsWith('\r\n', at);
 
 /** Regions whose contexts touch share a hunk. */
 function hunksOf(regions: readonly Region[]): readonly (readonly Region[])[] {

@@ -1,7 +1,7 @@
 // When a file was committed last.
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { UsageError } from '../../core/std/errors.ts';
 import { gitTop, safeFlags } from './git-top.ts';
 
@@ -14,7 +14,7 @@ import { gitTop, safeFlags } from './git-top.ts';
 export function lastCommit(path: string, folder: string, hint: string): string {
   try {
     const cwd = gitTop(folder);
-    const line = git(['log', '-1', '--first-parent', '--format=%cI %H', '--', path], cwd);
+    const line = git(['log', '-1', '--first-parent', '--format=%cI %H', '--', ...withTarget(path, cwd)], cwd);
     const [time = '', commit = ''] = line.split(' ');
     if (!isBoundary(commit, cwd)) return time;
   } catch (cause) {
@@ -23,6 +23,14 @@ export function lastCommit(path: string, folder: string, hint: string): string {
   throw new UsageError(`the clone is too shallow to find out when ${path} was changed`, {
     hint: 'fetch the whole history: `git fetch --unshallow`, or fetch-depth: 0 of actions/checkout',
   });
+}
+
+/** Git follows no links. A link changes if it gets another target, or if its target changes. */
+function withTarget(path: string, top: string): readonly string[] {
+  if (!existsSync(path)) return [path];
+  const [link, target] = [join(realpathSync(dirname(path)), basename(path)), realpathSync(path)];
+  const inside = [link, target].filter((each) => each.startsWith(top + sep));
+  return inside.length > 0 ? inside : [path];
 }
 
 function git(args: readonly string[], cwd: string): string {

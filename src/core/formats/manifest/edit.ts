@@ -121,7 +121,7 @@ function editMember(editor: Editor, place: Place, key: string, change: Change): 
   const value = nextOf(tape, keyNode);
   const second = ownKey(tape, place.node, nextOf(tape, value), key);
   if (second !== noNode) reportProblem(editor, second, `the key "${key}" is duplicated`, duplicateHint);
-  else if (change.kind === 'set') replaceValue(editor, value, change.value);
+  else if (change.kind === 'set') replaceValue(editor, value, change.value, indentOf(tape, keyNode, value));
   else if (change.kind === 'remove') removeMember(editor, place.node, keyNode);
   else if (change.kind === 'append') appendItems(editor, value, change.items);
   else editWithin(editor, { node: value, key: keyNode, step: stepOf(tape, keyNode, value) }, change);
@@ -159,7 +159,13 @@ function appendItems(editor: Editor, node: number, added: readonly Value[]): voi
   }
 }
 
-function replaceValue(editor: Editor, node: number, value: Value): void {
+/** A list may have its dashes in the column of its key. No other value may begin there. */
+function indentOf(tape: Tape, key: number, value: number): string {
+  if (kindOf(tape, value) !== kinds.blockSeq) return '';
+  return columnAt(tape.bytes, startOf(tape, value)) > columnAt(tape.bytes, startOf(tape, key)) ? '' : '  ';
+}
+
+function replaceValue(editor: Editor, node: number, value: Value, indent = ''): void {
   const { tape } = editor;
   if (kindOf(tape, node) !== kinds.alias && isAliased(tape, node)) {
     reportProblem(
@@ -174,7 +180,7 @@ function replaceValue(editor: Editor, node: number, value: Value): void {
   const quote =
     editor.json !== undefined || kind === kinds.double ? 'double' : kind === kinds.single ? 'single' : 'plain';
   const start = startOf(tape, node);
-  const text = writeScalar(value, quote);
+  const text = indent + writeScalar(value, quote);
   editor.edits.push({ at: start, remove: endOf(tape, node) - start, insert: kind === kinds.empty ? ` ${text}` : text });
 }
 

@@ -72,7 +72,7 @@ export function pointerOf(path: readonly string[]): string {
   return pointer;
 }
 
-/** The names of the members that a mutator may set: the last segments of its scope. */
+/** The names of the members that a mutator may set: the last segments of its scope. For `LIST/-` that is the list. */
 export function namesOf({ scope }: Mutator): readonly string[] {
-  return scope.map((pointer) => pointerSegments(pointer).at(-1) ?? '');
+  return scope.map((pointer) => pointerSegments(pointer).findLast((segment) => segment !== '-') ?? '');
 }
