@@ -1,7 +1,7 @@
 // Compares two versions of rollouts.yml over an inventory, and writes the lock of the new one.
 import { inventorySteps } from '../../core/admission/adoption/index.ts';
 import type { Inventory } from '../../core/rollout/inventory/index.ts';
-import { nextLock, type Plan, plan } from '../../core/rollout/plan/index.ts';
+import { hasLaterLock, nextLock, type Plan, plan } from '../../core/rollout/plan/index.ts';
 import { findConflicts, formatLock } from '../../core/rollout/spec/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
@@ -37,7 +37,31 @@ export async function compare(
   const comparison = plan({ from, to, inventory, nowMs, nextSteps: inventorySteps(inventory) });
   const names = inventory.namespaces.map(({ name }) => name);
   const conflicts = findConflicts(to.rollouts, names).filter(({ code }) => code !== 'pattern-tie');
-  return { ...comparison, problems: [...to.warnings, ...warnings, ...conflicts, ...comparison.problems, ...lost] };
+  const ties = comparison.problems.some(({ code }) => code === 'pattern-tie') ? [] : newTies({ from, to });
+  const later = sharesLaterLock({ from, to }) ? [laterLock] : [];
+  const problems = [...to.warnings, ...later, ...warnings, ...conflicts, ...ties, ...comparison.problems, ...lost];
+  return { ...comparison, problems };
+}
+
+/** An old version that is a plain file uses the lock of the new one, if it has none. That lock may have been written since. */
+function sharesLaterLock({ from, to }: Pick<Sides, 'from' | 'to'>): boolean {
+  return from?.isPlainFile === true && from.paths.lock === to.paths.lock && hasLaterLock(from, to);
+}
+
+const laterLock: Problem = {
+  code: 'old-version-unknown',
+  severity: 'warning',
+  message: 'the lock was written for the new version, so the plan may name the wrong namespaces',
+  hint: 'name a Git revision with --from, or put the old lock beside the old file: OLD.lock for OLD.yml',
+};
+
+/** The ties that the edit adds for names that do not exist yet. `fairway bundle` rejects them. */
+function newTies({ from, to }: Pick<Sides, 'from' | 'to'>): readonly Problem[] {
+  const known = new Set(from?.rollouts.buckets.map(({ name }) => name));
+  if (from === undefined || to.rollouts.buckets.every(({ name }) => known.has(name))) return [];
+  const tiesOf = ({ rollouts }: RolloutFiles) => findConflicts(rollouts).filter(({ code }) => code === 'pattern-tie');
+  const old = new Set(tiesOf(from).map(({ message }) => message));
+  return tiesOf(to).flatMap((tie) => (old.has(tie.message) ? [] : { ...tie, severity: 'warning' }));
 }
 
 /** Loaded only for manifests. */
@@ -58,7 +82,8 @@ export async function withLock(
       hint: 'name a file of the working tree with --to, and leave out --no-lock',
     });
   if (flags.forget === true) requireAllNames(to, inventory, flags.cluster);
-  const { lock, unknown } = nextLock({ from, to, inventory, forget: flags.forget === true });
+  const before = sharesLaterLock({ from, to }) ? undefined : from;
+  const { lock, unknown } = nextLock({ from: before, to, inventory, forget: flags.forget === true });
   replaceFile(path, formatLock(lock), io);
   writeLine(io.stderr, `wrote ${path}: ${pluralize(lock.size, 'bucket')}`);
   const verb =

@@ -105,10 +105,13 @@ export async function planClusters(
 async function sidesOf(
   cluster: string,
   fleetSides: Sides,
-  flags: PlanFlags,
+  { lock, ...others }: PlanFlags,
   io: Io,
 ): Promise<Pick<Target, 'sides' | 'problems'>> {
   if (cluster === unnamed) return { sides: fleetSides, problems: [] };
+  // The file of --lock belongs to the file of --to.
+  const hasOther = fileOf(fleetSides.to.fleet, cluster) !== 'rollouts.yml' && !namesOwnFile(fleetSides, cluster);
+  const flags = lock === undefined || (hasOther && lock !== false) ? others : { ...others, lock };
   const sides = await loadSides({ ...flags, cluster }, io);
   const isShared = (side: Sides['from']): boolean =>
     side !== undefined && fileOf(side.fleet, cluster) !== 'rollouts.yml' && !isOwnFile(side, cluster);

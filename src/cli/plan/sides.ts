@@ -7,7 +7,7 @@ import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import type { ReadFile } from '../shared/read-rollouts.ts';
 import { readText } from '../shared/read-text.ts';
-import { findRolloutFiles, missingRollouts, type RolloutFiles } from '../shared/rollout-files.ts';
+import { findRolloutFiles, missingRollouts, type RolloutFiles, withSameFolder } from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
 import { haveSameRepository, type Place, parsePlace, placeBefore, readPlace, showPlace } from './place.ts';
 
@@ -16,9 +16,12 @@ export interface SideFlags extends RolloutFlags {
   readonly to: string;
 }
 
+/** `isPlainFile`: both versions are in the working tree. */
+type OldFiles = RolloutFiles & { readonly isPlainFile?: boolean };
+
 export interface Sides {
   /** Absent: there is no old version, so every namespace is new. */
-  readonly from: RolloutFiles | undefined;
+  readonly from: OldFiles | undefined;
   /** There is an old version, but it is ignored. */
   readonly isOldInvalid?: boolean | undefined;
   readonly to: RolloutFiles;
@@ -51,12 +54,13 @@ const tolerated = ['revision-retired', 'revision-unknown'] as const;
 
 async function loadSide(
   { path, placeOf, hint, ...source }: Source,
-  flags: RolloutFlags,
+  given: RolloutFlags,
   io: Io,
 ): Promise<RolloutFiles> {
+  const flags = withSameFolder({ ...given, rollouts: path }, io);
   const isNamed = (one: string) => one === flags.fleet || one === flags.lock;
   const read: ReadFile = (one) => (isNamed(one) ? readNamed(one, placeOf(path), io) : readPlace(placeOf(one), io));
-  const found = await findRolloutFiles({ ...flags, rollouts: path }, read, source.tolerated);
+  const found = await findRolloutFiles(flags, read, source.tolerated);
   if (found.kind === 'found') return found.value;
   throw missingRollouts(found, {
     shown: showPlace(placeOf(found.path)),
@@ -75,7 +79,7 @@ async function readNamed(path: string, side: Place, io: Io): ReturnType<ReadFile
   return await readText(path, io);
 }
 
-async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: Io): Promise<RolloutFiles> {
+async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: Io): Promise<OldFiles> {
   const hint = 'name the old version with --from; `--from none` compares with nothing';
   if (flags.from === undefined) {
     const placeOf = (path: string) => placeBefore({ ...toPlace, path }, io);
@@ -87,7 +91,7 @@ async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: I
   // A file that is named explicitly is the old version of what --to means, also if a cluster has its own rollouts.yml.
   const isOld = (path: string) => isPair && place.path !== toPlace.path && path === to.paths.rollouts;
   const placeOf = (path: string) => (isOld(path) ? place : { ...place, path });
-  return await loadSide({ path: place.path, placeOf, hint, tolerated }, companions, io);
+  return { ...(await loadSide({ path: place.path, placeOf, hint, tolerated }, companions, io)), isPlainFile: isPair };
 }
 
 /** An invalid old version is ignored, so that an edit that repairs it can be planned. Returns false if it only lacks the cluster. */
@@ -106,6 +110,8 @@ function withCompanions(path: string, to: RolloutFiles, flags: SideFlags, io: Io
   const exists = (file = '') => file !== '' && existsSync(resolve(io.cwd, file));
   const paths = rolloutPaths({ ...flags, rollouts: path });
   const fleet = exists(paths.fleet) ? undefined : to.paths.fleet;
+  if (exists(fleet) && flags.cluster === undefined)
+    writeLine(io.stderr, `note: there is no ${paths.fleet}, so the old version uses ${fleet}`);
   const lock = exists(paths.lock) ? undefined : to.paths.lock;
   return { ...flags, ...(exists(fleet) ? { fleet } : {}), ...(exists(lock) ? { lock } : {}) } as SideFlags;
 }

@@ -1,5 +1,7 @@
 // Reads rollouts.yml, fairway.yml and rollouts.lock for every command. Which files belong together, and what they mean, is decided by
 // src/core/rollout/load.ts.
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import type { RuleFiles } from '../../core/admission/review/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import {
@@ -12,6 +14,7 @@ import {
   rolloutPaths,
 } from '../../core/rollout/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { ConfigFiles } from './config-files.ts';
 import type { Io } from './io.ts';
 import { type ReadFile, readFiles, readFleet, required, similarFile } from './read-rollouts.ts';
@@ -29,12 +32,23 @@ export async function loadRolloutFiles(
   io: Io,
   read: ReadFile = readerOf(flags, io),
 ): Promise<RolloutFiles> {
-  const files = await findRolloutFiles(flags, read);
+  const files = await findRolloutFiles(withSameFolder(flags, io), read);
   if (files.kind === 'found') return files.value;
   if (flags.config === undefined)
     throw missingRollouts(files, { shown: files.path, hint: 'name the file with --rollouts' });
   const { nameOf } = await openConfig(flags.config, io);
   throw missingRollouts(files, { shown: nameOf(files.path), hint: 'name its folder with --config' });
+}
+
+/** If both files are in one folder, `--fleet` gets that folder as `--rollouts` writes it. `rolloutPaths` compares only texts. */
+export function withSameFolder(flags: RolloutFlags, { cwd }: Io): RolloutFlags {
+  const { fleet, rollouts } = flags;
+  if (fleet === undefined || rollouts === undefined || fleet === '-') return flags;
+  const [ofFleet, ofRollouts] = [fleet, rollouts].map((path) => {
+    const folder = resolve(cwd, dirname(path));
+    return existsSync(folder) ? realpathSync(folder) : folder;
+  });
+  return ofFleet === ofRollouts ? { ...flags, fleet: siblingPath(rollouts, basename(fleet)) } : flags;
 }
 
 export type FoundRollouts =

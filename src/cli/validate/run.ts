@@ -9,7 +9,14 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { loadNamespaces } from '../shared/namespace-list.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
-import { findRolloutFiles, loadRolloutFiles, type RolloutFiles, readerOf, usesCopy } from '../shared/rollout-files.ts';
+import {
+  findRolloutFiles,
+  loadRolloutFiles,
+  type RolloutFiles,
+  readerOf,
+  usesCopy,
+  withSameFolder,
+} from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
 
 export interface ValidateFlags extends RolloutFlags {
@@ -71,7 +78,7 @@ async function loadClusters({ fleet }: RolloutFiles, flags: RolloutFlags, io: Io
 async function loadCluster(cluster: string, { lock, ...flags }: RolloutFlags, io: Io): Promise<RolloutFiles> {
   // The file of --lock belongs to the fleet's rollouts.yml.
   const own = { ...flags, cluster, ...(lock === false ? { lock } : {}) };
-  const found = await findRolloutFiles(own, readerOf(flags, io));
+  const found = await findRolloutFiles(withSameFolder(own, io), readerOf(flags, io));
   if (found.kind === 'found') return found.value;
   const message = `there is no ${found.path}, which is the rollouts file of cluster ${cluster}`;
   const hint = `create it, or remove clusters.${cluster}.rollouts from fairway.yml`;

@@ -29,7 +29,8 @@ export function rolloutPaths(choice: RolloutChoice, fleet?: Parsed<Fleet>): Roll
   const { rollouts = 'rollouts.yml', fleet: fleetPath = siblingPath(rollouts, 'fairway.yml'), lock, cluster } = choice;
   const clusters = fleet?.kind === 'valid' ? fleet.value.clusters : undefined;
   // Another file that the user names is meant as it is.
-  const isUsual = rollouts === siblingPath(fleetPath, 'rollouts.yml');
+  const usual = ['rollouts.yml', 'rollouts.yaml'].flatMap((name) => [name, `./${name}`, siblingPath(fleetPath, name)]);
+  const isUsual = usual.includes(rollouts);
   const clusterRollouts = cluster === undefined || !isUsual ? undefined : clusters?.get(cluster)?.rollouts;
   const used = clusterRollouts === undefined ? rollouts : siblingPath(fleetPath, clusterRollouts);
   if (lock === false) return { rollouts: used, fleet: fleetPath, lock: undefined };

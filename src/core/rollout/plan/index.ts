@@ -4,6 +4,7 @@ export { latestDateMs } from './bound.ts';
 export type { BucketChange } from './buckets.ts';
 export { hiddenDefault } from './hidden-default.ts';
 export type { LatePair } from './late.ts';
+export { hasLaterLock } from './later-lock.ts';
 export { lostPodWarnings } from './lost-pods.ts';
 export { isLowerVersion, isNewer } from './lower-version.ts';
 export type { Move } from './moves.ts';

@@ -51,7 +51,24 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
     if (move === undefined) continue;
     moves.push({ namespace, ...move, ...sizeOf(workloads.get(namespace) ?? [], machines.get(namespace)) });
   }
-  return moves;
+  return withExactShares(moves, to);
+}
+
+/** In an exact bucket, new namespaces also require moves. So a move is required if one revision loses namespaces and the other gains some. */
+function withExactShares(moves: readonly Move[], { fleet }: Side): readonly Move[] {
+  const isExact = ({ because, bucket }: Move): boolean =>
+    because === 'share' && fleet.buckets.get(bucket?.to ?? '')?.mode === 'exact';
+  const gains = new Map<string, number>();
+  const gain = ({ bucket }: Move, revision: string | undefined, more = 0): number => {
+    const key = `${revision} ${bucket?.to}`;
+    return gains.set(key, (gains.get(key) ?? 0) + more).get(key) ?? 0;
+  };
+  for (const move of moves.filter(isExact)) {
+    gain(move, move.from, -1);
+    gain(move, move.to, 1);
+  }
+  const isRequired = (move: Move): boolean => isExact(move) && gain(move, move.from) < 0 && gain(move, move.to) > 0;
+  return moves.map((move) => (move.needless && isRequired(move) ? { ...move, needless: false } : move));
 }
 
 /** The old buckets by name. Most edits change only shares, so that each namespace keeps its bucket. */

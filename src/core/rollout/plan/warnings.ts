@@ -72,7 +72,8 @@ function ties(resolved: ReadonlyMap<string, Assignment>): Problem[] {
 function needlessMoves({ count, of }: Findings['needless']): Problem[] {
   if (count === 0) return [];
   const message = `${count} ${of}${count === 1 ? ' moves' : 's move'}, which the shares do not require`;
-  const hint = 'run `fairway plan --write-lock`, and commit the lock file with this edit';
+  const hint =
+    'run `fairway plan --write-lock`, and commit the lock with this edit; if the edit is committed already, add `--from` with the branch before it, such as main';
   return [{ code: 'needless-moves', severity: 'warning', message, hint }];
 }
 

@@ -1,0 +1,110 @@
+// Which files a command uses for a cluster, and findings that must not get lost.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { capture } from '../testing/capture.ts';
+import { problemList } from './plan-markdown.ts';
+
+const top = mkdtempSync(join(tmpdir(), 'fairway-files-'));
+after(() => rmSync(top, { recursive: true }));
+
+const all = (revision: string): string => `production: {${revision}: 100}\n`;
+const fleet = { 'fairway.yml': 'clusters: {eu: {}, test: {rollouts: test.yml}}\n', 'test.yml': all('1-26-0') };
+
+/** `committed` is at HEAD, and `edits` are in the working tree. */
+function repository(committed: Readonly<Record<string, string>>, edits: typeof committed = {}): string {
+  const cwd = mkdtempSync(join(top, 'repo-'));
+  const git = (...args: readonly string[]) =>
+    execFileSync('git', ['-c', 'user.name=x', '-c', 'user.email=x@example.com', ...args], { cwd, stdio: 'ignore' });
+  for (const [name, text] of Object.entries(committed)) writeFileSync(join(cwd, name), text);
+  git('init');
+  git('add', '.');
+  git('commit', '-m', 'x');
+  for (const [name, text] of Object.entries(edits)) writeFileSync(join(cwd, name), text);
+  return cwd;
+}
+
+for (const flags of [
+  '--fleet ./fairway.yml',
+  '--fleet CWD/fairway.yml',
+  '--fleet fairway.yml --rollouts CWD/rollouts.yml',
+  '--fleet CWD/link/fairway.yml --rollouts CWD/rollouts.yml',
+  '--rollouts rollouts.yaml',
+])
+  test(`a cluster has its own file with ${flags}`, async () => {
+    const cwd = repository({ ...fleet, 'rollouts.yml': all('1-25-2'), 'rollouts.yaml': all('1-25-2') });
+    symlinkSync('.', join(cwd, 'link'));
+    const args = ['resolve', 'shop', '--cluster', 'test', ...flags.replaceAll('CWD', cwd).split(' ')];
+    assert.match((await capture(args, { cwd })).stdout, /1-26-0/);
+  });
+
+for (const flags of ['--fleet fairway.yml --from HEAD', '--fleet CWD/fairway.yml --to CWD/rollouts.yml --from HEAD'])
+  test(`plan compares two versions of a cluster's own file with ${flags}`, async () => {
+    const cwd = repository({ ...fleet, 'rollouts.yml': all('1-25-2') }, { 'test.yml': all('1-25-2'), names: 'shop\n' });
+    const args = ['plan', '--cluster', 'test', '--namespaces', 'names', ...flags.replaceAll('CWD', cwd).split(' ')];
+    assert.match((await capture(args, { cwd })).stdout, /shop +1-26-0 +1-25-2/);
+  });
+
+test('--lock does not replace the lock of a cluster with its own file', async () => {
+  const [half, thirds] = ['production: {1-25-2: 50, 1-26-0: 50}', 'production: {1-24-5: 34, 1-25-2: 33, 1-26-0: 33}'];
+  const cwd = repository({ ...fleet, 'rollouts.yml': all('1-25-2'), 'test.yml': half }, { 'test.yml': thirds });
+  await capture(['plan', '--write-lock'], { cwd });
+  const [usual, named] = [
+    await capture(['plan'], { cwd }),
+    await capture(['plan', '--lock', 'rollouts.lock'], { cwd }),
+  ];
+  assert.match(usual.stdout, /→ 1-24-5/);
+  assert.equal(named.stdout, usual.stdout);
+});
+
+test('a move that new namespaces of an exact bucket require is not needless', async () => {
+  const cwd = repository({
+    'rollouts.yml': 'production: {1-25-2: 50, 1-26-0: 50}',
+    'fairway.yml': 'buckets: {production: {mode: exact}}',
+    names: 'shop\nads\ncart\nweb\n',
+  });
+  await capture(['plan', '--from', 'none', '--namespaces', 'names', '--write-lock'], { cwd });
+  cpSync(cwd, `${cwd}-old`, { recursive: true });
+  appendFileSync(join(cwd, 'names'), 'n4\nn6\n');
+  const { stdout, stderr } = await capture(
+    ['plan', '--from', `${cwd}-old/rollouts.yml`, '--namespaces', 'names', '--write-lock'],
+    { cwd },
+  );
+  assert.match(stdout, /^[1-9] of 6 namespaces moves?; 0 needless/, stderr);
+});
+
+test('plan warns of a tie that the edit adds, but not of an older one', async () => {
+  const old = `${all('1-26-0')}".*-staging": {1-26-0: 100}\n`;
+  const tied = `${old}billing-.*: {1-25-2: 100}\n`;
+  const stderrOf = async (before: string, now: string): Promise<string> =>
+    (await capture(['plan'], { cwd: repository({ 'rollouts.yml': before }, { 'rollouts.yml': now }) })).stderr;
+  assert.match(await stderrOf(old, tied), /warning: .*billing-staging.*pattern-tie/);
+  assert.doesNotMatch(await stderrOf(tied, `${tied}shop: {1-25-2: 100}\n`), /pattern-tie/);
+});
+
+test('a list of findings that is cut begins with its errors, and has each code', () => {
+  const chore = { code: 'proxy-pinned', severity: 'warning', message: 'chore' } as const;
+  const list = problemList([
+    ...Array.from({ length: 300 }, () => chore),
+    { code: 'revision-unserved', severity: 'warning', message: 'outage' },
+    { code: 'pattern-tie', severity: 'error', message: 'tie' },
+  ]);
+  assert.match(list, /\n\n- ❌ tie\n- ⚠️ chore\n- ⚠️ outage\n[^]*102 more/);
+});
+
+test('with a plain file as the old version, a second run keeps the lock, and warns', async () => {
+  const cwd = repository({
+    'before.yml': 'production: {1-25-2: 70, 1-26-0: 30}',
+    'rollouts.yml': 'production: {1-25-2: 50, 1-26-0: 50}',
+    'rollouts.lock': 'fairway-lock 1\n\nbucket "production"\n  slots 1-25-2*2000 1-26-0*3000 1-25-2*5000\n',
+  });
+  const write = async () => {
+    const { stderr } = await capture(['plan', '--from', 'before.yml', '--write-lock'], { cwd });
+    return [readFileSync(join(cwd, 'rollouts.lock'), 'utf8'), stderr.includes('old-version-unknown')];
+  };
+  const [lock, warns] = await write();
+  assert.deepEqual([warns, await write()], [false, [lock, true]]);
+});
