@@ -20,6 +20,7 @@ inputs:
       description: "Files and folders with manifests, separated by spaces or line breaks: those to check, or the inventory of plan.",
       default: "",
     }
+  namespace: { description: "plan, mutate: the namespace of manifests without one.", default: "" }
   base:
     {
       description: "plan: Git revision of the old version. Default: the merge base with the target branch.",
@@ -60,6 +61,7 @@ runs:
         BASE: ${{ inputs.base }}
         SNAPSHOT: ${{ inputs.snapshot }}
         NAMESPACES: ${{ inputs.namespaces }}
+        NAMESPACE: ${{ inputs.namespace }}
         MANIFESTS: ${{ inputs.manifests }}
         STRICT: ${{ inputs.strict }}
         COMMENT: ${{ inputs.comment }}

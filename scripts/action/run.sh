@@ -94,7 +94,10 @@ find_base() {
   if [ -n "$base" ]; then
     case $base in -*) fail "base is not a Git revision: $base" ;; esac
     if ! known "$base"; then
-      git fetch --quiet --no-tags --depth 1 origin "$base" || fail "there is no base $base"
+      # With a depth, a complete checkout would lose its history.
+      local depth=()
+      [ "$(git rev-parse --is-shallow-repository)" = false ] || depth=(--depth 1)
+      git fetch --quiet --no-tags ${depth[@]+"${depth[@]}"} origin "$base" || fail "there is no base $base"
       base=$(git rev-parse FETCH_HEAD)
     fi
   elif [ -z "${GITHUB_BASE_REF:-}" ]; then
@@ -186,6 +189,7 @@ validate() {
 
 common=()
 [ -z "${CLUSTER:-}" ] || common+=("--cluster=$CLUSTER")
+[ -z "${NAMESPACE:-}" ] || [ "$mode" = validate ] || common+=("--namespace=$NAMESPACE")
 [ "${STRICT:-false}" != true ] || common+=(--strict)
 paths=${MANIFESTS:-}
 read -r -a manifests <<<"${paths//[$'\r\n']/ }"

@@ -21,6 +21,7 @@ interface Ran {
   readonly output: string;
   readonly stdout: string;
   readonly summary: string;
+  readonly isShallow: boolean;
 }
 
 interface Runner {
@@ -30,6 +31,8 @@ interface Runner {
   readonly existing?: string;
   /** The checkout has only the merge commit, which is the default of actions/checkout. */
   readonly shallow?: boolean;
+  /** The checkout has all history, and main only as origin/main. */
+  readonly complete?: boolean;
   /** The checkout has all branches, but can no longer fetch. */
   readonly offline?: boolean;
   /** `gh` may not write, as for a pull request from a fork. */
@@ -47,6 +50,7 @@ function run(
   {
     existing = '',
     shallow = false,
+    complete,
     offline,
     readOnly = false,
     link,
@@ -71,6 +75,11 @@ function run(
   if (offline) {
     git('fetch', '--quiet');
     git('remote', 'set-url', 'origin', 'nowhere');
+  }
+  if (complete) {
+    const origin = cwd;
+    cwd = mkdtempSync(join(top, 'complete-'));
+    git('clone', '--quiet', `file://${origin}`, '.');
   }
   if (shallow) {
     git('config', 'uploadpack.allowAnySHA1InWant', 'true');
@@ -117,6 +126,7 @@ function run(
     body: read('body'),
     output: read('output'),
     summary: read('summary'),
+    isShallow: read('.git/shallow') !== '',
   };
 }
 
@@ -160,6 +170,11 @@ test('action: works with the shallow clone of actions/checkout, and with a compl
     assert.equal(status, 0, stderr);
     assert.match(body, /2 of 2 namespaces move/);
   }
+});
+
+test('action: a base that must be fetched does not cut the history', () => {
+  const { status, isShallow } = run('production: {1-25-2: 100}\n', { complete: true, env: { BASE: 'main' } });
+  assert.deepEqual([status, isShallow], [0, false]);
 });
 
 test('action: with a read-only token, the plan is only in the summary', () => {
@@ -260,6 +275,8 @@ test('action: mutate fails for manifests without their label, and shows it at th
     /^### Fairway mutate\n\n```diff\n[^]*\+ +istio\.io\/rev: 1-25-2\n```\n```text\n[^]*1 of 1 workloads/,
   );
   const labelled = { 'deploy/a.yaml': `${deployment}        istio.io/rev: 1-25-2\n` };
+  const bare = { 'deploy/a.yaml': deployment.replace(', namespace: web', '') };
+  assert.equal(run('production: {1-25-2: 100}\n', { files: bare, env: { ...env, NAMESPACE: 'shop' } }).status, 1);
   const config = { ...env, CONFIG: '.', ROLLOUTS: 'none.yml' };
   assert.equal(run('production: {1-25-2: 100}\n', { files: labelled, env: config }).status, 0);
 });
