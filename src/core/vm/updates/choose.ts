@@ -3,7 +3,7 @@ import type { Problem } from '../../std/errors.ts';
 import { chooseFirstRevisions, isNew, isStarting } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
-import { limitProblems, lostProblems, machineProblem, rollbackProblems, stopped, withoutEntries } from './problems.ts';
+import { limitProblems, lostProblems, machineProblem, rollbackProblems, stopped } from './problems.ts';
 import { awaitsRetryTag, hasFailedRollback } from './retry.ts';
 
 export interface Choice {
@@ -32,8 +32,7 @@ export function chooseMachines(group: Group): Choice {
       ...machines.flatMap((each) => machineProblem(each, group) ?? []),
       ...lost,
       ...limitProblems(group, due),
-      ...(back.some(isAvailable) ? rollbackProblems(group) : []),
-      ...(back.length > 0 && !machines.some(({ isHealthy }) => isHealthy) ? [withoutEntries(group)] : []),
+      ...rollbackProblems(group, back),
     ],
   };
 }

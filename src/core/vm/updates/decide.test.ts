@@ -362,3 +362,22 @@ test('in a freeze, a machine that still drains after a rollback is not upgraded 
   const { changes } = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs);
   assert.ok(changes.every(({ kind }) => kind !== 'begin'));
 });
+
+test('a tag that was set by hand and cannot be downloaded is reported, and a revert takes it back', () => {
+  const report = { isIdle: false, serving: '1-2', downloadError: 'HTTP 503' };
+  const machines = machinesOf(['ahead']).map((each) => ({ ...each, report }));
+  const rules = { ...usual, mover: { ...defaultMover, ...frozen } };
+  const { problems } = decideUpdates(machines, { ...rules, targetOf: () => '1-3' }, nowMs);
+  assert.match(problems[0]?.message ?? '', /waits, because the download fails: HTTP 503$/);
+  assert.equal(decideUpdates(machines, rules, nowMs).changes[0]?.tags[tagKeys.revision], '1-2');
+});
+
+test('a rollback by hand that has failed is repeated, and does not stop its group', () => {
+  const tags = { ...tagged('1-2'), [tagKeys.previous]: '1-2' };
+  const machines = machinesOf(['notBack', 'notBack']).map((each) => ({ ...each, tags }));
+  const { changes, problems } = decideUpdates(machines, usual, nowMs);
+  assert.deepEqual(
+    [...changes.map(({ kind }) => kind), ...problems.map(({ code }) => code)],
+    ['retry', 'retry', 'machine-stuck', 'machine-stuck'],
+  );
+});

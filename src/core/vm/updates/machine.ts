@@ -121,7 +121,8 @@ export function updateOf(machine: Reporting): UpdateState {
   if (report === undefined) return isUpdating(machine) ? 'silent' : 'none';
   const state = reportedState(report, revisionOf(machine));
   // A person can set a tag or a pin without the mover.
-  const isStuck = revisionOf(machine) !== '' && (state === 'failed' || state === 'pinned');
+  const isOffline = state === 'running' && report.downloadError !== undefined;
+  const isStuck = revisionOf(machine) !== '' && (state === 'failed' || state === 'pinned' || isOffline);
   return isUpdating(machine) || isStuck ? state : 'none';
 }
 

@@ -47,7 +47,7 @@ export function stopped({ name, target }: Group, failed: readonly Machine[]): Pr
 }
 
 /** The rollback still begins, because a bad revision also makes istiod delete the entries. */
-export function withoutEntries({ name, target }: Group): Problem {
+function withoutEntries({ name, target }: Group): Problem {
   const message = `no machine has a healthy WorkloadEntry in this cluster, so all go back to ${target} at once`;
   const hint = `check that the mover is connected to the cluster that their tag ${tagKeys.cluster} names`;
   return { code: 'machine-group', severity: 'warning', path: name, message, hint };
@@ -65,9 +65,11 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly P
   return [{ ...common, message, hint: repairHint }];
 }
 
-export function rollbackProblems(group: Group): readonly Problem[] {
+/** @param back the machines that have to go back */
+export function rollbackProblems(group: Group, back: readonly Machine[]): readonly Problem[] {
+  if (back.length > 0 && !group.machines.some(({ isHealthy }) => isHealthy)) return [withoutEntries(group)];
   const broken = group.machines.filter((each) => isBroken(each, group));
-  if (broken.length < limitOf(group)) return [];
+  if (broken.length < limitOf(group) || !back.some(({ isHealthy }) => isHealthy)) return [];
   const message = `the rollback waits, because machines have become unhealthy during it: ${namesOf(broken)}`;
   return [{ code: 'group-limit', severity: 'warning', path: group.name, message, hint: repairHint }];
 }
