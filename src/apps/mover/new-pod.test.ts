@@ -25,3 +25,23 @@ for (const [what, sets, label] of [
     });
     assert.equal(created?.metadata.labels?.['istio.io/rev'], label);
   });
+
+for (const [name, label] of [
+  ['db-0', 'old'],
+  ['db-1', 'new'],
+] as const)
+  test(`with a partition of 1, a new pod ${name} has the ${label} label`, async () => {
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', controller: true }];
+    const labels = { 'istio.io/rev': 'old', 'controller-revision-hash': 'db-h1' };
+    const template = { metadata: { labels: { 'istio.io/rev': 'new' } } };
+    const spec = { template, updateStrategy: { rollingUpdate: { partition: 1 } } };
+    const sets = { status: 200, body: { items: [{ spec, status: { updateRevision: 'db-h2' } }] } };
+    const send: Cluster['send'] = ({ method, body }) =>
+      Promise.resolve(method === 'POST' ? { status: 201, body } : sets);
+    const pod = injectedPod('old', { metadata: { name, labels, ownerReferences } });
+    const created = await newPod({ send, follow: () => assert.fail() }, pod, {
+      namespace: 'shop',
+      revision: undefined,
+    });
+    assert.equal(created?.metadata.labels?.['istio.io/rev'], label);
+  });

@@ -1,5 +1,12 @@
 // The revision that a new pod gets, from a dry run, and what decides it.
-import { asNewPod, destinationOf, noInjector, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
+import {
+  asNewPod,
+  destinationOf,
+  keepsOldTemplate,
+  noInjector,
+  type Pod,
+  type Refusal,
+} from '../../core/sidecar/handover/index.ts';
 import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { objectAt, textsAt } from '../../core/std/json.ts';
 import {
@@ -37,6 +44,7 @@ async function dryRun(cluster: Cluster, namespace: string, body: object): Promis
 
 async function asItsOwnerCreates(cluster: Cluster, namespace: string, pod: Pod): Promise<Pod> {
   const template = await readController(cluster, namespace, pod, (each) => {
+    if (keepsOldTemplate(pod, each)) return undefined;
     const metadata = objectAt(objectAt(objectAt(each, 'spec'), 'template'), 'metadata');
     return { label: textsAt(metadata, 'labels')[revisionKey] };
   });

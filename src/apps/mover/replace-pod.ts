@@ -6,7 +6,6 @@ import {
   notDeployment,
   type Observed,
   type Outcome,
-  type ReplicaSet,
   releasePatch,
   replacementOf,
   type Step,
@@ -16,10 +15,10 @@ import {
 } from '../../core/progress/replace/index.ts';
 import type { Pod, Refusal } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { proxyRevision, replacedKey, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
+import { lastDeployMs } from './last-deploy.ts';
 import { sourceOf } from './new-pod.ts';
 import { bodyOf, type PodName, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
@@ -47,8 +46,8 @@ interface OldPod {
 interface Wanted {
   readonly namespace: string;
   readonly to: string;
-  /** Krispr keeps the label of a workload that was deployed after this time. */
-  readonly youngSinceMs?: number | undefined;
+  /** Krispr keeps the label of a workload that was deployed less than `remutateAfterMs` before `nowMs`. */
+  readonly young?: { readonly remutateAfterMs: number; readonly nowMs: number } | undefined;
   /** A further check of the pod that a dry run has created. */
   readonly checkNewPod?: (pod: Pod) => Promise<Refusal | undefined>;
 }
@@ -123,14 +122,14 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
     workloadRefusal(observed) ??
     (await readClaimRefusal(cluster, wanted.namespace, set)) ??
     selectingRefusal(pod, await readSelecting(cluster, wanted.namespace, pod)) ??
-    (await newPodRefusal(cluster, set, wanted))
+    (await newPodRefusal(cluster, observed, wanted))
   );
 }
 
 async function newPodRefusal(
   cluster: Cluster,
-  set: ReplicaSet,
-  { namespace, to, youngSinceMs = Number.POSITIVE_INFINITY, checkNewPod }: Wanted,
+  { set, replicas }: Observed,
+  { namespace, to, young, checkNewPod }: Wanted,
 ): Promise<Refusal | undefined> {
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   try {
@@ -142,7 +141,7 @@ async function newPodRefusal(
     const label = set.spec.template.metadata.labels?.[revisionKey];
     const { because, hint, cause } = await sourceOf(cluster, pod, { namespace, label, revision: to });
     const isKept = cause === undefined && label !== undefined && label === pod.metadata.labels?.[revisionKey];
-    if (isKept && (parseRfc3339(set.metadata.creationTimestamp ?? '') ?? 0) > youngSinceMs) return youngLabel;
+    if (isKept && young && young.nowMs - lastDeployMs(replicas, young.nowMs) < young.remutateAfterMs) return youngLabel;
     return { because: `new pods get ${revisionName(revision)}, not ${to}, because ${because}`, hint, cause };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

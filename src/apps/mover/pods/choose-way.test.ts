@@ -61,18 +61,31 @@ const rows: readonly Row[] = [
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
 /** A Deployment that was deployed five seconds ago. A dry run returns `created`. */
-function replaceable(created: object, tag?: string, selecting: ReturnType<typeof selectingOf> = []) {
+function replaceable(created: object, tag?: string, selecting: ReturnType<typeof selectingOf> = [], annotations = {}) {
   const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
   const template = { ...set.spec.template, metadata: { labels: pod.metadata.labels } };
   const deployed = {
     ...set,
-    metadata: { ...set.metadata, creationTimestamp: '1970-01-01T00:00:01Z' },
+    metadata: { ...set.metadata, creationTimestamp: '1970-01-01T00:00:00Z' },
     spec: { ...set.spec, template },
+  };
+  // After `rollout undo`, the newest ReplicaSet is not the pod's.
+  const undone = {
+    ...set,
+    metadata: { ...set.metadata, name: 'web-h2', creationTimestamp: '1970-01-01T00:00:01Z' },
+    spec: { replicas: 0 },
+    status: {},
+  };
+  const metadata = {
+    ...replicas.deployment.metadata,
+    uid: 'web',
+    creationTimestamp: '1970-01-01T00:00:00Z',
+    annotations,
   };
   const bodies: Readonly<Record<string, object>> = {
     'replicasets/web-h1': deployed,
-    'deployments/web': replicas.deployment,
-    replicasets: { items: replicas.sets },
+    'deployments/web': { ...replicas.deployment, metadata },
+    replicasets: { items: [deployed, undone] },
     pods: { items: replicas.pods },
   };
   const send = async ({ method, path }: ClusterRequest) => ({
@@ -151,12 +164,13 @@ test('the way replace does not upgrade a pod that is not ready', async () => {
   assert.match(JSON.stringify(await chooseWay({} as WayContext, podOf('old', false), request)), /refused.*not ready/);
 });
 
-for (const [remutateAfterMs, kind] of [
-  [10_000, 'later'],
-  [1000, 'refused'],
+for (const [remutateAfterMs, kind, annotations] of [
+  [5500, 'later', {}],
+  [1000, 'refused', {}],
+  [2000, 'later', { 'fairway.dev/stamped-at': '1970-01-01T00:00:05Z' }],
 ] as const)
   test(`if new pods keep their label, and remutateAfter is ${remutateAfterMs} ms, the way replace answers ${kind}`, async () => {
-    const { pod, context } = replaceable(injected('a', '1.25.2'));
+    const { pod, context } = replaceable(injected('a', '1.25.2'), undefined, [], annotations);
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], remutateAfterMs });
     assert.equal(choice.kind, kind);
   });

@@ -93,8 +93,9 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
   if (request.isForward === true && !isPodReady(pod))
     return refused('replace', { because: 'it is not ready', hint: 'repair the workload, or restart it' });
   const checkNewPod = (created: Pod) => lossRefusal(context, { pod, created }, request);
-  const youngSinceMs = request.remutateAfterMs === undefined ? undefined : context.nowMs() - request.remutateAfterMs;
-  const refusal = await replaceRefusal(context.cluster, pod, { ...request, youngSinceMs, checkNewPod });
+  const { remutateAfterMs } = request;
+  const young = remutateAfterMs === undefined ? undefined : { remutateAfterMs, nowMs: context.nowMs() };
+  const refusal = await replaceRefusal(context.cluster, pod, { ...request, young, checkNewPod });
   if (refusal === youngLabel) return { kind: 'later', because: refusal.because };
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
 }

@@ -48,7 +48,7 @@ export {
   unchangedProxy,
 } from './metadata.ts';
 export { nextStep } from './next-step.ts';
-export { needsRollOutCheck, rollOutObstacle } from './outdated-template.ts';
+export { keepsOldTemplate, needsRollOutCheck, rollOutObstacle } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
 export {
   bridgeStatusOf,

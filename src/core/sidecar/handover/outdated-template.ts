@@ -35,11 +35,23 @@ function isOutdatedDaemon({ metadata }: Pod, daemonSet: JsonObject): boolean {
 }
 
 /** With the policy OrderedReady, the controller waits for each pod that is not ready. */
-function isOutdatedMember({ metadata: { name, labels = {} } }: Pod, statefulSet: JsonObject): boolean {
+function isOutdatedMember(pod: Pod, statefulSet: JsonObject): boolean {
+  const { isCovered, isOld } = memberOf(pod, statefulSet);
+  return objectAt(statefulSet, 'spec')['podManagementPolicy'] === 'Parallel' && isCovered && isOld;
+}
+
+/** Whether the partition of a StatefulSet would create the pod again from the template that it had, instead of the present one. */
+export function keepsOldTemplate(pod: Pod, controller: JsonObject): boolean {
+  const { isCovered, isOld } = memberOf(pod, controller);
+  return ownerOf(pod)?.kind === 'StatefulSet' && !isCovered && isOld;
+}
+
+/** `isCovered`: the pod is not below the partition. `isOld`: its template is not the present one. */
+function memberOf({ metadata: { name, labels = {} } }: Pod, statefulSet: JsonObject) {
   const spec = objectAt(statefulSet, 'spec');
   const { partition = 0 } = objectAt(objectAt(spec, 'updateStrategy'), 'rollingUpdate');
   const { start = 0 } = objectAt(spec, 'ordinals');
   const isCovered = Number(name.split('-').at(-1)) >= Number(start) + Number(partition);
   const isOld = labels['controller-revision-hash'] !== textAt(objectAt(statefulSet, 'status'), 'updateRevision');
-  return spec['podManagementPolicy'] === 'Parallel' && isCovered && isOld;
+  return { isCovered, isOld };
 }

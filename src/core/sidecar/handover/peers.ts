@@ -1,6 +1,6 @@
 // What the restart of a pod's proxy depends on in the other pods of its namespace.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { revisionKey } from '../../workload/index.ts';
+import { replacedKey, revisionKey } from '../../workload/index.ts';
 import { hasEnded, isDeleted, isPodReady, type Pod, proxyName } from './pod.ts';
 import { recordOf } from './record.ts';
 
@@ -30,10 +30,13 @@ export function peersOf({ metadata }: Pod, { pods, restarting, nowMs }: PodsStat
     pod,
     name: pod.metadata.name,
     isBusy: restarting.has(pod.metadata.name) || isRestarting(pod, nowMs),
-    isServing: isPodReady(pod) && !isDeleted(pod) && recentCrashes(pod, nowMs) === 0,
+    isServing: isPodReady(pod) && !isEnding(pod) && recentCrashes(pod, nowMs) === 0,
     hasSameLabels: shared.every(([key, value]) => pod.metadata.labels?.[key] === value),
   }));
 }
+
+/** The mover evicts a pod that it replaces as soon as the new one is ready. */
+const isEnding = (pod: Pod): boolean => isDeleted(pod) || pod.metadata.annotations?.[replacedKey] !== undefined;
 
 /** A container in a crash loop is ready for a moment after each start. */
 const steadyMs = 60_000;

@@ -44,3 +44,14 @@ for (const [key, expected] of [
     const namespace = { ...state, pods: [replica('1')], services: servicesFor(1) };
     assert.equal(restartPermission(replica('0'), namespace).kind, expected);
   });
+
+for (const [what, own] of [
+  ['another workload', { ...labels, version: 'v2' }],
+  ['the same workload', { ...labels, version: 'v1' }],
+] as const)
+  test(`a pod waits while the mover replaces a ready pod of ${what} in its Service`, () => {
+    const replaced = { ...pod, metadata: { name: 'old', labels: own, annotations: { 'fairway.dev/replaced': '{}' } } };
+    const moving = { ...pod, metadata: { name: 'web', labels: { ...labels, version: 'v1' } } };
+    const permission = restartPermission(moving, { ...state, pods: [replaced], services: servicesFor(1) });
+    assert.deepEqual(permission, { kind: 'alone', service: 'Service x0', other: 'old' });
+  });
