@@ -144,6 +144,7 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
   await runHelm('Helm 3', 'helm rollback fairway 1 --namespace fairway-system');
   assert.equal(injectors(), `${name}:a.b.c`);
   await keepsDefault(name);
+  await keepsRules();
   await uninstall('Helm 3', 'helm uninstall fairway --namespace fairway-system');
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
@@ -164,6 +165,19 @@ test('Helm does not delete an injector with the earlier name', async () => {
   await uninstall('Helm 4', 'helm uninstall fairway --namespace fairway-system');
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
+
+/** Hands the ConfigMap of the chart over to another tool. */
+async function keepsRules(): Promise<void> {
+  const upgrade = `helm upgrade fairway ${chart} --reuse-values --set rollouts=,existingConfigMap=`;
+  assert.match((await run(withHelm('Helm 3', `${upgrade}typo`))).stderr, /there is no ConfigMap typo/);
+  const { stderr } = await run(withHelm('Helm 3', `${upgrade}fairway-config`));
+  await runHelm(
+    'Helm 3',
+    /would delete.*`(kubectl .*)`/.exec(stderr)?.[1] ?? assert.fail(stderr),
+    `${upgrade}fairway-config`,
+  );
+  kubectl(['-n', 'fairway-system', 'get', 'configmap', 'fairway-config']);
+}
 
 /** Makes the injector look like the only default one. */
 async function keepsDefault(name: string): Promise<void> {

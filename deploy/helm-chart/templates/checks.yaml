@@ -33,6 +33,16 @@
 {{- end }}
 {{- /* `helm template` has no cluster to look at. */}}
 {{- $all := (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
+{{- /* New replicas that inject get ready without rules, and would replace those that have them. */}}
+{{- if and .Values.existingConfigMap (lookup "apps/v1" "Deployment" .Release.Namespace "fairway-admission") }}
+{{- $rules := lookup "v1" "ConfigMap" .Release.Namespace .Values.existingConfigMap }}
+{{- $annotations := dig "metadata" "annotations" dict $rules }}
+{{- if not $rules }}
+{{- fail (printf "there is no ConfigMap %s: create it before this upgrade" .Values.existingConfigMap) }}
+{{- else if and (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+{{- fail (printf "Helm would delete the ConfigMap %s: run `kubectl -n %s annotate configmap %s helm.sh/resource-policy=keep` first" .Values.existingConfigMap .Release.Namespace .Values.existingConfigMap) }}
+{{- end }}
+{{- end }}
 {{- /* Helm would delete an injector with the earlier name before the server has added the webhooks of the new one. */}}
 {{- range $all }}
 {{- $annotations := default dict .metadata.annotations }}

@@ -15,7 +15,7 @@ async function read(answers: ClusterResponse[], isRequired = true) {
   return { cluster, warned, files: await configMapFiles({ cluster, ...place, retryMs: 1, log, isRequired }) };
 }
 
-test('the ConfigMap is read when the API server answers, then watched; after its deletion the last files stay in use', async () => {
+test('the ConfigMap is read when the API server answers, then watched; its deletion is a change', async () => {
   const { cluster, warned, files } = await read([
     { status: 503, body: {} },
     { status: 200, body: rules('a-1') },
@@ -26,8 +26,10 @@ test('the ConfigMap is read when the API server answers, then watched; after its
   files.onRuleFiles?.(() => void changes++);
   cluster.put('configmaps/fairway-config', { metadata: { uid: '1' }, ...rules('b-2') });
   assert.deepEqual([changes, await files.ruleFiles()], [1, rules('b-2').data]);
-  cluster.remove('configmaps/fairway-config', '1');
+  cluster.remove('configmaps/fairway-config', 'earlier');
   assert.deepEqual(await files.ruleFiles(), rules('b-2').data);
+  cluster.remove('configmaps/fairway-config', '1');
+  assert.deepEqual([changes, await files.ruleFiles()], [2, {}]);
   files.stop();
 });
 

@@ -25,36 +25,43 @@ interface Options {
 }
 
 interface ConfigMap {
+  readonly metadata?: { readonly uid?: string };
   readonly data?: RuleFiles;
 }
 
 /**
- * Waits for the API server. If the ConfigMap is deleted later, its last files stay in use.
+ * Waits for the API server. If the ConfigMap is deleted later, there are no files, which callers treat as invalid rules.
  * @throws UsageError if there is no ConfigMap at the start, but it is required
  */
 export async function configMapFiles(options: Options): Promise<ConfigMapFiles> {
   const { cluster, namespace, name } = options;
-  let files = await firstFiles(options);
+  let configMap = await firstRead(options);
   let onChange = (): void => {};
   const following = cluster.follow({ group: '', version: 'v1', plural: 'configmaps', namespace, name }, 'objects', {
     put: (object) => {
-      files = filesOf(object);
+      configMap = object as ConfigMap;
       onChange();
     },
-    remove: () => {},
+    remove: (uid) => {
+      // A list can report a new ConfigMap before the deletion of the old one.
+      if (uid !== configMap.metadata?.uid) return;
+      options.log.warn({ configMap: `${namespace}/${name}` }, 'the ConfigMap of the rules was deleted');
+      configMap = {};
+      onChange();
+    },
   });
   return {
-    ruleFiles: () => Promise.resolve(files),
+    ruleFiles: () => Promise.resolve(configMap.data ?? {}),
     onRuleFiles: (changed) => void (onChange = changed),
     stop: following.stop,
   };
 }
 
-async function firstFiles({ cluster, namespace, name, retryMs, log, isRequired }: Options): Promise<RuleFiles> {
+async function firstRead({ cluster, namespace, name, retryMs, log, isRequired }: Options): Promise<ConfigMap> {
   const path = `/api/v1/namespaces/${namespace}/configmaps/${name}`;
   for (;;) {
     const answer = await cluster.send({ method: 'GET', path }).catch((error: unknown) => String(error));
-    if (typeof answer === 'object' && answer.status === 200) return filesOf(answer.body);
+    if (typeof answer === 'object' && answer.status === 200) return answer.body as ConfigMap;
     if (typeof answer === 'object' && answer.status === 404 && !isRequired) return {};
     if (typeof answer === 'object' && answer.status === 404)
       throw new UsageError(`there is no ConfigMap ${namespace}/${name}`, {
@@ -71,8 +78,4 @@ function unreadable(configMap: string, error: string): Error {
   const message = `cannot read the ConfigMap ${configMap}: ${error}`;
   if (error !== 'HTTP 403') return new TransientError(message);
   return new UsageError(message, { hint: 'use an account that may get it, or name a folder with --config' });
-}
-
-function filesOf(object: unknown): RuleFiles {
-  return (object as ConfigMap).data ?? {};
 }

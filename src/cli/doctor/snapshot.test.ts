@@ -158,6 +158,12 @@ test('doctor finds a workload with a pod that the mover has left on a bridge', a
   assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
 });
 
+test('doctor finds a pod that the mover has taken from its Deployment', async () => {
+  const annotations = { ...injected('a-1').annotations, 'fairway.dev/replaced': '{"deployment":"web"}' };
+  const objects = { '/api/v1/pods': [named('web-h1-x', { annotations })] };
+  assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/web-h1-x']);
+});
+
 test('doctor tries no pod in a namespace that is terminating', async () => {
   const namespaces = [named('ending', { deletionTimestamp: '2026-01-02T00:00:00Z' }), named('web')];
   const server = clusterWith({ ...cluster, '/api/v1/namespaces': namespaces });

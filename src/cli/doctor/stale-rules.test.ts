@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { krisprConfigurationName } from '../../core/admission/install/index.ts';
 import { type RuleFiles, readRules } from '../../core/admission/review/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { readDeployedRules } from '../shared/deployed-rules.ts';
 import { staleRules } from './stale-rules.ts';
 
 const old = 'production: {a-1: 100}\n';
@@ -35,3 +38,20 @@ test('the ConfigMap of a cluster with its own file needs no other', () => {
   const broken = { 'fairway.yml': fleet, 'eu.yml': 'production: {a-1: 90}' };
   assert.match(findings(broken, edited, 'us', 'eu').join(), /^error: .*eu\.yml: .*90/);
 });
+
+for (const [what, args, status, expected] of [
+  ['is an error', ['--config-map=mine'], 200, 'mesh/ConfigMap/mine: it does not exist'],
+  ['is unknown if it may not be listed', ['--config-map=mine'], 403, undefined],
+  ['does not matter to a server with --config', ['--config=/rules'], 200, undefined],
+] as const)
+  test(`a missing ConfigMap ${what}`, async () => {
+    const server = { metadata: { name: 'server' }, spec: { template: { spec: { containers: [{ args }] } } } };
+    const send: ApiServer['send'] = ({ path }) =>
+      Promise.resolve(
+        path.includes('/deployments') ? { status: 200, body: { items: [server] } } : { status, body: { items: [] } },
+      );
+    const webhooks = [{ name: 'a', clientConfig: { service: { namespace: 'mesh', name: 'a' } } }];
+    const deployed = await readDeployedRules({ send }, [{ metadata: { name: krisprConfigurationName }, webhooks }]);
+    const [problem] = deployed === undefined ? [] : staleRules(deployed, undefined, []);
+    assert.equal(problem && `${problem.path}: ${problem.message}`, expected);
+  });

@@ -35,7 +35,10 @@ function invalid(path: string, readings: DeployedRules['readings']): Problem {
     code: 'krispr-stale',
     severity: 'error',
     path,
-    message: `its rules are invalid: ${[cause?.file, cause?.message].filter(Boolean).join(': ')}`,
-    hint: 'correct the files and deploy them; running servers keep their last valid rules, but new ones do not get them',
+    message:
+      cause === undefined
+        ? 'it does not exist'
+        : `its rules are invalid: ${[cause.file, cause.message].filter(Boolean).join(': ')}`,
+    hint: 'deploy valid files; running servers keep their last valid rules, but new ones do not get them',
   };
 }

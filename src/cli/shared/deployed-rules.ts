@@ -10,11 +10,11 @@ import { list, noneIfForbidden } from './list-objects.ts';
 export interface DeployedRules {
   /** `NAMESPACE/ConfigMap/NAME` */
   readonly path: string;
-  /** The ConfigMap does not name its cluster, so it is read without a name, and for each cluster of its fairway.yml. */
+  /** The ConfigMap does not name its cluster, so it is read without a name, and for each cluster of its fairway.yml. Empty if it is missing. */
   readonly readings: readonly Parsed<ReadRules>[];
 }
 
-/** Undefined without Krispr's webhook or its ConfigMap, and if the account may not list the ConfigMap. */
+/** Undefined without Krispr's webhook, if its server uses no ConfigMap, and if the account may not list it. */
 export async function readDeployedRules(
   cluster: ApiServer,
   configurations: readonly Configuration[],
@@ -22,21 +22,23 @@ export async function readDeployedRules(
   const krispr = configurations.find(({ metadata }) => metadata.name === krisprConfigurationName);
   const namespace = krispr?.webhooks?.[0]?.clientConfig?.service?.namespace;
   if (namespace === undefined) return undefined;
-  const name = await configMapOfServer(cluster, namespace);
+  const used = await configMapOfServer(cluster, namespace);
+  const name = used ?? configName;
   const request = `/api/v1/namespaces/${namespace}/configmaps?fieldSelector=metadata.name%3D${encodeURIComponent(name)}`;
-  const [configMap] = await list(cluster, request).catch(noneIfForbidden);
-  if (configMap === undefined) return undefined;
+  const found = await list(cluster, request).catch((error: unknown) => void noneIfForbidden(error));
+  const [configMap, path] = [found?.[0], `${namespace}/ConfigMap/${name}`];
+  if (configMap === undefined) return found === undefined || used === undefined ? undefined : { path, readings: [] };
   const files = textsAt(asObject(configMap), 'data');
   const readings = [undefined, ...(noRules(files).fleet.clusters?.keys() ?? [])].map((each) => readRules(files, each));
-  return { path: `${namespace}/ConfigMap/${name}`, readings };
+  return { path, readings };
 }
 
 /** The chart's `existingConfigMap` gives the server another one. */
-async function configMapOfServer(cluster: ApiServer, namespace: string): Promise<string> {
+async function configMapOfServer(cluster: ApiServer, namespace: string): Promise<string | undefined> {
   const path = `/apis/apps/v1/namespaces/${namespace}/deployments?fieldSelector=metadata.name%3D${appName}`;
   const [server] = await list(cluster, path).catch(noneIfForbidden);
   const args = asList(valueAt(asObject(server), ['spec', 'template', 'spec', 'containers'])).flatMap((each) =>
     asList(asObject(each)['args']),
   );
-  return args.map((each) => /^--config-map=(.+)/.exec(String(each))?.[1]).find(Boolean) ?? configName;
+  return args.map((each) => /^--config-map=(.+)/.exec(String(each))?.[1]).find(Boolean);
 }

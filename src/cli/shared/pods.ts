@@ -15,6 +15,7 @@ import {
   ownerOf,
   proxyRevision,
   qualifiedKind,
+  replacedKey,
   revisionKey,
   revisionName,
   topControllers,
@@ -61,7 +62,10 @@ export function podFacts({ pods, replicaSets, kinds, workloads = [] }: PodOption
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
-    unfinishedCalls: Array.from(new Set(owned.filter(isUnfinished).map(keyOf)), unfinishedCall),
+    unfinishedCalls: [
+      ...Array.from(new Set(owned.filter(isUnfinished).map(keyOf)), unfinishedCall),
+      ...pods.flatMap(released),
+    ],
     uninjected: owned.filter(lacksProxy).map((pod) => ({
       workload: keyOf(pod),
       namespace: pod.metadata.namespace ?? '',
@@ -130,6 +134,14 @@ function isUnfinished(pod: OwnedPod): boolean {
 function unfinishedCall(path: string): Problem {
   const message = 'a move has not finished a pod, which may depend on a second proxy that is never restarted';
   return { code: 'move-unfinished', severity: 'warning', path, message, hint: unfinishedCallHint };
+}
+
+function released({ metadata: { namespace, name, annotations = {} } }: Named): readonly Problem[] {
+  if (annotations[replacedKey] === undefined) return [];
+  const message =
+    'the mover has taken it from its Deployment to replace it; without the mover it stays through all deploys';
+  const hint = `if the mover was removed, run: kubectl -n ${namespace} delete pod ${name}`;
+  return [{ code: 'move-unfinished', severity: 'warning', path: `${namespace}/Pod/${name}`, message, hint }];
 }
 
 function isInMesh(metadata: Named['metadata']): boolean {
