@@ -669,3 +669,17 @@ test('JSON in a stream of YAML has no escapes that kubectl rejects there', async
   const { stdout } = await capture([...revision, '.'], { cwd });
   assert.equal(stdout, `${labelled}---\n{"a": "🚀 / \\\\ud83d"}`);
 });
+
+const module = (applies: string): string =>
+  `export const mutator = { name: 'a', target: 'template', scope: [], applies: () => (${applies}), mutate: () => [] };`;
+for (const [what, file, text, message] of [
+  ['inserts at an index', 'a.yaml', 'name: a\npatch: [{op: add, path: /spec/x/0, value: c}]', /patch-inserts/],
+  ['answers with a boolean', 'a.mjs', module('true'), /of a\.mjs failed: applies must return/],
+  ['answers without remarks', 'a.mjs', module("{kind: 'applies'}"), /of a\.mjs failed: applies must return/],
+] as const)
+  test(`a mutator that ${what} is an error`, async () => {
+    const [stdin, cwd] = [deployment.replace('spec: {}', 'spec: {x: [b]}'), folderWith({ [file]: text })];
+    const { code, stdout, stderr } = await capture([...revision, '--mutator', file], { stdin, cwd });
+    assert.deepEqual([code, stdout], [2, '']);
+    assert.match(stderr, message);
+  });

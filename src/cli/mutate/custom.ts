@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { byteText, readDocument } from '../../core/formats/manifest/index.ts';
 import { declaredMutator, type Mutator } from '../../core/rollout/mutate/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
+import { asObject, isObject } from '../../core/std/json.ts';
 import type { Io } from '../shared/io.ts';
 import { systemFailure } from '../shared/system-error.ts';
 
@@ -46,9 +47,21 @@ function guarded(mutator: Mutator, file: string): Mutator {
   return {
     ...mutator,
     origin: file,
-    applies: (subject) => blame(() => mutator.applies(subject)),
-    mutate: (subject) => blame(() => mutator.mutate(subject)),
+    applies: (subject) => blame(() => checked(mutator.applies(subject), isVerdict, verdictText)),
+    mutate: (subject) => blame(() => checked(mutator.mutate(subject), Array.isArray, 'mutate must return a list')),
   };
+}
+
+const verdictText = "applies must return {kind: 'applies', remarks: []} or {kind: 'skips', remark}";
+
+function checked<T>(value: T, isValid: (value: unknown) => boolean, message: string): T {
+  if (!isValid(value)) throw new TypeError(message);
+  return value;
+}
+
+function isVerdict(value: unknown): boolean {
+  const { kind, remarks, remark } = asObject(value);
+  return kind === 'applies' ? Array.isArray(remarks) : kind === 'skips' ? isObject(remark) : kind === 'fails';
 }
 
 function isMutator(value: unknown): value is Mutator {

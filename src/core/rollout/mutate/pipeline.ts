@@ -67,7 +67,8 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remark
     const path = pointerSegments(operation.path);
     const list = path.at(-1) === '-' ? path.slice(0, -1) : undefined;
     const present = subject.at(mutator.target, list ?? path);
-    const lost = operation.op === 'add' ? itemOfNothing(mutator, path, subject) : undefined;
+    const lost =
+      operation.op === 'add' ? (itemOfNothing(mutator, path, subject) ?? insertion(mutator, path, subject)) : undefined;
     if (lost !== undefined) failures.push(lost);
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
     else if (list !== undefined) addItem(tree, [...base, ...list], { mutator, operation, present });
@@ -89,6 +90,13 @@ function itemOfNothing({ name, target }: Mutator, path: readonly string[], subje
   if (depth === -1) return undefined;
   const message = `mutator "${name}": ${pointerOf(path)} names an item, and there is no ${pointerOf(path.slice(0, depth))}`;
   return { kind: 'fails', code: 'patch-no-list', message, hint: 'add the whole list, or end the path with /-' };
+}
+
+/** In JSON Patch, `add` inserts before an item. Each further run would insert again, and replacing the item would lose it. */
+function insertion({ name, target }: Mutator, path: readonly string[], subject: Subject): Failure | undefined {
+  if (!/^\d+$/.test(path.at(-1) ?? '') || !Array.isArray(subject.at(target, path.slice(0, -1)))) return undefined;
+  const message = `mutator "${name}": add cannot insert an item at ${pointerOf(path)}`;
+  return { kind: 'fails', code: 'patch-inserts', message, hint: 'end the path with /- to append, or use op: replace' };
 }
 
 function changes(operation: PatchOperation, present: Value | undefined): boolean {
