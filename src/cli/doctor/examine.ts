@@ -87,7 +87,7 @@ function hiddenRevision({ namespaces, configurations }: Snapshot, read: ReadRule
 async function readStale(cluster: ApiServer, { configurations, namespaces }: Snapshot, read: ReadRules | undefined) {
   const deployed = await readDeployedRules(cluster, configurations);
   const names = namespaces.map(({ name }) => name);
-  return deployed === undefined ? [] : staleRules(deployed, read?.rules, names);
+  return deployed === undefined ? [] : staleRules(deployed, read, names);
 }
 
 function injectedByIstiod({ configurations }: Snapshot): readonly string[] {

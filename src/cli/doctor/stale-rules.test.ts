@@ -12,7 +12,7 @@ const edited = `${old}"pay|shop": {b-2: 100}\n`;
 function findings(files: RuleFiles, wantedText: string | undefined, ...clusters: readonly string[]): readonly string[] {
   const readings = [undefined, ...clusters].map((cluster) => readRules(files, cluster));
   const wanted = wantedText === undefined ? undefined : readRules({ 'rollouts.yml': wantedText });
-  const rules = wanted?.kind === 'valid' ? wanted.value.rules : undefined;
+  const rules = wanted?.kind === 'valid' ? wanted.value : undefined;
   const found = staleRules({ path: 'mesh/ConfigMap/fairway-config', readings }, rules, ['cart', 'pay', 'shop']);
   return found.map(({ severity, message }) => `${severity}: ${message}`);
 }
@@ -23,6 +23,13 @@ test('a cluster that has missed an edit is reported with the namespaces of that 
   ]);
   assert.deepEqual(findings({ 'rollouts.yml': `# other text\n${edited}` }, edited), []);
   assert.deepEqual(findings({ 'rollouts.yml': old }, undefined), []);
+});
+
+test('a cluster that has missed an edit of fairway.yml is reported with the settings', () => {
+  const fleet = 'admission: {unlabelled: {shop: label}}\nremutateAfter: 0\nmover: {pace: now}\nownerLabel: team';
+  assert.deepEqual(findings({ 'rollouts.yml': old, 'fairway.yml': fleet }, old), [
+    'warning: its fairway.yml and that of --config differ in admission.unlabelled, remutateAfter, mover',
+  ]);
 });
 
 test('invalid rules in the cluster are an error, also without --config', () => {

@@ -1,5 +1,7 @@
 // Compares the rules in Krispr's ConfigMap with those of `--config`, for all namespaces of the cluster.
-import type { Rules } from '../../core/admission/review/index.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { ReadRules, Rules } from '../../core/admission/review/index.ts';
+import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { DeployedRules } from '../shared/deployed-rules.ts';
@@ -7,19 +9,57 @@ import type { DeployedRules } from '../shared/deployed-rules.ts';
 /** @param wanted the rules of `--config`; undefined without rollouts.yml */
 export function staleRules(
   { path, readings }: DeployedRules,
-  wanted: Rules | undefined,
+  wanted: ReadRules | undefined,
   namespaces: readonly string[],
 ): readonly Problem[] {
-  const valid = readings.flatMap((each) => (each.kind === 'valid' ? each.value.rules : []));
+  const valid = readings.flatMap((each) => (each.kind === 'valid' ? each.value : []));
   if (valid.length === 0) return [invalid(path, readings)];
   if (wanted === undefined) return [];
-  const [differing = []] = valid
-    .map((rules) => namespaces.filter((name) => revisionOf(rules, name) !== revisionOf(wanted, name)))
-    .toSorted((a, b) => a.length - b.length);
-  if (differing.length === 0) return [];
-  const message = `its rules and those of --config give different revisions to ${listNames(differing)}`;
+  const [messages = []] = valid
+    .map((each) => differences(each, wanted, namespaces))
+    .toSorted((a, b) => sizeOf(a) - sizeOf(b));
   const hint = 'if the edit is merged, it has not arrived in this cluster: deploy it';
-  return [{ code: 'krispr-stale', severity: 'warning', path, message, hint }];
+  return messages
+    .filter(({ names }) => names.length > 0)
+    .map(({ text, names }) => ({
+      code: 'krispr-stale',
+      severity: 'warning',
+      path,
+      message: `${text} ${listNames(names)}`,
+      hint,
+    }));
+}
+
+type Differences = readonly { readonly text: string; readonly names: readonly string[] }[];
+const sizeOf = (all: Differences): number => all.reduce((sum, { names }) => sum + names.length, 0);
+
+function differences(deployed: ReadRules, wanted: ReadRules, namespaces: readonly string[]): Differences {
+  const [here, there] = [settingsOf(deployed.fleet), settingsOf(wanted.fleet)];
+  return [
+    {
+      text: 'its rules and those of --config give different revisions to',
+      names: namespaces.filter((name) => revisionOf(deployed.rules, name) !== revisionOf(wanted.rules, name)),
+    },
+    {
+      text: 'its fairway.yml and that of --config differ in',
+      names: Object.keys(here).filter((key) => !isDeepStrictEqual(here[key], there[key])),
+    },
+  ];
+}
+
+/** What Krispr, the injector and the mover read besides the revisions of namespaces, by the keys of fairway.yml. */
+function settingsOf(fleet: Fleet): Readonly<Record<string, unknown>> {
+  const { revisions, buckets, kinds, mover, lifecycle } = fleet;
+  return {
+    'admission.unlabelled': new Map(fleet.unlabelled.map(({ pattern, action }) => [pattern.text, action])),
+    remutateAfter: fleet.remutateAfterMs,
+    mutators: fleet.shutdownGuard,
+    revisions,
+    buckets,
+    kinds,
+    mover,
+    lifecycle,
+  };
 }
 
 function revisionOf(rules: Rules, namespace: string): string | undefined {
