@@ -381,3 +381,10 @@ test('a rollback by hand that has failed is repeated, and does not stop its grou
     ['retry', 'retry', 'machine-stuck', 'machine-stuck'],
   );
 });
+
+test('a rollback changes the tag of a machine that is pinned to an older revision', () => {
+  const report = { isIdle: true, serving: '1-1', pinned: '1-1' };
+  const machines = machinesOf(['ahead']).map((each) => ({ ...each, report }));
+  const { changes } = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs);
+  assert.equal(changes[0]?.tags[tagKeys.revision], '1-2');
+});

@@ -60,6 +60,8 @@ export function rollbackTest(target: string, fleet: Versions): (machine: Reporti
   return (machine) => {
     const revision = presentRevision(machine);
     if (revision === target && revisionOf(machine) !== target && updateOf(machine) !== 'none') return true;
+    // Its tag must not lead to the bad revision when the pin is removed.
+    if (updateOf(machine) === 'pinned' && isLowerVersion(target, revisionOf(machine), fleet)) return true;
     if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
     return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
   };
