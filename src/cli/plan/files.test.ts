@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -107,4 +108,25 @@ test('with a plain file as the old version, a second run keeps the lock, and war
   };
   const [lock, warns] = await write();
   assert.deepEqual([warns, await write()], [false, [lock, true]]);
+});
+
+test('a reverse edit needs its lock, and --write-lock keeps that', async () => {
+  const lock = (slots: string): string => `fairway-lock 1\n\nbucket "production"\n  slots ${slots}\n`;
+  const [earlier, later] = [lock('1-26-0*2000 1-25-2*8000'), lock('1-26-0*2000 1-25-2*6000 1-26-0*2000')];
+  const cwd = repository(
+    { 'rollouts.yml': 'production: {1-25-2: 60, 1-26-0: 40}', 'rollouts.lock': later },
+    { 'rollouts.yml': 'production: {1-25-2: 80, 1-26-0: 20}' },
+  );
+  assert.match((await capture(['plan'], { cwd })).stderr, /other namespaces go back to 1-25-2 .*other-way-back/);
+  writeFileSync(join(cwd, 'rollouts.lock'), earlier);
+  const { code, stderr } = await capture(['plan', '--write-lock', '--strict'], { cwd });
+  assert.deepEqual([code, readFileSync(join(cwd, 'rollouts.lock'), 'utf8')], [1, earlier], stderr);
+});
+
+test('the old version of several clusters can come from a pipe', async () => {
+  const cwd = repository({ 'rollouts.yml': all('1-25-2'), 'fairway.yml': 'clusters: {eu: {exclude: [a]}, us: {}}' });
+  execFileSync('mkfifo', ['old.yml'], { cwd });
+  const writing = writeFile(join(cwd, 'old.yml'), all('1-25-2'));
+  assert.match((await capture(['plan', '--from', 'old.yml'], { cwd })).stdout, /^Nothing moves in 2 clusters/);
+  await writing;
 });

@@ -32,11 +32,17 @@ async function decode(bytes: Uint8Array, file: string): Promise<string> {
   }
 }
 
+/** A pipe gives its content only once, but a command may need it for each cluster. */
+const pipes = new WeakMap<Io, Map<string, Uint8Array>>();
+
 async function readBytes(path: string, io: Io): Promise<Uint8Array | undefined> {
   try {
     const file = resolve(io.cwd, path);
-    const isRegular = (await stat(file)).isFile();
-    return await (isRegular ? readFile(file) : readAll(createReadStream(file), path));
+    if ((await stat(file)).isFile()) return await readFile(file);
+    const known = pipes.get(io) ?? new Map<string, Uint8Array>();
+    const bytes = known.get(file) ?? (await readAll(createReadStream(file), path));
+    pipes.set(io, known.set(file, bytes));
+    return bytes;
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;

@@ -38,6 +38,11 @@ export function bucketChanges(
   return [...changes, ...removed];
 }
 
+/** Whether no more slots change their owner than the shares require. */
+export function isLeast(before: readonly Run[], after: readonly Run[], earlier: Bucket, bucket: Bucket): boolean {
+  return total(movedSlots(before, after)) === leastMoves(earlier, bucket);
+}
+
 function all({ buckets, defaultBucket }: Rollouts): readonly Bucket[] {
   return [...buckets, defaultBucket];
 }

@@ -8,9 +8,11 @@ import {
   handOverNames,
   type Lock,
   type LockBucket,
+  type Ownership,
   ownerOf,
   type Resolver,
 } from '../spec/index.ts';
+import { isLeast } from './buckets.ts';
 import type { Side } from './side.ts';
 
 export interface NextLock {
@@ -63,9 +65,18 @@ interface NextBucket {
   readonly unknown: readonly string[];
 }
 
-function nextBucket(bucket: Bucket, { input, before, after, old, listed, buckets }: Context): NextBucket {
-  const earlier = old.get(bucket.name);
-  const owned = earlier === undefined || before === undefined ? after.ownership(bucket) : before.ownership(earlier);
+/** The owners that the new lock starts from. A lock that was restored with an edit stays, because it takes back the namespaces that moved last. */
+function firstOwners(bucket: Bucket, { before, after, old }: Context): Ownership {
+  const [earlier, present] = [old.get(bucket.name), after.ownership(bucket)];
+  if (earlier === undefined || before === undefined) return present;
+  const former = before.ownership(earlier);
+  const isEdited = [...bucket.shares].some(([revision, share]) => (earlier.shares.get(revision) ?? 0) !== share);
+  return isEdited && present.remembered && isLeast(former.runs, present.runs, earlier, bucket) ? present : former;
+}
+
+function nextBucket(bucket: Bucket, context: Context): NextBucket {
+  const { input, after, listed, buckets } = context;
+  const owned = firstOwners(bucket, context);
   const runs = handOver(owned.runs, bucket.shares);
   const remembered = bucket.mode === 'exact' ? owned.names : (input.to.lock?.get(bucket.name)?.names ?? new Map());
   const lost = [...remembered.keys()].filter((name) => bucket.mode === 'slots' || !listed.has(name));

@@ -31,6 +31,7 @@ import { type ShareRow, shareRows } from './shares.ts';
 import type { Side } from './side.ts';
 import { unlabelledWarnings } from './unlabelled-pods.ts';
 import { warningsOf } from './warnings.ts';
+import { wayBackWarnings } from './way-back.ts';
 
 export interface PlanInput {
   /** Absent if there was no rollouts.yml before: then every namespace is new. */
@@ -98,6 +99,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   ];
   const stuck = stuckAmong(due, { ...movementOf(after.resolve, to.fleet, inventory, isTag), mover: to.fleet.mover });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
+  const sides = from && before && { from: { ...from, ...before }, to: { ...to, ...after } };
   const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
   const needless = moves.filter((move) => move.needless).length;
   return {
@@ -133,8 +135,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       relabels,
       nextSteps,
       unassigned: unassignedIn(inventory, after),
-      unlabelled:
-        from && before && unlabelledWarnings(inventory, { from: { ...from, ...before }, to: { ...to, ...after } }),
+      unlabelled: sides && unlabelledWarnings(inventory, sides),
+      wayBack: sides && wayBackWarnings(buckets, sides.from, sides.to),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : { count: slotsMovedNeedlessly, of: 'slot' },
     }),
     somethingMoves:

@@ -33,6 +33,7 @@ interface Findings {
   readonly unassigned: readonly string[];
   /** From `unlabelledWarnings`; undefined without earlier files. */
   readonly unlabelled: readonly Problem[] | undefined;
+  readonly wayBack: readonly Problem[] | undefined;
   /** Moves that the shares did not require. Without an inventory they are counted in slots. */
   readonly needless: { readonly count: number; readonly of: 'namespace' | 'slot' };
 }
@@ -42,6 +43,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
   const ofTheFile = [
     ...ties(findings.resolved),
     ...needlessMoves(findings.needless),
+    ...(findings.wayBack ?? []),
     ...findings.shares.flatMap(emptyShare),
   ];
   return [
