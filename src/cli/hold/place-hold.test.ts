@@ -10,6 +10,8 @@ interface Scene {
   readonly revision?: string;
   /** The label that Krispr sets before and after the write; absent without Krispr. */
   readonly krispr?: readonly [string, string];
+  /** Krispr learns of the hold only during the first pause. */
+  readonly isLate?: true;
   readonly namespaceLabel?: string;
   readonly stored?: object;
   readonly isQuotaFull?: true;
@@ -34,12 +36,13 @@ function created(label: string, { namespaceLabel, isQuotaFull, down, banned }: S
 /** The methods of the writes, and the warning or error. */
 async function place(scene: Scene): Promise<string> {
   const writes: string[] = [];
+  let isKnown = scene.isLate !== true;
   const send = async ({ method, path, body }: ClusterRequest): Promise<ClusterResponse> => {
     if (path.includes('/pods')) {
       const { labels, annotations } = (body as Named).metadata;
       const set =
         annotations?.['config.kubernetes.io/local-config'] === undefined
-          ? scene.krispr?.[Math.sign(writes.length)]
+          ? scene.krispr?.[isKnown ? Math.sign(writes.length) : 0]
           : undefined;
       return created(set ?? labels?.['istio.io/rev'] ?? '', scene);
     }
@@ -48,7 +51,7 @@ async function place(scene: Scene): Promise<string> {
     return { status: 200, body: { metadata, items: [scene.stored ?? []].flat() } };
   };
   const hold = { namespace: 'shop', revision: scene.revision ?? 'a-1', untilMs: 7 * dayMs, because: 'x' };
-  const result = await placeHold({ send }, hold, { nowMs: 0, sleep: async () => {} }).catch(String);
+  const result = await placeHold({ send }, hold, { nowMs: 0, sleep: async () => void (isKnown = true) }).catch(String);
   return [...writes, result ?? 'held'].join(' ');
 }
 
@@ -61,6 +64,7 @@ const rows: readonly (readonly [what: string, scene: Scene, expected: RegExp])[]
   ['a policy forbids only its pods', { krispr, banned: 'a-1' }, /^UsageError: .*old image/],
   ['its injector is down', { krispr, down: 'a-1' }, /^UsageError: with a hold on a-1, no new pod could start/],
   ['the injector of the present revision is down', { krispr, down: 'b-2' }, /^POST held$/],
+  ['that Krispr learns of late is checked again', { krispr, down: 'b-2', isLate: true }, /^POST held$/],
   ['is created', { krispr }, /^POST held$/],
   ['is renewed without a gap', { krispr, stored: stored('1969-12-31') }, /^PUT held$/],
   ['replaces an old ConfigMap', { krispr, stored: stored('1969-01-01') }, /^DELETE POST held$/],

@@ -130,7 +130,8 @@ const maxWaitMs = 10_000;
 async function waitForEffect(cluster: ApiServer, { namespace, revision }: Hold, { sleep }: Clock) {
   for (let waitedMs = 0, nextMs = pauseMs; ; waitedMs += nextMs, nextMs += pauseMs) {
     const pod = await tryPod(cluster, namespace, unserved);
-    if (pod.kind === 'rejected' || pod.injected === revision || waitedMs >= maxWaitMs) return pod;
+    // The first pod can still reach the injector that the hold leaves, which may be down.
+    if (pod.kind === 'rejected' ? waitedMs > 0 : pod.injected === revision || waitedMs >= maxWaitMs) return pod;
     await sleep(nextMs);
   }
 }
