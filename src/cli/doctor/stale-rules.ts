@@ -54,6 +54,7 @@ function settingsOf(fleet: Fleet): Readonly<Record<string, unknown>> {
     'admission.unlabelled': new Map(fleet.unlabelled.map(({ pattern, action }) => [pattern.text, action])),
     remutateAfter: fleet.remutateAfterMs,
     mutators: fleet.shutdownGuard,
+    kubernetes: fleet.kubernetesMinor,
     revisions,
     buckets,
     kinds,

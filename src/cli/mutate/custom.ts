@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { byteText, readDocument } from '../../core/formats/manifest/index.ts';
 import { declaredMutator, type Mutator } from '../../core/rollout/mutate/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
-import { asObject, isObject } from '../../core/std/json.ts';
+import { asObject } from '../../core/std/json.ts';
 import type { Io } from '../shared/io.ts';
 import { systemFailure } from '../shared/system-error.ts';
 
@@ -52,7 +52,8 @@ function guarded(mutator: Mutator, file: string): Mutator {
   };
 }
 
-const verdictText = "applies must return {kind: 'applies', remarks: []} or {kind: 'skips', remark}";
+const verdictText =
+  "applies must return {kind: 'applies', remarks: []}, {kind: 'skips', remark: {severity, code, message}} or {kind: 'fails', code, message}";
 
 function checked<T>(value: T, isValid: (value: unknown) => boolean, message: string): T {
   if (!isValid(value)) throw new TypeError(message);
@@ -61,8 +62,12 @@ function checked<T>(value: T, isValid: (value: unknown) => boolean, message: str
 
 function isVerdict(value: unknown): boolean {
   const { kind, remarks, remark } = asObject(value);
-  return kind === 'applies' ? Array.isArray(remarks) : kind === 'skips' ? isObject(remark) : kind === 'fails';
+  if (kind === 'applies') return Array.isArray(remarks) && remarks.every(hasText);
+  return kind === 'skips' ? hasText(remark) : kind === 'fails' && hasText(value);
 }
+
+const hasText = (value: unknown): boolean =>
+  ['code', 'message'].every((key) => typeof asObject(value)[key] === 'string');
 
 function isMutator(value: unknown): value is Mutator {
   if (typeof value !== 'object' || value === null) return false;

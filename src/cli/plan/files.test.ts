@@ -117,7 +117,7 @@ test('a reverse edit needs its lock, and --write-lock keeps that', async () => {
     { 'rollouts.yml': 'production: {1-25-2: 60, 1-26-0: 40}', 'rollouts.lock': later },
     { 'rollouts.yml': 'production: {1-25-2: 80, 1-26-0: 20}' },
   );
-  assert.match((await capture(['plan'], { cwd })).stderr, /other namespaces go back to 1-25-2 .*other-way-back/);
+  assert.match((await capture(['plan'], { cwd })).stderr, /go back to 1-25-2 are not those .*other-way-back/);
   writeFileSync(join(cwd, 'rollouts.lock'), earlier);
   const { code, stderr } = await capture(['plan', '--write-lock', '--strict'], { cwd });
   assert.deepEqual([code, readFileSync(join(cwd, 'rollouts.lock'), 'utf8')], [1, earlier], stderr);
@@ -129,4 +129,27 @@ test('the old version of several clusters can come from a pipe', async () => {
   const writing = writeFile(join(cwd, 'old.yml'), all('1-25-2'));
   assert.match((await capture(['plan', '--from', 'old.yml'], { cwd })).stdout, /^Nothing moves in 2 clusters/);
   await writing;
+});
+
+test('in an exact bucket, a lock of an abandoned edit has needless moves, and is not kept', async () => {
+  const names = Array.from({ length: 20 }, (_, index) => `n${index}\n`).join('');
+  const cwd = repository({ 'fairway.yml': 'buckets: {production: {mode: exact}}', names });
+  const edit = (old: number): void =>
+    writeFileSync(join(cwd, 'rollouts.yml'), `production: {1-25-2: ${old}, 1-26-0: ${100 - old}}`);
+  const plan = async (from: string, ...flags: readonly string[]): Promise<string> =>
+    (await capture(['plan', '--from', from, '--namespaces', 'names', ...flags], { cwd })).stdout;
+  edit(50);
+  await plan('none', '--write-lock');
+  const lock = readFileSync(join(cwd, 'rollouts.lock'), 'utf8');
+  // The names are not in the order of their slots.
+  const swapped = lock.replace(/^(?! +slots).*/gm, (line) =>
+    line.replace(/1-2[56]-[20]/g, (each) => (each === '1-25-2' ? '1-26-0' : '1-25-2')),
+  );
+  writeFileSync(join(cwd, 'rollouts.lock'), swapped);
+  cpSync(cwd, `${cwd}-old`, { recursive: true });
+  edit(10);
+  await plan(`${cwd}-old/rollouts.yml`, '--write-lock');
+  edit(40);
+  assert.match(await plan(`${cwd}-old/rollouts.yml`), /^14 of 20 namespaces move; 12 needless/);
+  assert.match(await plan(`${cwd}-old/rollouts.yml`, '--write-lock'), /^2 of 20 namespaces move; 0 needless/);
 });

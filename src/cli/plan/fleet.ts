@@ -111,7 +111,7 @@ async function sidesOf(
   if (cluster === unnamed) return { sides: fleetSides, problems: [] };
   // The file of --lock belongs to the file of --to.
   const hasOther = fileOf(fleetSides.to.fleet, cluster) !== 'rollouts.yml' && !namesOwnFile(fleetSides, cluster);
-  const flags = lock === undefined || (hasOther && lock !== false) ? others : { ...others, lock };
+  const flags = lock === false || (lock !== undefined && !hasOther) ? { ...others, lock } : others;
   const sides = await loadSides({ ...flags, cluster }, io);
   const isShared = (side: Sides['from']): boolean =>
     side !== undefined && fileOf(side.fleet, cluster) !== 'rollouts.yml' && !isOwnFile(side, cluster);

@@ -139,7 +139,7 @@ function unfinishedCall(path: string): Problem {
 function released({ metadata: { namespace, name, annotations = {} } }: Named): readonly Problem[] {
   if (annotations[replacedKey] === undefined) return [];
   const message =
-    'the mover has taken it from its Deployment to replace it; without the mover it stays through all deploys';
+    'the mover has taken it from its Deployment to replace it; if the mover does not run, no deploy replaces this pod';
   const hint = `if the mover was removed, run: kubectl -n ${namespace} delete pod ${name}`;
   return [{ code: 'move-unfinished', severity: 'warning', path: `${namespace}/Pod/${name}`, message, hint }];
 }

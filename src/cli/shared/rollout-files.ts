@@ -40,7 +40,7 @@ export async function loadRolloutFiles(
   throw missingRollouts(files, { shown: nameOf(files.path), hint: 'name its folder with --config' });
 }
 
-/** If both files are in one folder, `--fleet` gets that folder as `--rollouts` writes it. `rolloutPaths` compares only texts. */
+/** Spells the folder of `--fleet` as in `--rollouts`, if both are the same folder. `rolloutPaths` compares only texts. */
 export function withSameFolder(flags: RolloutFlags, { cwd }: Io): RolloutFlags {
   const { fleet, rollouts } = flags;
   if (fleet === undefined || rollouts === undefined || fleet === '-') return flags;

@@ -28,7 +28,7 @@ export interface RolloutPaths {
 export function rolloutPaths(choice: RolloutChoice, fleet?: Parsed<Fleet>): RolloutPaths {
   const { rollouts = 'rollouts.yml', fleet: fleetPath = siblingPath(rollouts, 'fairway.yml'), lock, cluster } = choice;
   const clusters = fleet?.kind === 'valid' ? fleet.value.clusters : undefined;
-  // Another file that the user names is meant as it is.
+  // The shared file is in the current folder, or beside fairway.yml. Another file that the user names is meant as it is.
   const usual = ['rollouts.yml', 'rollouts.yaml'].flatMap((name) => [name, `./${name}`, siblingPath(fleetPath, name)]);
   const isUsual = usual.includes(rollouts);
   const clusterRollouts = cluster === undefined || !isUsual ? undefined : clusters?.get(cluster)?.rollouts;

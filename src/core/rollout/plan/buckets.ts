@@ -1,6 +1,6 @@
 // How an edit changes the owners of each bucket's slots, independent of the inventory.
-import { type Bucket, compareRevisions, ownerOf, type Resolver, type Rollouts, type Run } from '../spec/index.ts';
-import type { Side } from './side.ts';
+import { type Bucket, compareRevisions, ownerOf, type Resolver, type Run } from '../spec/index.ts';
+import { bucketsOf, type Side } from './side.ts';
 
 export interface BucketChange {
   readonly bucket: string;
@@ -20,8 +20,8 @@ export function bucketChanges(
   to: Side,
   after: Resolver,
 ): readonly BucketChange[] {
-  const old = new Map(from === undefined ? [] : all(from.rollouts).map((bucket) => [bucket.name, bucket]));
-  const now = all(to.rollouts);
+  const old = new Map(from === undefined ? [] : bucketsOf(from).map((bucket) => [bucket.name, bucket]));
+  const now = bucketsOf(to);
   const changes = now.flatMap((bucket): BucketChange[] => {
     const earlier = old.get(bucket.name);
     const { runs, remembered } = after.ownership(bucket);
@@ -41,10 +41,6 @@ export function bucketChanges(
 /** Whether no more slots change their owner than the shares require. */
 export function isLeast(before: readonly Run[], after: readonly Run[], earlier: Bucket, bucket: Bucket): boolean {
   return total(movedSlots(before, after)) === leastMoves(earlier, bucket);
-}
-
-function all({ buckets, defaultBucket }: Rollouts): readonly Bucket[] {
-  return [...buckets, defaultBucket];
 }
 
 /** The number of slots for each pair of old and new owner that differ. */

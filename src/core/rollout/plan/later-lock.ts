@@ -1,6 +1,6 @@
 // Detects that the old version was given the lock of the new one. A hand-over cannot be reversed, so the old owners are then unknown.
 import type { Bucket, Lock } from '../spec/index.ts';
-import type { Side } from './side.ts';
+import { bucketsOf, type Side } from './side.ts';
 
 /** Whether the lock of `from` has the new shares of a bucket instead of the old ones, and that makes a difference. */
 export function hasLaterLock(from: Side, to: Side): boolean {
@@ -13,8 +13,6 @@ export function hasLaterLock(from: Side, to: Side): boolean {
     return !isSimple || now.mode === 'exact';
   });
 }
-
-const bucketsOf = ({ rollouts }: Side): readonly Bucket[] => [...rollouts.buckets, rollouts.defaultBucket];
 
 function fits(lock: Lock | undefined, { name, shares }: Bucket): boolean {
   const owned = Map.groupBy(lock?.get(name)?.runs ?? [], ({ revision }) => revision);

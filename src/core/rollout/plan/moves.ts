@@ -54,21 +54,23 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
   return withExactShares(moves, to);
 }
 
-/** In an exact bucket, new namespaces also require moves. So a move is required if one revision loses namespaces and the other gains some. */
+/** In an exact bucket, new namespaces also require moves. So as many moves are required as the numbers of namespaces change. */
 function withExactShares(moves: readonly Move[], { fleet }: Side): readonly Move[] {
   const isExact = ({ because, bucket }: Move): boolean =>
     because === 'share' && fleet.buckets.get(bucket?.to ?? '')?.mode === 'exact';
-  const gains = new Map<string, number>();
-  const gain = ({ bucket }: Move, revision: string | undefined, more = 0): number => {
-    const key = `${revision} ${bucket?.to}`;
-    return gains.set(key, (gains.get(key) ?? 0) + more).get(key) ?? 0;
+  const [gains, exact] = [new Map<string, number>(), moves.filter(isExact)];
+  const gainOf = (move: Move, side: 'from' | 'to'): number => gains.get(`${move[side]} ${move.bucket?.to}`) ?? 0;
+  const count = (move: Move, step: number): void => {
+    gains.set(`${move.from} ${move.bucket?.to}`, gainOf(move, 'from') - step);
+    gains.set(`${move.to} ${move.bucket?.to}`, gainOf(move, 'to') + step);
   };
-  for (const move of moves.filter(isExact)) {
-    gain(move, move.from, -1);
-    gain(move, move.to, 1);
-  }
-  const isRequired = (move: Move): boolean => isExact(move) && gain(move, move.from) < 0 && gain(move, move.to) > 0;
-  return moves.map((move) => (move.needless && isRequired(move) ? { ...move, needless: false } : move));
+  for (const move of exact) count(move, 1);
+  return moves.map((move) => {
+    if (!isExact(move)) return move;
+    const isRequired = gainOf(move, 'from') < 0 && gainOf(move, 'to') > 0;
+    if (isRequired) count(move, -1);
+    return { ...move, needless: !isRequired };
+  });
 }
 
 /** The old buckets by name. Most edits change only shares, so that each namespace keeps its bucket. */

@@ -13,7 +13,7 @@ import {
   type Resolver,
 } from '../spec/index.ts';
 import { isLeast } from './buckets.ts';
-import type { Side } from './side.ts';
+import { bucketsOf, type Side } from './side.ts';
 
 export interface NextLock {
   readonly lock: Lock;
@@ -35,11 +35,11 @@ export function nextLock(input: NextLockInput): NextLock {
     input,
     after,
     before: from === undefined ? undefined : createResolver(from),
-    old: new Map(from === undefined ? [] : all(from).map((bucket) => [bucket.name, bucket])),
+    old: new Map(from === undefined ? [] : bucketsOf(from).map((bucket) => [bucket.name, bucket])),
     listed: new Set(inventory.namespaces.map(({ name }) => name)),
     buckets: bucketsByName(inventory, after),
   };
-  const entries = all(to).map((bucket) => nextBucket(bucket, context));
+  const entries = bucketsOf(to).map((bucket) => nextBucket(bucket, context));
   const known = new Set([...entries.map(({ name }) => name), ...context.old.keys()]);
   const unknownEntries = [...(to.lock ?? [])].filter(([name]) => !known.has(name));
   return {
@@ -71,7 +71,15 @@ function firstOwners(bucket: Bucket, { before, after, old }: Context): Ownership
   if (earlier === undefined || before === undefined) return present;
   const former = before.ownership(earlier);
   const isEdited = [...bucket.shares].some(([revision, share]) => (earlier.shares.get(revision) ?? 0) !== share);
-  return isEdited && present.remembered && isLeast(former.runs, present.runs, earlier, bucket) ? present : former;
+  const isMinimal = isLeast(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
+  return isEdited && present.remembered && isMinimal ? present : former;
+}
+
+/** Whether a revision of an exact bucket both loses and gains names. */
+function exchangesNames(former: Ownership, present: Ownership): boolean {
+  const moved = [...former.names].filter(([name, revision]) => (present.names.get(name) ?? revision) !== revision);
+  const givers = new Set(moved.map(([, revision]) => revision));
+  return moved.some(([name]) => givers.has(present.names.get(name) ?? ''));
 }
 
 function nextBucket(bucket: Bucket, context: Context): NextBucket {
@@ -98,8 +106,4 @@ function nextBucket(bucket: Bucket, context: Context): NextBucket {
 function bucketsByName({ namespaces }: Inventory, after: Resolver): ReadonlyMap<string, string> {
   const assigned = namespaces.flatMap(({ name }) => after.resolve(name)).filter((one) => one.kind === 'assigned');
   return new Map(assigned.map(({ namespace, bucket }) => [namespace, bucket]));
-}
-
-function all({ rollouts: { buckets, defaultBucket } }: Side): readonly Bucket[] {
-  return [...buckets, defaultBucket];
 }

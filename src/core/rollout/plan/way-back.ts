@@ -15,8 +15,8 @@ export function wayBackWarnings(changes: readonly BucketChange[], from: Resolved
     return back
       .filter((pair) => keepsLatest(pair, before, after))
       .map(({ from: newer, to: older }): Problem => {
-        const message = `${bucket}: other namespaces go back to ${older} than those that moved to ${newer} last`;
-        const hint = 'to take these back, restore the lock too, from the commit before the edits that you undo';
+        const message = `${bucket}: the namespaces that go back to ${older} are not those that moved to ${newer} last`;
+        const hint = 'to take those back, restore the lock too, from the commit before the edits that you undo';
         return { code: 'other-way-back', severity: 'warning', message, hint };
       });
   });

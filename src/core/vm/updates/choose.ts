@@ -82,7 +82,9 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
 
 const hasFailedUpgrade = (machine: Machine): boolean => updateOf(machine) === 'failed' && !hasFailedRollback(machine);
 const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
-const isChanging = (machine: Machine): boolean => ['running', 'silent'].includes(updateOf(machine));
+/** A tag that was set by hand and cannot be downloaded does not count, because the mover must be able to correct it within the limit. */
+const isChanging = (machine: Machine): boolean =>
+  isUpdating(machine) && ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
 
 /** As many candidates as the limit allows. Zones with fewer unavailable machines come first. */
