@@ -5,7 +5,7 @@
 
 {{/* The file with the rollouts of this cluster: fairway.yml can give it one of its own. */}}
 {{- define "fairway.rollouts" -}}
-{{ dig "clusters" .Values.cluster "rollouts" "rollouts.yml" (fromYaml .Values.fairway) }}
+{{ dig "clusters" .Values.cluster "rollouts" "rollouts.yml" (fromYaml .Values.fairway) | trimPrefix "./" }}
 {{- end -}}
 
 {{/* The plural resource name of a kind, as src/core/admission/install/resource.ts guesses it. */}}

@@ -60,8 +60,9 @@ function newTies({ from, to }: Pick<Sides, 'from' | 'to'>): readonly Problem[] {
   const known = new Set(from?.rollouts.buckets.map(({ name }) => name));
   if (from === undefined || to.rollouts.buckets.every(({ name }) => known.has(name))) return [];
   const tiesOf = ({ rollouts }: RolloutFiles) => findConflicts(rollouts).filter(({ code }) => code === 'pattern-tie');
-  const old = new Set(tiesOf(from).map(({ message }) => message));
-  return tiesOf(to).flatMap((tie) => (old.has(tie.message) ? [] : { ...tie, severity: 'warning' }));
+  const keyOf = ({ message }: Problem): string => message.replaceAll(/\(line \d+\)/g, '');
+  const old = new Set(tiesOf(from).map(keyOf));
+  return tiesOf(to).flatMap((tie) => (old.has(keyOf(tie)) ? [] : { ...tie, severity: 'warning' }));
 }
 
 /** Loaded only for manifests. */

@@ -83,7 +83,7 @@ test('plan warns of a tie that the edit adds, but not of an older one', async ()
   const stderrOf = async (before: string, now: string): Promise<string> =>
     (await capture(['plan'], { cwd: repository({ 'rollouts.yml': before }, { 'rollouts.yml': now }) })).stderr;
   assert.match(await stderrOf(old, tied), /warning: .*billing-staging.*pattern-tie/);
-  assert.doesNotMatch(await stderrOf(tied, `${tied}shop: {1-25-2: 100}\n`), /pattern-tie/);
+  assert.doesNotMatch(await stderrOf(tied, `shop: {1-25-2: 100}\n${tied}`), /pattern-tie/);
 });
 
 test('a list of findings that is cut begins with its errors, and has each code', () => {
@@ -153,3 +153,26 @@ test('in an exact bucket, a lock of an abandoned edit has needless moves, and is
   assert.match(await plan(`${cwd}-old/rollouts.yml`), /^14 of 20 namespaces move; 12 needless/);
   assert.match(await plan(`${cwd}-old/rollouts.yml`, '--write-lock'), /^2 of 20 namespaces move; 0 needless/);
 });
+
+for (const [history, restoresLock, warns] of [
+  ['20,80 0,50,50 0,30,70 0,0,50,50 0,0,20,80', true, false],
+  ['40,60 10,60,30 10,10,80', false, true],
+  ['40,60 10,60,30 10,10,80', true, false],
+  ['80,20 60,40', false, false],
+] as const)
+  test(`after ${history}, the reverse edit ${restoresLock ? 'with' : 'without'} its lock ${warns ? 'warns' : 'does not warn'}`, async () => {
+    const [folders, edits]: [string[], string[]] = [[], history.split(' ')];
+    for (const edit of edits) {
+      const [cwd, last] = [mkdtempSync(join(top, 'edit-')), folders.at(-1)];
+      const shares = edit.split(',').map((share, index) => `1-2${index}-0: ${share}`);
+      writeFileSync(join(cwd, 'rollouts.yml'), `production: {${shares.join(', ')}}`);
+      await capture(['plan', '--from', last === undefined ? 'none' : join(last, 'rollouts.yml'), '--write-lock'], {
+        cwd,
+      });
+      folders.push(cwd);
+    }
+    const [cwd = '', last = ''] = folders.slice(-2);
+    if (!restoresLock) cpSync(join(last, 'rollouts.lock'), join(cwd, 'rollouts.lock'));
+    const { stderr } = await capture(['plan', '--from', join(last, 'rollouts.yml')], { cwd });
+    assert.equal(stderr.includes('other-way-back'), warns, stderr);
+  });

@@ -20,7 +20,7 @@ remutateAfter: 10d
 maxNodeLifetime: 336h
 ownerLabel: team
 clusters:
-  eu-1: {rollouts: rollouts.eu-1.yml, exclude: ["legacy-.*"]}
+  eu-1: {rollouts: ./rollouts.eu-1.yml, exclude: ["legacy-.*"]}
 kinds:
   - {apiVersion: apps.kruise.io, kind: CloneSet, template: /spec/template}
 admission:

@@ -198,9 +198,12 @@ function bucketsOf(file: NonNullable<FleetFile['buckets']>): ReadonlyMap<string,
 
 function clustersOf(file: NonNullable<FleetFile['clusters']>): ReadonlyMap<string, FleetCluster> {
   return new Map(
-    Object.entries(file).map(([name, { exclude = [], ...others }]) => [
+    Object.entries(file).map(([name, { exclude = [], rollouts, ...others }]) => [
       name,
-      { exclude: exclude.map(pattern), ...withoutUndefined(others) },
+      {
+        exclude: exclude.map(pattern),
+        ...withoutUndefined({ ...others, rollouts: rollouts?.replace(/^\.\/(?=[\w.])/, '') }),
+      },
     ]),
   );
 }
