@@ -30,7 +30,8 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
 }
 
 function remarkOf({ staysBecause, uncheckedBecause }: Extract<MoveResult, { kind: 'moved' }>): string {
-  if (uncheckedBecause !== undefined) return `. The proxy of its new pod was not checked: ${uncheckedBecause}`;
+  if (uncheckedBecause !== undefined)
+    return `. The proxy of its new pod was not checked, because port forwarding failed: ${uncheckedBecause}`;
   return staysBecause === undefined ? '' : `. A second proxy stays, because ${staysBecause}`;
 }
 
