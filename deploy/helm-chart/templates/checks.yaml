@@ -33,7 +33,7 @@
 {{- end }}
 {{- /* `helm template` has no cluster to look at. */}}
 {{- $all := (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "").items }}
-{{- /* New replicas that inject get ready without rules, and would replace those that have them. */}}
+{{- /* With `inject`, new replicas get ready even without rules. They would replace the replicas that still have rules. */}}
 {{- if and .Values.existingConfigMap (lookup "apps/v1" "Deployment" .Release.Namespace "fairway-admission") }}
 {{- $rules := lookup "v1" "ConfigMap" .Release.Namespace .Values.existingConfigMap }}
 {{- $annotations := dig "metadata" "annotations" dict $rules }}

@@ -5,7 +5,7 @@ import { noRules, type ReadRules, readRules } from '../../core/admission/review/
 import type { Parsed } from '../../core/formats/spec-file/index.ts';
 import { asList, asObject, textsAt, valueAt } from '../../core/std/json.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { list, noneIfForbidden } from './list-objects.ts';
+import { isForbidden, list, noneIfForbidden } from './list-objects.ts';
 
 export interface DeployedRules {
   /** `NAMESPACE/ConfigMap/NAME` */
@@ -14,7 +14,7 @@ export interface DeployedRules {
   readonly readings: readonly Parsed<ReadRules>[];
 }
 
-/** Undefined without Krispr's webhook, if its server uses no ConfigMap, and if the account may not list it. */
+/** Undefined if Krispr has no webhook, its server uses no ConfigMap, or the account may not list the ConfigMap. */
 export async function readDeployedRules(
   cluster: ApiServer,
   configurations: readonly Configuration[],
@@ -25,9 +25,12 @@ export async function readDeployedRules(
   const used = await configMapOfServer(cluster, namespace);
   const name = used ?? configName;
   const request = `/api/v1/namespaces/${namespace}/configmaps?fieldSelector=metadata.name%3D${encodeURIComponent(name)}`;
-  const found = await list(cluster, request).catch((error: unknown) => void noneIfForbidden(error));
-  const [configMap, path] = [found?.[0], `${namespace}/ConfigMap/${name}`];
-  if (configMap === undefined) return found === undefined || used === undefined ? undefined : { path, readings: [] };
+  const found = await list(cluster, request).catch((error: unknown) => {
+    if (!isForbidden(error)) throw error;
+  });
+  if (found === undefined) return undefined;
+  const [configMap, path] = [found[0], `${namespace}/ConfigMap/${name}`];
+  if (configMap === undefined) return used === undefined ? undefined : { path, readings: [] };
   const files = textsAt(asObject(configMap), 'data');
   const readings = [undefined, ...(noRules(files).fleet.clusters?.keys() ?? [])].map((each) => readRules(files, each));
   return { path, readings };

@@ -7,7 +7,7 @@ import type { ByteString } from './bytes.ts';
  */
 export function repaired(text: ByteString, reason: string, at: number): ByteString | undefined {
   // js-yaml takes a tab before or in brackets for indentation.
-  const spaced = text.replace(/[^\s?-].*/g, (content) => content.replaceAll('\t', ' '));
+  const spaced = text.includes('\t') ? text.replace(/[^\s?-].*/g, (rest) => rest.replaceAll('\t', ' ')) : text;
   if (spaced !== text) return spaced;
   const put = (part: string) => text.slice(0, at) + part + text.slice(at + part.length);
   if (reason === 'deficient indentation') {

@@ -67,9 +67,9 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remark
     const path = pointerSegments(operation.path);
     const list = path.at(-1) === '-' ? path.slice(0, -1) : undefined;
     const present = subject.at(mutator.target, list ?? path);
-    const lost =
+    const failure =
       operation.op === 'add' ? (itemOfNothing(mutator, path, subject) ?? insertion(mutator, path, subject)) : undefined;
-    if (lost !== undefined) failures.push(lost);
+    if (failure !== undefined) failures.push(failure);
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
     else if (list !== undefined) addItem(tree, [...base, ...list], { mutator, operation, present });
     else if (changes(operation, present)) {

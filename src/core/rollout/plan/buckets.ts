@@ -39,7 +39,12 @@ export function bucketChanges(
 }
 
 /** Whether no more slots change their owner than the shares require. */
-export function isLeast(before: readonly Run[], after: readonly Run[], earlier: Bucket, bucket: Bucket): boolean {
+export function movesFewestSlots(
+  before: readonly Run[],
+  after: readonly Run[],
+  earlier: Bucket,
+  bucket: Bucket,
+): boolean {
   return total(movedSlots(before, after)) === leastMoves(earlier, bucket);
 }
 

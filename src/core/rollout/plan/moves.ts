@@ -1,10 +1,10 @@
 // The namespaces that an edit moves, with reasons. A move is needless if the shares did not require it: the bucket is the same, and the share of
 // the old revision did not shrink or that of the new one did not grow.
 import type { Inventory } from '../inventory/index.ts';
-import { type Assignment, type Bucket, type Resolver, type Rollouts } from '../spec/index.ts';
+import { type Assignment, type Bucket, type Resolver } from '../spec/index.ts';
 import { isOlder } from './lower-version.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
-import type { Side } from './side.ts';
+import { bucketsOf, type Side } from './side.ts';
 
 export interface Move {
   readonly namespace: string;
@@ -37,12 +37,12 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
   const workloads = meshedWorkloads(inventory);
   const machines = Map.groupBy(inventory.machines ?? [], ({ namespace }) => namespace);
   const sides = {
-    from: from === undefined ? undefined : sharesByBucket(from.rollouts),
-    to: sharesByBucket(to.rollouts),
+    from: from === undefined ? undefined : sharesByBucket(from),
+    to: sharesByBucket(to),
     fleet: to.fleet,
     sameSalt: from?.fleet.salt === to.fleet.salt,
   };
-  const formerBuckets = from && bucketsIfSamePatterns(from.rollouts, to.rollouts);
+  const formerBuckets = from && bucketsIfSamePatterns(from, to);
   const moves: Move[] = [];
   for (const [namespace, assignment] of resolved) {
     const bucket = formerBuckets?.get(bucketOf(assignment));
@@ -54,7 +54,7 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
   return withExactShares(moves, to);
 }
 
-/** In an exact bucket, new namespaces also require moves. So as many moves are required as the numbers of namespaces change. */
+/** In an exact bucket, new namespaces can require moves too. So a move is required if it is part of the net loss and gain of its two revisions. */
 function withExactShares(moves: readonly Move[], { fleet }: Side): readonly Move[] {
   const isExact = ({ because, bucket }: Move): boolean =>
     because === 'share' && fleet.buckets.get(bucket?.to ?? '')?.mode === 'exact';
@@ -74,12 +74,9 @@ function withExactShares(moves: readonly Move[], { fleet }: Side): readonly Move
 }
 
 /** The old buckets by name. Most edits change only shares, so that each namespace keeps its bucket. */
-function bucketsIfSamePatterns(from: Rollouts, to: Rollouts): ReadonlyMap<string | undefined, Bucket> | undefined {
-  const namesOf = ({ buckets, defaultBucket }: Rollouts) =>
-    JSON.stringify([...buckets, defaultBucket].map(({ name }) => name));
-  return namesOf(from) === namesOf(to)
-    ? new Map([...from.buckets, from.defaultBucket].map((each) => [each.name, each]))
-    : undefined;
+function bucketsIfSamePatterns(from: Side, to: Side): ReadonlyMap<string | undefined, Bucket> | undefined {
+  const namesOf = (side: Side) => JSON.stringify(bucketsOf(side).map(({ name }) => name));
+  return namesOf(from) === namesOf(to) ? new Map(bucketsOf(from).map((each) => [each.name, each])) : undefined;
 }
 
 interface Sides {
@@ -89,8 +86,8 @@ interface Sides {
   readonly sameSalt: boolean;
 }
 
-function sharesByBucket({ buckets, defaultBucket }: Rollouts): ReadonlyMap<string, Bucket['shares']> {
-  return new Map([...buckets, defaultBucket].map(({ name, shares }) => [name, shares]));
+function sharesByBucket(side: Side): ReadonlyMap<string, Bucket['shares']> {
+  return new Map(bucketsOf(side).map(({ name, shares }) => [name, shares]));
 }
 
 function moveOf(

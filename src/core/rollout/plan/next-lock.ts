@@ -12,7 +12,7 @@ import {
   ownerOf,
   type Resolver,
 } from '../spec/index.ts';
-import { isLeast } from './buckets.ts';
+import { movesFewestSlots } from './buckets.ts';
 import { bucketsOf, type Side } from './side.ts';
 
 export interface NextLock {
@@ -71,7 +71,7 @@ function firstOwners(bucket: Bucket, { before, after, old }: Context): Ownership
   if (earlier === undefined || before === undefined) return present;
   const former = before.ownership(earlier);
   const isEdited = [...bucket.shares].some(([revision, share]) => (earlier.shares.get(revision) ?? 0) !== share);
-  const isMinimal = isLeast(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
+  const isMinimal = movesFewestSlots(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
   return isEdited && present.remembered && isMinimal ? present : former;
 }
 

@@ -39,7 +39,7 @@ function leadsTo(start: Owners, end: Owners): boolean {
   return textOf(handOver(start.runs, end.shares)) === textOf(end.runs);
 }
 
-/** An upgrade takes the highest slots of the older revision. So those above its rest have moved last, and should go back before lower ones. */
+/** An upgrade takes the highest slots of the older revision. So the slots above its remaining ones moved last, and should go back first. */
 function keepsLatest(pair: BucketChange['moved'][number], before: readonly Run[], after: readonly Run[]): boolean {
   const top = before.findLast(({ revision }) => revision === pair.to)?.to ?? 0;
   const returnsLower = before.some(

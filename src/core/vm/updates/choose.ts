@@ -82,7 +82,7 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
 
 const hasFailedUpgrade = (machine: Machine): boolean => updateOf(machine) === 'failed' && !hasFailedRollback(machine);
 const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
-/** A tag that was set by hand and cannot be downloaded does not count, because the mover must be able to correct it within the limit. */
+/** Only the mover's own updates count. Otherwise a wrong tag that a person has set would use up the limit, and never be corrected. */
 const isChanging = (machine: Machine): boolean =>
   isUpdating(machine) && ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);

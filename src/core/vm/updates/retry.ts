@@ -5,7 +5,7 @@ import { type Machine, revisionOf, type Tags, tagKeys, updateOf, updateStartOf }
 
 const [shortestPauseMs, longestPauseMs] = [2 * 60_000, 30 * 60_000];
 
-/** Also if a person has set the tag to the previous revision. */
+/** It also counts as a rollback if a person has set the tag to the previous revision. */
 export function hasFailedRollback(machine: Machine): boolean {
   const isBack = updateStartOf(machine).isRollback || machine.tags[tagKeys.previous] === revisionOf(machine);
   return isBack && updateOf(machine) === 'failed' && machine.report?.serving !== undefined;
