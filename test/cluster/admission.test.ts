@@ -38,7 +38,7 @@ before(async () => {
   setup = await setUpCluster('a-1', 'b-2');
   ({ connection, injector } = setup);
   installed = await install('--config', folder);
-  patchKrispr({ timeoutSeconds: 10 }); // a busy machine may take longer for a review than the usual 2 s
+  allowSlowReviews();
 });
 after(async () => {
   await setup?.tearDown();
@@ -210,6 +210,7 @@ test('if Krispr comes after the injectors, pods get the sidecar of their old lab
     [...Array<string>(3).fill('krispr-too-late'), 'order-broken', 'order-broken'],
   );
   apply(krispr);
+  allowSlowReviews();
   kubectl(['delete', 'mutatingwebhookconfiguration', 'zz-krispr', 'istio-sidecar-injector-gone']);
   await until(
     'the new sidecar',
@@ -406,6 +407,11 @@ function patchKrispr(values: object): void {
   const patch = Object.entries(values).map(([key, value]) => ({ op: 'replace', path: `/webhooks/0/${key}`, value }));
   const name = 'fairway-1-krispr';
   kubectl(['patch', 'mutatingwebhookconfiguration', name, '--type=json', '-p', JSON.stringify(patch)]);
+}
+
+/** A busy machine may take longer for a review than the usual 2 s. Applying the manifests undoes this. */
+function allowSlowReviews(): void {
+  patchKrispr({ timeoutSeconds: 10 });
 }
 
 test('no review fails while root and leaf are replaced', async () => {
