@@ -163,7 +163,7 @@ async function namespaceLabels(sources: readonly Source[], flags: MutateFlags, i
   const listed =
     flags.namespaces === undefined
       ? []
-      : await (await import('../shared/namespace-list.ts')).requireNamespaces(flags.namespaces, io);
+      : await (await import('../shared/namespace-list.ts')).requireLabelledNamespaces(flags.namespaces, io);
   for (const { name, labels } of listed) known.set(name, Object.fromEntries(labels));
   // Applying a manifest keeps the labels that others have set.
   for (const source of sources)

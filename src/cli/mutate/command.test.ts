@@ -439,9 +439,14 @@ test('with --revision, a fairway.yaml is reported', async () => {
     assert.match((await capture([...command, 'a.yaml'], { cwd })).stderr, /fleet-ignored/);
 });
 
-test('an empty list of namespaces is an error', async () => {
-  const cwd = folderWith({ 'a.yaml': labelled, list: '' });
-  assert.match((await capture([...revision, '--namespaces', 'list', 'a.yaml'], { cwd })).stderr, /lists no namespace/);
+test('a list of namespaces is an error if it is empty or has only names', async () => {
+  for (const list of ['', 'namespace/shop']) {
+    const cwd = folderWith({ 'a.yaml': labelled, list });
+    assert.match(
+      (await capture([...revision, '--namespaces', 'list', 'a.yaml'], { cwd })).stderr,
+      /lists no namespace/,
+    );
+  }
 });
 
 test('JSON, a List, a stream of JSON, CRLF and a file without a last line end keep their style', async () => {

@@ -28,6 +28,16 @@ export async function requireNamespaces(path: string, io: Io): Promise<readonly 
   });
 }
 
+/** @throws UsageError if the list is empty, or has only names */
+export async function requireLabelledNamespaces(path: string, io: Io): Promise<readonly Namespace[]> {
+  const namespaces = await loadNamespaces(path, io);
+  const { isNameOnly } = await import('../../core/rollout/inventory/index.ts');
+  if (!namespaces.every(isNameOnly)) return namespaces;
+  throw new UsageError(`--namespaces ${path} lists no namespace with its labels`, {
+    hint: '`kubectl get namespaces -o yaml` prints such a list',
+  });
+}
+
 /** Writes one warning for all invalid namespace names. The commands resolve these names too. */
 export function warnOfInvalidNames(names: readonly string[], io: Io): void {
   const [first, ...rest] = names.filter((name) => !isNamespaceName(name));

@@ -17,6 +17,6 @@ export {
   withOwners,
 } from './inventory.ts';
 export { connectedRevision, countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
-export { type Namespace, parseNamespaces } from './namespaces.ts';
+export { isNameOnly, type Namespace, parseNamespaces } from './namespaces.ts';
 export { parseSnapshot, type Snapshot, snapshotJsonSchema } from './snapshot.ts';
 export { withWritten } from './with-written.ts';

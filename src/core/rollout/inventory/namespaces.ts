@@ -12,6 +12,9 @@ export interface Namespace {
 
 const noLabels: ReadonlyMap<string, string> = new Map();
 
+/** Whether it comes from a list of names, which says nothing about labels. */
+export const isNameOnly = ({ labels }: Namespace): boolean => labels === noLabels;
+
 /** The namespaces of a text in their order, without duplicates. Blank lines and comments (`#`) are ignored. */
 export function parseNamespaces(text: string, named: Named = {}): Parsed<readonly Namespace[]> {
   const objects = /^\s*[[{]|^(?:apiVersion|kind|metadata):/m.test(text);
