@@ -42,6 +42,7 @@ export interface Workload extends Named {
   readonly isGateway?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
+    readonly parallelism?: number;
     /** Of a Rollout whose template is in another workload. */
     readonly workloadRef?: unknown;
     readonly paused?: boolean;
@@ -118,7 +119,7 @@ const longestImage = 1000;
 
 function leanSpec(spec: JsonObject, template: JsonObject): object {
   return {
-    ...smallFields(spec, ['replicas', 'paused', 'podManagementPolicy', 'updateStrategy']),
+    ...smallFields(spec, ['replicas', 'parallelism', 'paused', 'podManagementPolicy', 'updateStrategy']),
     ...leanSelector(spec),
     workloadRef: spec['workloadRef'] === undefined ? undefined : true,
     template: leanTemplate(template),

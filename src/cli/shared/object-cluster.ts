@@ -1,4 +1,5 @@
 // Objects that kubectl printed, served like the lists of an API server, so that commands read files and clusters in the same way.
+import { resourceOf } from '../../core/admission/install/index.ts';
 import { objectsOf, readValue, transformStream } from '../../core/formats/manifest/index.ts';
 import { ManifestError, type Problem, UsageError } from '../../core/std/errors.ts';
 import { asList, asObject, type JsonObject, nameOf, textAt } from '../../core/std/json.ts';
@@ -51,7 +52,7 @@ export async function findGaps(cluster: ApiServer): Promise<readonly Problem[]> 
     ['Deployment', 'apps'],
     ['ValidatingWebhookConfiguration', 'admissionregistration.k8s.io'],
   ] as const)
-    if ((await list(cluster, `/apis/${group}/v1/${plural(kind)}`)).length === 0) gaps.push(`no ${kind}`);
+    if ((await list(cluster, `/apis/${group}/v1/${resourceOf(kind)}`)).length === 0) gaps.push(`no ${kind}`);
   const pods = await list<Named>(cluster, '/api/v1/pods');
   if (new Set(pods.map(({ metadata }) => metadata.namespace)).size === 1) gaps.push('pods of only one namespace');
   const message = `the objects seem incomplete (${gaps.join(', ')}), so others may use the revision`;
@@ -65,7 +66,7 @@ function missingObjects(kind: string, unknown: string): UsageError {
 function serve(objects: readonly JsonObject[]): ApiServer {
   const lists = Map.groupBy(
     objects,
-    (object) => `${groupOf(textAt(object, 'apiVersion') ?? '')}/${plural(textAt(object, 'kind') ?? '')}`,
+    (object) => `${groupOf(textAt(object, 'apiVersion') ?? '')}/${resourceOf(textAt(object, 'kind') ?? '')}`,
   );
   return { send: async ({ path }) => answer(path, lists) };
 }
@@ -91,19 +92,10 @@ function discovery(group: string, lists: ReadonlyMap<string, readonly JsonObject
   const samples = [...lists].flatMap(([key, [first]]) => (key.startsWith(`${group}/`) && first ? [first] : []));
   if (samples[0] === undefined) return { status: 404, body: {} };
   const version = textAt(samples[0], 'apiVersion')?.split('/').at(-1) ?? '';
-  const resources = samples.map((each) => textAt(each, 'kind') ?? '').map((kind) => ({ name: plural(kind), kind }));
+  const resources = samples.map((each) => textAt(each, 'kind') ?? '').map((kind) => ({ name: resourceOf(kind), kind }));
   return { status: 200, body: { preferredVersion: { version }, resources } };
 }
 
 function groupOf(apiVersion: string): string {
   return apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
-}
-
-function plural(kind: string): string {
-  const name = kind.toLowerCase();
-  return name.endsWith('y') && !name.endsWith('ay')
-    ? `${name.slice(0, -1)}ies`
-    : name.endsWith('s')
-      ? `${name}es`
-      : `${name}s`;
 }

@@ -18,3 +18,10 @@ for (const [given, written] of [
     assert.match(stdout, new RegExp(`"graceSeconds": ?${written}\\b`));
     assert.match(stdout, new RegExp(`"replicas": ?${written}\\b`));
   });
+
+test('a Job has as many pods as its parallelism', async () => {
+  const job =
+    '{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: b}, spec: {parallelism: 4, template: {}}}';
+  const { stdout } = await capture(['snapshot', '--manifests', '-'], { stdin: `${webhooks}\n---\n${job}` });
+  assert.match(stdout, /"replicas": ?4\b/);
+});

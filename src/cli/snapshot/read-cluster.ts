@@ -143,7 +143,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
   return {
     namespace,
     ...identity,
-    pods: countOf(status?.desiredNumberScheduled ?? spec?.replicas ?? 1),
+    pods: countOf(status?.desiredNumberScheduled ?? spec?.replicas ?? spec?.parallelism ?? 1),
     outsideMesh,
     ...withoutUndefined({
       owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,

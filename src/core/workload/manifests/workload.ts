@@ -54,7 +54,7 @@ export interface Workload extends Identity {
   readonly pod: PodTemplate | undefined;
   /** Undefined for a pod. */
   readonly selector: Selector | undefined;
-  /** spec.replicas, if it is a number. */
+  /** spec.replicas, or the parallelism of a Job, if it is a number. */
   readonly replicas: number | undefined;
   /** spec.strategy.type or spec.updateStrategy.type. */
   readonly strategy: string | undefined;
@@ -105,7 +105,7 @@ export function readWorkload(document: ParsedDocument, object: ManifestObject, r
     controller: readController(tape, locate(tape, object.root, ['metadata', 'ownerReferences'])),
     pod: readTemplate(tape, locate(tape, object.root, pointerSegments(rule.template))),
     selector: rule.template === '' || selector === noNode ? undefined : workloadSelector(readValue(tape, selector)),
-    replicas: numberAt(tape, spec, 'replicas'),
+    replicas: numberAt(tape, spec, 'replicas') ?? numberAt(tape, spec, 'parallelism'),
     strategy:
       textAt(tape, childOf(tape, spec, 'updateStrategy'), 'type') ??
       textAt(tape, childOf(tape, spec, 'strategy'), 'type'),
