@@ -80,11 +80,16 @@ async function startMachines(t: TestContext): Promise<void> {
   }
 }
 
+const annotations = {
+  'istio.io/autoRegistrationGroup': 'web',
+  'istio.io/workloadController': 'istiod-1-25-2-5d8f7c9b6-x2k4p',
+};
+
 function registerMachine(t: TestContext, address: string): void {
   apply({
     apiVersion: 'networking.istio.io/v1',
     kind: 'WorkloadEntry',
-    metadata: { name: address },
+    metadata: { name: address, annotations },
     spec: { address },
   });
   const server = createServer((_, response) => response.end(JSON.stringify(reports.get(address))));
@@ -132,6 +137,8 @@ test('machines are updated one at a time, also if the leader is killed; a failur
   await finishUpdate('1-26-0', { isIdle: true, failed: { revision: '1-26-0', because: 'no roots' } });
   await second.logs('no further update begins');
   await second.logs('has failed: no roots');
+  const stuck = /default\/WorkloadGroup\/web .*machine-stuck +no further update begins/;
+  await until('the group in the status', async () => stuck.test((await fairway('status', '--config', folder)).stdout));
   setTarget('1-25-2');
   await finishUpdate('1-25-2');
   await finishUpdate('1-25-2');

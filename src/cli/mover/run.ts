@@ -9,7 +9,10 @@ import { leadMachines } from '../../apps/mover/machines/serve.ts';
 import { createMoverMetrics, type MoverMetrics, serveMetrics } from '../../apps/mover/metrics.ts';
 import { startCaches } from '../../apps/mover/pods/caches.ts';
 import { leadPods } from '../../apps/mover/pods/lead.ts';
+import type { StuckGroup } from '../../core/progress/index.ts';
+import { stuckGroups } from '../../core/progress/moves/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
+import type { UpdateProblem } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
@@ -121,10 +124,14 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
     const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});
     const [send, podHttp] = [fenced(cluster.send, signal), fenced(cluster.podHttp, signal)];
     const leader = { ...server, sleep, cluster: { ...cluster, send } };
+    let stuck: readonly StuckGroup[] | undefined;
+    const onProblems = (problems: readonly UpdateProblem[]): void => {
+      stuck = stuckGroups(problems);
+    };
     metrics.setLeader(true);
     await Promise.all([
-      leadPods({ ...leader, ...podSources(leader), podHttp, instance: hostname() }, signal),
-      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs }, signal),
+      leadPods({ ...leader, ...podSources(leader), podHttp, instance: hostname(), stuckGroups: () => stuck }, signal),
+      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onProblems }, signal),
     ]);
     metrics.setLeader(false);
   });

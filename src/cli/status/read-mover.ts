@@ -35,7 +35,7 @@ export async function readHoldsAndMover(
 /** The API server has validated the Mesh. */
 function moverOf(mesh: JsonObject): Pick<ClusterState, 'mover'> {
   const state: Partial<MoverState> = objectAt(objectAt(mesh, 'status'), 'mover');
-  const { seenAt, waves = [], stops = [], omittedStops } = state;
+  const { seenAt, waves = [], stops = [], ...rest } = state;
   const isPaused = objectAt(mesh, 'spec')['paused'] === true;
-  return seenAt === undefined ? {} : { mover: { seenAt, waves, stops, omittedStops, isPaused } };
+  return seenAt === undefined ? {} : { mover: { seenAt, waves, stops, ...rest, isPaused } };
 }

@@ -18,6 +18,7 @@ export {
   type MoverState,
   mostFailures,
   type Stop,
+  type StuckGroup,
   stoppedRevisions,
   type Wave,
 } from './mover-state.ts';

@@ -1,6 +1,6 @@
 // The custom resource Mesh. Its schema is generated from the one of progress, so that the API server prunes no field.
 import * as z from 'zod';
-import type { MoverState, Stop, Wave } from './mover-state.ts';
+import type { MoverState, Stop, StuckGroup, Wave } from './mover-state.ts';
 import { progressSchema } from './schema.ts';
 
 export const meshResource = { group: 'upgrades.fairway.dev', plural: 'meshes', name: 'default' } as const;
@@ -78,11 +78,14 @@ const stop = z.object({
   cause: z.enum(['namespace-label']).optional(),
 } satisfies Shape<Stop>);
 
+const stuckGroup = z.object({ group: text, message: text, remedy: text } satisfies Shape<StuckGroup>);
+
 const mover = z.object({
   seenAt: time.describe('When the leader last wrote the status.'),
   waves: z.array(wave).readonly().describe('Since when namespaces have had to move to a revision.'),
   stops: z.array(stop).readonly().describe('Workloads that the mover does not move.'),
   omittedStops: count.optional().describe('How many more there are than fit into the status.'),
+  stuckGroups: z.array(stuckGroup).readonly().optional().describe('Groups of virtual machines that need help.'),
 } satisfies Shape<MoverState>);
 
 const condition = z.object({

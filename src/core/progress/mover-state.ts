@@ -8,6 +8,15 @@ export interface MoverState {
   readonly stops: readonly Stop[];
   /** How many more stops there are. */
   readonly omittedStops?: number | undefined;
+  readonly stuckGroups?: readonly StuckGroup[] | undefined;
+}
+
+/** A group of virtual machines that cannot finish its update without help. */
+export interface StuckGroup {
+  /** namespace/name */
+  readonly group: string;
+  readonly message: string;
+  readonly remedy: string;
 }
 
 /** Namespaces whose pods have had to move to a revision since the same time. */

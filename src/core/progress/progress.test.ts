@@ -199,6 +199,23 @@ test('virtual machines are late in a pause, and if the cluster lacks their revis
   assert.equal(progress({ inventory, assigned: '1-27-0' }).state, 'late');
 });
 
+test('virtual machines that the mover reports need help until they have moved', () => {
+  const state = { stuckGroups: [{ group: 'shop/vm', message: 'i-1 is pinned', remedy: 'unpin it' }] };
+  const reasons = (revision: string, workload = 'WorkloadGroup/vm') => {
+    const inventory = { workloads: [], machines: [{ namespace: 'shop', workload, revision, count: 2 }] };
+    return progress({ inventory, state }).stragglers.map((each) => `${each.because}: ${each.message}: ${each.remedy}`);
+  };
+  assert.deepEqual(reasons('1-25-2'), ['machine-stuck: i-1 is pinned: unpin it']);
+  assert.deepEqual([reasons(to), reasons('1-25-2', 'WorkloadGroup/other')], [[], []]);
+});
+
+test('a failed move to the revision of a hold names the hold', () => {
+  const stop = { ...db, to: '1-24-5', because: 'move-failed', message: 'no secret', remedy: 'fix it' } as const;
+  const inventory = { revisions: new Map([to, stop.to].map((each) => [each, {}])) };
+  const [straggler] = progress({ inventory, cluster: heldOn(stop.to), state: { stops: [stop] } }).stragglers;
+  assert.equal(straggler?.message, 'held on 1-24-5, but not there yet: no secret');
+});
+
 test('a tag in rollouts.yml stands for its revision', () => {
   const inventory = { revisions: new Map([[to, { tags: ['stable'] }]]) };
   assert.equal(progress({ assigned: 'stable', inventory, workload: { running: { [to]: 3 } } }).state, 'finished');

@@ -44,6 +44,7 @@ const straggler = z.strictObject({
       'move-refused',
       'move-unfinished',
       'revision-stopped',
+      'machine-stuck',
     ])
     .describe('The first reason that applies.'),
   message: name.optional().describe('The reason and the end of a hold, or what has failed.'),

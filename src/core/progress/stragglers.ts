@@ -1,6 +1,7 @@
 // Why a workload needs help, and what to do. The first reason that applies counts:
 //
 //   its namespace is held on another revision       held, or the mover's stop on the way there
+//   the mover reports its virtual machines          machine-stuck
 //   a move has failed, whatever its pods record     move-failed
 //   `fairway move` has not finished a pod           move-unfinished
 //   it has its own proxy                            own-proxy
@@ -32,14 +33,14 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
   const holds = effectiveHolds(cluster);
   const stops = (cluster.mover?.stops ?? []).filter((stop) => cluster.fleet.mover.pace !== 'off' || isFailure(stop));
   const [stopOf, failureOf] = [stopFinder(cluster, stops), stopFinder(cluster, stops.filter(isFailure))];
-  const labelReasonOf = labelReasonFinder(cluster);
+  const [labelReasonOf, stuckOf] = [labelReasonFinder(cluster), stuckGroupFinder(cluster)];
   const obstacleOf = obstacleFinder(cluster, stops, moverCondition(cluster, nowMs) === 'running');
   return (workload) => {
     const { namespace, to } = workload.remaining;
     const hold = holds.get(namespace);
     if (hold !== undefined && hold.revision !== to)
-      return stopOf(workload, hold.revision) ?? held(hold, workload, cluster);
-    if (workload.isMachines) return undefined;
+      return withHold(stopOf(workload, hold.revision), hold) ?? held(hold, workload, cluster);
+    if (workload.isMachines) return isBehind(workload) ? stuckOf(workload) : undefined;
     const reason = isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload);
     return failureOf(workload, to) ?? reason ?? (workload.isBridged ? bridged : undefined);
   };
@@ -70,6 +71,14 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
     const isUrgent = hold !== undefined || (mover.pace === 0 && isBack(workload));
     if (!isUrgent && failures.isStopped(remaining)) return revisionStopped;
     return isRunning ? undefined : ownReason(workload);
+  };
+}
+
+function stuckGroupFinder({ mover }: ClusterState): (workload: Counted) => Reason | undefined {
+  const groups = new Map(mover?.stuckGroups?.map(({ group, ...reason }) => [group, reason]));
+  return ({ kind, remaining: { namespace, name } }) => {
+    const reason = kind === 'WorkloadGroup' ? groups.get(`${namespace}/${name}`) : undefined;
+    return reason && { because: 'machine-stuck', ...reason };
   };
 }
 
@@ -129,6 +138,10 @@ function labelledFinder({
 function ownReason({ stuck, activity: { failure } }: Counted): Reason | undefined {
   if (stuck !== undefined) return { because: stuck, remedy: unreachedHint(stuck) };
   return failure && { because: 'failing-rollout', ...failure };
+}
+
+function withHold(stop: Reason | undefined, { revision }: Hold): Reason | undefined {
+  return stop && { ...stop, message: `held on ${revision}, but not there yet: ${stop.message}` };
 }
 
 function held(

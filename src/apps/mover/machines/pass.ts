@@ -11,6 +11,7 @@ import {
   type Machine,
   revisionOf,
   type TagChange,
+  type UpdateProblem,
   type UpdateRules,
   type WorkloadEntry,
 } from '../../../core/vm/updates/index.ts';
@@ -54,7 +55,7 @@ export async function runPass(
   context: PassContext,
   leadership: AbortSignal,
   last: readonly Problem[] = [],
-): Promise<readonly Problem[]> {
+): Promise<readonly UpdateProblem[]> {
   const rules = await context.readRules();
   const rejected = new Set(
     last.filter(({ code, hint }) => code === 'machine-tags' && hint === hints.rejected).map(({ path }) => path),

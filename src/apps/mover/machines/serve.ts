@@ -1,5 +1,6 @@
 // Repeats the passes of mxrc while this replica is the leader.
 import type { Problem } from '../../../core/std/errors.ts';
+import type { UpdateProblem } from '../../../core/vm/updates/index.ts';
 import type { MoverMetrics } from '../metrics.ts';
 import { type PassContext, runPass } from './pass.ts';
 
@@ -7,17 +8,20 @@ export interface ServeContext extends PassContext {
   /** The pause before each pass. A cloud must show the changes of the last pass within it, also those of another leader. */
   readonly intervalMs: number;
   readonly metrics: Pick<MoverMetrics, 'observeMachines' | 'countFailedPass'>;
+  /** Called after each successful pass. */
+  readonly onProblems?: (problems: readonly UpdateProblem[]) => void;
 }
 
 /** Logs each problem once while it lasts. */
 export async function leadMachines(context: ServeContext, leadership: AbortSignal): Promise<void> {
   const { log, metrics, sleep, intervalMs } = context;
-  let problems: readonly Problem[] = [];
+  let problems: readonly UpdateProblem[] = [];
   for (await sleep(intervalMs); !leadership.aborted; await sleep(intervalMs)) {
     try {
       const logged = new Set(problems.map(keyOf));
       problems = await runPass(context, leadership, problems);
       metrics.observeMachines(problems);
+      context.onProblems?.(problems);
       for (const { severity, message, ...fields } of problems.filter((each) => !logged.has(keyOf(each))))
         log[severity === 'error' ? 'error' : 'warn'](fields, message);
     } catch (error) {

@@ -1,5 +1,5 @@
 // The work of the leader: passes that begin moves, and the status of the Mesh.
-import type { MoverState, Progress } from '../../../core/progress/index.ts';
+import type { MoverState, Progress, StuckGroup } from '../../../core/progress/index.ts';
 import {
   endMove,
   firstSchedule,
@@ -24,6 +24,8 @@ export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'clust
   readonly readPending: (rules: MoveRules) => Promise<readonly Pending[]>;
   readonly readRules: () => Omit<MoveRules, 'isPaused'>;
   readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
+  /** From the last pass over the virtual machines. */
+  readonly stuckGroups?: () => readonly StuckGroup[] | undefined;
   /** Finishes interrupted moves whose pods have ended, which the watch does not show. */
   readonly cleanUp: (context: PodMoverContext) => Promise<void>;
 }
@@ -106,11 +108,16 @@ class Leader {
     if (this.#state === undefined || beganMs < (this.#measured?.againMs ?? 0)) return;
     const { schedule, mesh, passedMs } = this.#state;
     const progress = await readProgress({
-      ...moverState(schedule, passedMs),
+      ...this.#saved(schedule, passedMs),
       stops: schedule.stops,
       isPaused: isMeshPaused(mesh),
     });
     this.#measured = { progress, againMs: beganMs + Math.max(retryMs, 20 * (nowMs() - beganMs)) };
+  }
+
+  #saved(schedule: Schedule, nowMs: number): MoverState {
+    const stuckGroups = this.#context.stuckGroups?.();
+    return { ...moverState(schedule, nowMs), ...(stuckGroups && { stuckGroups }) };
   }
 
   async publish(): Promise<void> {
@@ -118,11 +125,11 @@ class Leader {
     const { schedule, mesh, passedMs } = this.#state;
     const { generation } = mesh.metadata;
     const { progress } = this.#measured;
-    const text = JSON.stringify([progress, moverState(schedule, 0), generation]);
+    const text = JSON.stringify([progress, this.#saved(schedule, 0), generation]);
     if (text === this.#published.text && passedMs - this.#published.atMs < heartbeatMs) return;
     const pass = {
       progress,
-      mover: moverState(schedule, passedMs),
+      mover: this.#saved(schedule, passedMs),
       isPaused: isMeshPaused(mesh),
       nowMs: passedMs,
     };

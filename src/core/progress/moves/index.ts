@@ -10,7 +10,7 @@ export {
   withoutTag,
 } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
-export { moverState } from './saved-state.ts';
+export { moverState, stuckGroups } from './saved-state.ts';
 export {
   endMove,
   firstSchedule,

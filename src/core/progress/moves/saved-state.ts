@@ -1,6 +1,7 @@
 // Chooses what the mover writes into the Mesh, whose size is limited. The next leader finds further stops by itself.
+import type { Problem } from '../../std/errors.ts';
 import { storedBytes } from '../../std/stored-bytes.ts';
-import { isFailure, type MoverState, type Stop } from '../index.ts';
+import { isFailure, type MoverState, type Stop, type StuckGroup } from '../index.ts';
 import type { Schedule } from './schedule.ts';
 
 const limitBytes = 256 * 1024;
@@ -24,4 +25,15 @@ function byImportance(stops: readonly Stop[]): readonly Stop[] {
     .flatMap((group) => group.map((stop, turn) => ({ stop, turn })))
     .sort((a, b) => Number(isFailure(b.stop)) - Number(isFailure(a.stop)) || a.turn - b.turn)
     .map(({ stop }) => stop);
+}
+
+const [mostGroups, longestMessage] = [100, 400];
+
+/** The first problem of each group of virtual machines. A message can have text from a machine. */
+export function stuckGroups(problems: readonly (Problem & { readonly stuckGroup?: string })[]): readonly StuckGroup[] {
+  const found = new Map<string, StuckGroup>();
+  for (const { stuckGroup: group, message, hint = "see the mover's log" } of problems)
+    if (group !== undefined && !found.has(group))
+      found.set(group, { group, message: message.slice(0, longestMessage).toWellFormed(), remedy: hint });
+  return [...found.values()].slice(0, mostGroups);
 }

@@ -1,14 +1,20 @@
 // Chooses the machines of one workload group whose updates begin now.
-import type { Problem } from '../../std/errors.ts';
 import { chooseFirstRevisions, isNew, isStarting } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
-import { limitProblems, lostProblems, machineProblem, rollbackProblems, stopped } from './problems.ts';
+import {
+  limitProblems,
+  lostProblems,
+  machineProblem,
+  rollbackProblems,
+  stopped,
+  type UpdateProblem,
+} from './problems.ts';
 import { awaitsRetryTag, hasFailedRollback } from './retry.ts';
 
 export interface Choice {
   readonly chosen: readonly (readonly [Machine, revision: string])[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly UpdateProblem[];
 }
 
 export function chooseMachines(group: Group): Choice {

@@ -19,6 +19,7 @@ import {
   updateTags,
   type Versions,
 } from './machine.ts';
+import type { UpdateProblem } from './problems.ts';
 import { awaitsRetryTag, retryTags } from './retry.ts';
 
 export interface UpdateRules {
@@ -44,7 +45,7 @@ export interface TagChange {
 export interface Decision {
   /** At most one for each machine. */
   readonly changes: readonly TagChange[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly UpdateProblem[];
 }
 
 interface Pass extends UpdateRules {

@@ -17,3 +17,4 @@ export {
   tagKeys,
   type WorkloadEntry,
 } from './machine.ts';
+export type { UpdateProblem } from './problems.ts';

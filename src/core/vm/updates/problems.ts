@@ -5,7 +5,12 @@ import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
 import { hasFailedRollback } from './retry.ts';
 
-export function machineProblem(machine: Machine, { name, nowMs }: Group): Problem | undefined {
+export interface UpdateProblem extends Problem {
+  /** The group that cannot finish its update without help: namespace/name. */
+  readonly stuckGroup?: string;
+}
+
+export function machineProblem(machine: Machine, { name, nowMs }: Group): UpdateProblem | undefined {
   const state = updateOf(machine);
   if (state === 'none' || (state === 'arrived' && machine.isHealthy)) return undefined;
   const downloadError = machine.report?.downloadError;
@@ -22,7 +27,7 @@ export function machineProblem(machine: Machine, { name, nowMs }: Group): Proble
     arrived: 'has ended, but the machine is not healthy',
   };
   const message = `the update of ${machine.id} to ${revisionOf(machine)} ${reasons[state]}`;
-  return { code: 'machine-stuck', severity: 'warning', path: name, message, hint: hintFor(machine) };
+  return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint: hintFor(machine) };
 }
 
 function hintFor(machine: Machine): string {
@@ -32,18 +37,19 @@ function hintFor(machine: Machine): string {
 }
 
 /** One for each object. */
-export function lostProblems({ name }: Group, pending: readonly Machine[]): readonly Problem[] {
+export function lostProblems({ name }: Group, pending: readonly Machine[]): readonly UpdateProblem[] {
   const byObject = new Map(pending.flatMap(({ lost = [] }) => lost).map((each) => [each.path, each]));
   return Array.from(byObject.values(), (each) => ({
     ...each,
+    stuckGroup: name,
     message: `${each.message}; the updates of ${name} wait`,
   }));
 }
 
-export function stopped({ name, target }: Group, failed: readonly Machine[]): Problem {
+export function stopped({ name, target }: Group, failed: readonly Machine[]): UpdateProblem {
   const message = `no further update begins, because ${target} has failed on ${namesOf(failed)}`;
   const hint = 'go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml';
-  return { code: 'group-stopped', severity: 'error', path: name, message, hint };
+  return { code: 'group-stopped', severity: 'error', path: name, stuckGroup: name, message, hint };
 }
 
 /** The rollback still begins, because a bad revision also makes istiod delete the entries. */
