@@ -62,6 +62,8 @@ test('the revision label selects the control plane and the image from fairway.ym
   assert.equal(proxy.image, 'registry.example/proxy:1.25.2');
   assert.match(proxy.env.find(({ name }) => name === 'PROXY_CONFIG')?.value ?? '', /"discoveryAddress":"other:15012"/);
   assert.match(stdout, /sleep\s+15/);
+  assert.match(stderr, /^warning: istiod .* again, also set holdApplicationUntilProxyStarts in its mesh/m);
+  assert.doesNotMatch(other.stderr, /warning/);
 });
 
 test('--revision must not be retired, and another label is a warning', async () => {

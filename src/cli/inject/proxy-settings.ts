@@ -18,3 +18,14 @@ export function lifecycleOf(fleet: Fleet | undefined): ProxyLifecycle {
     ...(minor === undefined ? {} : { kubernetesMinor: minor }),
   };
 }
+
+/** istiod recreates the proxy from the pod's annotations and its own configuration. */
+export function reinjectionWarning(fleet: Fleet | undefined, { compat }: InjectFlags): string | undefined {
+  const { hold, terminationDrainDurationMs } = lifecycleOf(fleet);
+  const settings = [
+    ...(hold === true ? ['holdApplicationUntilProxyStarts'] : []),
+    ...(terminationDrainDurationMs === undefined ? [] : ['terminationDrainDuration']),
+  ].join(' and ');
+  if (settings === '' || compat === 'istio') return undefined;
+  return `istiod does not read the lifecycle of fairway.yml. If it injects these pods again, also set ${settings} in its mesh configuration`;
+}

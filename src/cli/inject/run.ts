@@ -23,6 +23,7 @@ import { loadLocalFleet } from '../shared/rollout-files.ts';
 import { injectors } from './config.ts';
 import type { InjectFlags } from './flags.ts';
 import { type InjectState, injectSource } from './inject-source.ts';
+import { reinjectionWarning } from './proxy-settings.ts';
 
 /** @throws UsageError, SpecError, ManifestError, before any output */
 export async function run(paths: readonly string[], flags: InjectFlags, io: Io): Promise<void> {
@@ -46,9 +47,15 @@ export async function run(paths: readonly string[], flags: InjectFlags, io: Io):
   };
   const outputs = sources.map((source) => injectSource(source, state)).filter((text) => text !== '');
   if (state.problems.some(({ severity }) => severity === 'error')) throw new ManifestError(state.problems);
-  for (const line of state.messages) writeLine(io.stderr, line);
-  writeLine(io.stderr, `fairway inject: ${state.counts.injected} of ${state.counts.workloads} workloads injected`);
+  report(state, io);
   await print(flags.output === 'json' ? outputs : joinOutputs(outputs.map((text) => [text])), io.stdout);
+}
+
+function report({ messages, counts, fleet, flags }: InjectState, io: Io): void {
+  for (const line of messages) writeLine(io.stderr, line);
+  const warning = counts.injected > 0 ? reinjectionWarning(fleet, flags) : undefined;
+  if (warning !== undefined) writeLine(io.stderr, `warning: ${warning}`);
+  writeLine(io.stderr, `fairway inject: ${counts.injected} of ${counts.workloads} workloads injected`);
 }
 
 function checkRevision({ revision = '' }: InjectFlags, fleet: Fleet): void {

@@ -166,6 +166,16 @@ test('the switches in templates of Istio 1.23 to 1.25 are on, unless a variable 
   assert.equal(renderBootstrap(text, parameters, { ENABLE_DELIMITED_STATS_TAG_REGEX: 'false' }), 'false true');
 });
 
+test('a template gets the flush interval in seconds, the only unit that Envoy reads', () => {
+  const rendered = ['1m', '500ms'].map((interval) => {
+    const { parameters } = sampleParameters({
+      node: { annotations: { 'sidecar.istio.io/statsFlushInterval': interval } },
+    });
+    return renderBootstrap('{{ .stats_flush_interval }}', parameters, {});
+  });
+  assert.deepEqual(rendered, ['60s', '0.5s']);
+});
+
 test("a template cannot open Envoy's admin API with a prefix for the metrics", () => {
   const render = (text: string) => renderBootstrap(text, sampleParameters().parameters, {});
   assert.equal(

@@ -2,7 +2,6 @@
 // pkg/bootstrap/option; the functions are sprig's, `toJSON` and `env`.
 import { GoFunction, GoStruct, goJson, parseTemplate, sprig, type Value } from '../../formats/gotemplate/index.ts';
 import { messageStruct } from '../../formats/gotypes/index.ts';
-import { formatDuration } from '../../std/duration.ts';
 import { parseGoBool } from '../../std/go-bool.ts';
 import type { HostPort } from '../../std/host-port.ts';
 import { type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
@@ -107,7 +106,7 @@ function ofStats({ stats, node, ...parameters }: BootstrapParameters): Names {
     inclusionRegexps: list(stats.regexps),
     extraStatTags: list(stats.extraTags),
     histogram_buckets: stats.buckets.map(({ prefix, buckets }) => ({ match: { prefix }, buckets })),
-    stats_flush_interval: stats.flushMs === undefined ? undefined : formatDuration(stats.flushMs),
+    stats_flush_interval: stats.flushMs === undefined ? undefined : `${stats.flushMs / 1000}s`,
     stats_eviction_interval: stats.evictionMs === undefined ? undefined : `${stats.evictionMs / 1000}s`,
     envoy_status_port: port('ENVOY_STATUS_PORT') ?? 0n,
     envoy_prometheus_port: port('ENVOY_PROMETHEUS_PORT') ?? 0n,
