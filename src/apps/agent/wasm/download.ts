@@ -40,9 +40,10 @@ export async function download(downloads: Downloads, request: DownloadRequest): 
   }
 }
 
-/** Server errors are retried, except 501, 505 and 511, as in Istio's agent. */
+/** As in Istio's agent, which retries 408, 429 and 499 only for registries. A roll-out can make any server throttle its clients. */
 function isTemporary(response: Downloaded): boolean {
-  return response.kind === 'failed' || (response.status >= 500 && ![501, 505, 511].includes(response.status));
+  if (response.kind === 'failed' || [408, 429, 499].includes(response.status)) return true;
+  return response.status >= 500 && ![501, 505, 511].includes(response.status);
 }
 
 async function fetchFollowing(downloads: Downloads, request: DownloadRequest): Promise<Downloaded> {

@@ -18,9 +18,10 @@ export function fetchModule(downloads: Downloads, module: RemoteModule, isStored
   const { url, timeoutMs, pullSecret } = module;
   const untilMs = downloads.host.clock.nowMs() + timeoutMs;
   if (pullSecret === '') return Promise.resolve(failed(`the pull secret for ${url} is missing`));
-  return url.startsWith('oci://')
-    ? fetchImage(downloads, { image: url.slice('oci://'.length), pullSecret, untilMs }, isStored)
-    : fetchFile(downloads, url, untilMs);
+  if (!url.startsWith('oci://')) return fetchFile(downloads, url, untilMs);
+  // As in Istio's agent, a request to a registry may take the whole time.
+  const patient = { ...downloads, requestTimeoutMs: timeoutMs };
+  return fetchImage(patient, { image: url.slice('oci://'.length), pullSecret, untilMs }, isStored);
 }
 
 async function fetchFile(downloads: Downloads, url: string, untilMs: number): Promise<FetchedModule> {

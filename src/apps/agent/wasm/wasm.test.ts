@@ -247,6 +247,13 @@ test('the image of an index is found', timeLimit, async () => {
   assert.equal(problemOf(await getModule(it, remoteModule('oci://m.test:5000/a:v1'))), 'none');
 });
 
+test('a registry may throttle a pull, and take its whole time', timeLimit, async () => {
+  const answers = [answer(429), answer(200, manifest), answer(408), served(module)];
+  const it = scene(() => answers.shift() ?? refused);
+  assert.equal(problemOf(await getModule(it, remoteModule('oci://m.test/a'), minute)), 'none');
+  assert.equal(it.requests.at(-1)?.timeoutMs, 29_000);
+});
+
 test("the login in a module's URL is sent", timeLimit, async () => {
   const it = scene(({ headers }) =>
     headers?.['authorization'] === `Basic ${btoa('ci:a@b')}` ? served(module) : answer(401),
