@@ -39,8 +39,14 @@ export async function compare(
   const conflicts = findConflicts(to.rollouts, names).filter(({ code }) => code !== 'pattern-tie');
   const ties = comparison.problems.some(({ code }) => code === 'pattern-tie') ? [] : newTies({ from, to });
   const later = sharesLaterLock({ from, to }) ? [laterLock] : [];
-  const problems = [...to.warnings, ...later, ...warnings, ...conflicts, ...ties, ...comparison.problems, ...lost];
-  return { ...comparison, problems };
+  const own = joinsOthers({ from, to }, flags.cluster) ? comparison.problems.map(withJoinHint) : comparison.problems;
+  return { ...comparison, problems: [...to.warnings, ...later, ...warnings, ...conflicts, ...ties, ...own, ...lost] };
+}
+
+function withJoinHint(problem: Problem): Problem {
+  const hint =
+    'the cluster now follows the lock of other clusters; to avoid that, change its file when both files have one revision';
+  return problem.code === 'needless-moves' ? { ...problem, hint } : problem;
 }
 
 /** An old version that is a plain file uses the lock of the new one, if it has none. That lock may have been written since. */
@@ -83,7 +89,7 @@ export async function withLock(
       hint: 'name a file of the working tree with --to, and leave out --no-lock',
     });
   if (flags.forget === true) requireAllNames(to, inventory, flags.cluster);
-  const before = sharesLaterLock({ from, to }) ? undefined : from;
+  const before = sharesLaterLock({ from, to }) || joinsOthers({ from, to }, flags.cluster) ? undefined : from;
   const { lock, unknown } = nextLock({ from: before, to, inventory, forget: flags.forget === true });
   replaceFile(path, formatLock(lock), io);
   writeLine(io.stderr, `wrote ${path}: ${pluralize(lock.size, 'bucket')}`);
@@ -93,6 +99,13 @@ export async function withLock(
       : 'kept, though it is neither in the files nor in the inventory (--forget drops it)';
   for (const one of unknown) writeLine(io.stderr, `note: ${verb}: ${one}`);
   return { ...to, lock };
+}
+
+/** Whether the cluster changes to a file that other clusters have used. Their lock must not start from that of its old file. */
+export function joinsOthers({ from, to }: Pick<Sides, 'from' | 'to'>, cluster: string | undefined): boolean {
+  if (from === undefined || cluster === undefined) return false;
+  const hadFile = (name: string): boolean => fileOf(from.fleet, name) === fileOf(to.fleet, cluster);
+  return !hadFile(cluster) && [...(from.fleet.clusters?.keys() ?? [])].some(hadFile);
 }
 
 /** A namespace of an exact bucket can move if its name is dropped. @throws UsageError if the inventory may lack namespaces that exist */

@@ -6,7 +6,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
 import { clustersDiffer } from '../shared/unnamed-cluster.ts';
-import { compare, fileOf, type PlanFlags, withLock } from './compare.ts';
+import { compare, fileOf, joinsOthers, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { loadSides, type Sides } from './sides.ts';
 
@@ -94,7 +94,7 @@ export async function planClusters(
     flags.snapshot !== undefined && read.clusters.size === 0 && names.filter((name) => name !== unnamed).length > 1;
   const [plans, assumed] = [new Map<string, Plan>(), isAssumed ? [unnamedSnapshot] : []];
   for (const [name, { sides, inventory, isMissing, problems }] of locked) {
-    const result = await compare({ ...read, ...sides, inventory }, flags, io);
+    const result = await compare({ ...read, ...sides, inventory }, { ...flags, cluster: name }, io);
     const own = name === unnamed ? [] : isMissing ? [missingCluster] : assumed;
     plans.set(name, { ...result, problems: [...own, ...problems, ...result.problems] });
   }
@@ -151,7 +151,7 @@ async function writeLocks(
 ): Promise<ReadonlyMap<string, Target>> {
   const result = new Map(targets);
   for (const some of Map.groupBy(targets, ([, { sides }]) => sides.to.paths.lock).values()) {
-    const [first] = some;
+    const first = some.find(([name, { sides }]) => !joinsOthers(sides, name)) ?? some[0];
     if (first === undefined) continue;
     const inventory = joinInventories(some.map(([, target]) => target.inventory));
     // The namespaces of a missing cluster may still exist.

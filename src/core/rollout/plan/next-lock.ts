@@ -66,13 +66,18 @@ interface NextBucket {
 }
 
 /** The owners that the new lock starts from. A lock that was restored with an edit stays, because it takes back the namespaces that moved last. */
-function firstOwners(bucket: Bucket, { before, after, old }: Context): Ownership {
+function firstOwners(bucket: Bucket, { input, before, after, old }: Context): Ownership {
   const [earlier, present] = [old.get(bucket.name), after.ownership(bucket)];
   if (earlier === undefined || before === undefined) return present;
   const former = before.ownership(earlier);
   const isEdited = [...bucket.shares].some(([revision, share]) => (earlier.shares.get(revision) ?? 0) !== share);
   const isMinimal = movesFewestSlots(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
-  return isEdited && present.remembered && isMinimal ? present : former;
+  const hasNewShares = sameRuns(input.to.lock?.get(bucket.name)?.runs ?? [], present.runs);
+  return isEdited && hasNewShares && isMinimal ? present : former;
+}
+
+function sameRuns(a: Ownership['runs'], b: Ownership['runs']): boolean {
+  return a.length === b.length && a.every(({ revision, to }, i) => revision === b[i]?.revision && to === b[i]?.to);
 }
 
 /** Whether a revision of an exact bucket both loses and gains names. */
