@@ -49,6 +49,7 @@ interface Place {
 }
 
 type Added = readonly (readonly [key: string, change: Change])[];
+type Entries = readonly (readonly [key: number, value: number])[];
 
 /** The edits that apply `change` to the object at node `root`, sorted by offset. */
 export function editObject(
@@ -58,7 +59,7 @@ export function editObject(
 ): { readonly edits: readonly Edit[]; readonly editProblems: readonly EditProblem[] } {
   const editor: Editor = { tape, json: isJson(tape) ? jsonStyle(tape) : undefined, edits: [], editProblems: [] };
   editWithin(editor, { node: root, key: noNode, step: 2 }, change);
-  editor.edits.sort((a, b) => a.at - b.at);
+  editor.edits.sort((a, b) => a.at - b.at || a.remove - b.remove);
   return editor;
 }
 
@@ -81,13 +82,22 @@ function editWithin(editor: Editor, place: Place, change: ChangeWithin): void {
 }
 
 function editMap(editor: Editor, place: Place, change: ChangeWithin): void {
+  const { tape } = editor;
   const added: (readonly [string, Change])[] = [];
+  const removed = new Set<number>();
   for (const [key, inner] of change.members) {
     if (!editMember(editor, place, key, inner)) added.push([key, inner]);
+    else if (inner.kind === 'remove') removed.add(ownKey(tape, place.node, place.node + 1, key));
   }
-  if (added.length > 0) {
-    if (kindOf(editor.tape, place.node) === kinds.flowMap) insertIntoFlow(editor, place, added);
-    else insertIntoBlock(editor, place, added);
+  if (added.length > 0 || removed.size > 0) {
+    const all = pairs(tape, place.node);
+    const kept = all.filter(([key]) => !removed.has(key));
+    if (kept.length === 0 && all.length > 0) replaceMap(editor, place, added);
+    else {
+      removeMembers(editor, place.node, all, removed);
+      const insert = kindOf(tape, place.node) === kinds.flowMap ? insertIntoFlow : insertIntoBlock;
+      if (added.length > 0) insert(editor, place, kept, added);
+    }
   }
   checkLaterMerge(editor, place.node, change);
 }
@@ -107,7 +117,7 @@ function checkLaterMerge(editor: Editor, map: number, change: ChangeWithin): voi
   }
 }
 
-/** Changes an existing member. Returns false if it must be added. */
+/** Changes an existing member, but does not remove it. Returns false if it must be added. */
 function editMember(editor: Editor, place: Place, key: string, change: Change): boolean {
   const { tape } = editor;
   const keyNode = ownKey(tape, place.node, place.node + 1, key);
@@ -122,9 +132,9 @@ function editMember(editor: Editor, place: Place, key: string, change: Change): 
   const second = ownKey(tape, place.node, nextOf(tape, value), key);
   if (second !== noNode) reportProblem(editor, second, `the key "${key}" is duplicated`, duplicateHint);
   else if (change.kind === 'set') replaceValue(editor, value, change.value, indentOf(tape, keyNode, value));
-  else if (change.kind === 'remove') removeMember(editor, place.node, keyNode);
   else if (change.kind === 'append') appendItems(editor, value, change.items);
-  else editWithin(editor, { node: value, key: keyNode, step: stepOf(tape, keyNode, value) }, change);
+  else if (change.kind === 'within')
+    editWithin(editor, { node: value, key: keyNode, step: stepOf(tape, keyNode, value) }, change);
   return true;
 }
 
@@ -234,10 +244,9 @@ function styleOfValue({ tape, json }: Editor, key: number): FlowStyle {
   return key === noNode ? json : styleBelow(tape, key, json);
 }
 
-function insertIntoFlow(editor: Editor, place: Place, added: Added): void {
+function insertIntoFlow(editor: Editor, place: Place, entries: Entries, added: Added): void {
   const { tape } = editor;
   const map = place.node;
-  const entries = pairs(tape, map);
   const last = entries.at(-1);
   const open = startOf(tape, map) + 1;
   if (last === undefined) {
@@ -266,9 +275,8 @@ function fillFlow(editor: Editor, { node, key }: Place, added: Added): void {
   editor.edits.push({ at: open, remove: 0, insert: flowMap(added, inline).slice(1, -1) });
 }
 
-function insertIntoBlock(editor: Editor, place: Place, added: Added): void {
+function insertIntoBlock(editor: Editor, place: Place, entries: Entries, added: Added): void {
   const { tape } = editor;
-  const entries = pairs(tape, place.node);
   const first = startOf(tape, place.node);
   const style = {
     indent: columnAt(tape.bytes, first),
@@ -295,12 +303,7 @@ function insertIntoBlock(editor: Editor, place: Place, added: Added): void {
  * key, so that comments stay above the entries that they describe. A scalar is inserted after the last entry that takes
  * one line.
  */
-function insertionLine(
-  tape: Tape,
-  place: Place,
-  entries: readonly (readonly [number, number])[],
-  subtree: boolean,
-): number {
+function insertionLine(tape: Tape, place: Place, entries: Entries, subtree: boolean): number {
   const first = startOf(tape, place.node);
   if (subtree && place.key !== noNode) {
     const lineEnd = endOfLine(tape.bytes, endOf(tape, place.key));
@@ -337,18 +340,25 @@ function blockLines(members: Added, style: BlockStyle): ByteString {
   return lines;
 }
 
-function removeMember(editor: Editor, map: number, key: number): void {
+/** At least one member stays. A member goes with the separator after it, and those at the end with the one before them. */
+function removeMembers(editor: Editor, map: number, entries: Entries, removed: ReadonlySet<number>): void {
   const { tape } = editor;
-  const entries = pairs(tape, map);
-  const index = entries.findIndex(([found]) => found === key);
-  const [next, before] = [entries[index + 1], entries[index - 1]];
-  const end = endOf(tape, nextOf(tape, key));
-  const block = kindOf(tape, map) === kinds.blockMap;
-  if (next !== undefined) cut(editor, startOf(tape, key), startOf(tape, next[0]));
-  else if (before === undefined)
-    editor.edits.push({ at: startOf(tape, map), remove: endOf(tape, map) - startOf(tape, map), insert: '{}' });
-  else if (block) cut(editor, endOfLine(tape.bytes, endOf(tape, before[1])), endOfLine(tape.bytes, end));
-  else cut(editor, endOf(tape, before[1]), end);
+  const last = entries.findLastIndex(([key]) => !removed.has(key));
+  for (let i = 0; i < last; i++) {
+    const [key] = entries[i]!;
+    if (removed.has(key)) cut(editor, startOf(tape, key), startOf(tape, entries[i + 1]![0]));
+  }
+  if (last === entries.length - 1) return;
+  const [from, to] = [endOf(tape, entries[last]![1]), endOf(tape, entries.at(-1)![1])];
+  if (kindOf(tape, map) === kinds.blockMap) cut(editor, endOfLine(tape.bytes, from), endOfLine(tape.bytes, to));
+  else cut(editor, from, to);
+}
+
+/** For a mapping that loses all its members. */
+function replaceMap(editor: Editor, { node, key }: Place, added: Added): void {
+  const at = startOf(editor.tape, node);
+  const insert = added.length === 0 ? '{}' : flowMap(added, styleOfValue(editor, key));
+  editor.edits.push({ at, remove: endOf(editor.tape, node) - at, insert });
 }
 
 function cut(editor: Editor, from: number, to: number): void {

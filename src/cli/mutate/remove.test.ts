@@ -1,0 +1,39 @@
+// A patch removes any members of a mapping, also while it adds one.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { parse } from 'yaml';
+import { capture } from '../testing/capture.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'fairway-remove-'));
+after(() => rmSync(cwd, { recursive: true }));
+
+const pod = (annotations: string): string =>
+  `apiVersion: v1\nkind: Pod\nmetadata:\n  annotations:${annotations}\n  name: p\n  namespace: shop\nspec: {containers: []}\n`;
+const block = pod('\n    a: x # first\n    # second\n    b: y\n    c: |\n      z');
+const documents = {
+  block,
+  CRLF: block.replaceAll('\n', '\r\n'),
+  flow: pod(' {a: x, b: y, c: z}'),
+  JSON: JSON.stringify(parse(block), undefined, 2),
+};
+
+for (const [style, stdin] of Object.entries(documents))
+  test(`each subset of a mapping can be removed: ${style}`, async () => {
+    for (const keys of ['a', 'b', 'c', 'ab', 'ac', 'bc', 'cba'])
+      for (const added of [{}, { d: 'w' }]) {
+        const patch = [
+          ...[...keys].map((key) => ({ op: 'remove', path: `/metadata/annotations/${key}` })),
+          ...Object.entries(added).map(([key, value]) => ({ op: 'add', path: `/metadata/annotations/${key}`, value })),
+        ];
+        writeFileSync(join(cwd, 'own.yaml'), JSON.stringify({ name: 'own', patch }));
+        const { stdout, stderr } = await capture(['mutate', '--revision', 'a-1', '--mutator', 'own.yaml'], {
+          cwd,
+          stdin,
+        });
+        const kept = Object.entries(parse(stdin).metadata.annotations).filter(([key]) => !keys.includes(key));
+        assert.deepEqual(parse(stdout)?.metadata.annotations, { ...Object.fromEntries(kept), ...added }, keys + stderr);
+      }
+  });
