@@ -1,9 +1,10 @@
 // Lists the defaults of `behaviour.ts` that the simulation of a pod uses.
 import type { Container, Pod } from '../../core/pod/lifecycle/index.ts';
 import { fullRun, runsOf, scenarioOf } from './behaviour.ts';
-import { containerCommand, execHookCommand, execProbeCommand, staysShell } from './container-command.ts';
+import { containerCommand, execHookCommand, execProbeCommand } from './container-command.ts';
 import type { Scenario, ScenarioContainer } from './scenario/format.ts';
 import type { ParsedCommand } from './shell/command.ts';
+import { staysShell } from './stays-shell.ts';
 
 /**
  * One sentence for each default that the simulation uses, because neither the scenario nor the manifest defines the

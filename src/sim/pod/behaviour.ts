@@ -2,12 +2,13 @@
 // manifest, if it is simple enough; otherwise a default. `assumptionsOf` lists every use of a default.
 import { portNumber } from '../../core/pod/container/index.ts';
 import type { Container, ContainerRole, HookHandler, Pod, Probe, ProbeKind } from '../../core/pod/lifecycle/index.ts';
-import { containerCommand, execHookCommand, execProbeCommand, staysShell } from './container-command.ts';
+import { containerCommand, execHookCommand, execProbeCommand } from './container-command.ts';
 import { ignoreSignals, type Statement, serve, statementsOf, waitForever } from './process/statement.ts';
 import { durationMs } from './scenario/duration.ts';
 import type { Scenario, ScenarioAnswers, ScenarioContainer, ScenarioHook, ScenarioRun } from './scenario/format.ts';
 import type { ParsedCommand } from './shell/command.ts';
 import { parseShell } from './shell/parse.ts';
+import { staysShell } from './stays-shell.ts';
 
 export type Program = readonly Statement[];
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { containerCommand, execHookCommand, execProbeCommand, staysShell } from './container-command.ts';
+import { containerCommand, execHookCommand, execProbeCommand } from './container-command.ts';
 import { podFiles } from './process/files.ts';
 import { createProcess } from './process/process.ts';
 import type { ParsedCommand } from './shell/command.ts';
+import { staysShell } from './stays-shell.ts';
 
 const container = {
   name: 'c',
@@ -82,6 +83,13 @@ for (const [script, stays] of [
   ['X=$(hostname | cut -d- -f1); exec app', false],
   ['sidecar & exec app --id $(hostname | cut -c1) 2>&1', false],
   ['if hostname | grep -q x; then exec app; fi', false],
+  ['app --id=$(hostname | cut -d- -f2)', false],
+  ['cat f | sed s/a/b/ > g && app', false],
+  ['helper & ID=1 exec app', false],
+  ['case $(hostname | cut -c1) in 0|1) exec app a;; *) exec app b;; esac', false],
+  ["app --topics 'a|b' # app | tee", false],
+  ['app --bootstrap-server k:9092 2>&1 | tee log', true],
+  ['app |\n  tee log; exit $?', true],
   ['exec app | tee log', true],
   ['exec app & wait', true],
   ['exec 2>&1; app | tee log', true],

@@ -20,27 +20,6 @@ export function containerCommand(container: Container): ParsedCommand {
   return parseWithVariables(container, expanded);
 }
 
-/**
- * Whether a shell stays PID 1, because it runs other programs in a pipe, in the background, or in a loop at its end. It has
- * no handler for its stop signal, so the signal has no effect.
- */
-export function staysShell({ command = [], args = [] }: Container): boolean {
-  const words = [...command, ...args];
-  const reasons: string[] = [];
-  const { kind } = parseCommand(words, { onUnknown: (reason) => reasons.push(reason) });
-  const isPipeOrBackground = reasons.some((reason) => /^(?:pipes|background commands) /.test(reason));
-  const script = words.at(-1) ?? '';
-  const endsWithLoop = kind === 'supported' && /[;\n][ \t]*done\s*$/.test(script);
-  return (isPipeOrBackground || endsWithLoop) && !hasExec(script) && !words.some((text) => text.includes('trap'));
-}
-
-/** Whether `exec` may replace the shell. It does not in a pipe, in the background, or with only redirections. */
-function hasExec(script: string): boolean {
-  const commands = script.replaceAll(/\\\n|\$\([^()]*\)/g, ' ').split(/[;\n]|&&|\|\||(?<=\s&)\s/);
-  const isExec = (command: string): boolean => /^(?:(?:then|else|do)\s+)?exec\s+[^\s\d<>&]/.test(command);
-  return commands.some((command) => isExec(command.trim()) && !/\||&$/.test(command.trim()));
-}
-
 export function execProbeCommand(container: Container, command: readonly string[] = []): ParsedCommand {
   return parseWithVariables(container, probeCommand(container, command));
 }
