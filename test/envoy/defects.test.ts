@@ -32,7 +32,7 @@ const invalid: Readonly<Record<string, Resource>> = {
 };
 
 async function startEnvoy(t: TestContext, envoy: EnvoyVersion, ...replaced: readonly Resource[]) {
-  const [plane, [port = 0]] = await Promise.all([startPlane(t, mesh), freePorts(1)]);
+  const [plane, [port = 0, secondPort = 0]] = await Promise.all([startPlane(t, mesh), freePorts(2)]);
   const extensions = [{ name: 'my_filter', typeUrls: [rbac] }];
   const inbound = listener('0.0.0.0_80', {
     port,
@@ -52,7 +52,13 @@ async function startEnvoy(t: TestContext, envoy: EnvoyVersion, ...replaced: read
     ),
   );
   const read: ReadAdmin = async (path, onLines) => onLines(await (await get(path)).text());
-  return { plane, read };
+  const addServer = async (key: typeof otherKey): Promise<void> => {
+    const secretName = 'kubernetes://b';
+    const second = listener('0.0.0.0_81', { port: secondPort, routes: '80', direction: 'inbound', secretName });
+    plane.set(second, secret(secretName, { ...mesh.tls.pair, key }));
+    await until('the second server', async () => (await (await get('/listeners')).text()).includes(`:${secondPort}`));
+  };
+  return { plane, read, addServer };
 }
 
 /** As if the Envoy had once rejected a cluster and a listener. */
@@ -76,3 +82,10 @@ for (const envoy of [envoyVersions[0], envoyVersions.at(-1)].filter((each) => ea
     plane.remove(types.cluster, 'a|80');
     await until('the cluster is missed', async () => (await compare()).includes('lacks the cluster a|80,'));
   });
+
+test('a rejected certificate is missed although another server has its names', timeLimit, async (t) => {
+  const [old, fresh] = [await startEnvoy(t, '1.40.0'), await startEnvoy(t, '1.40.0')];
+  await Promise.all([old.addServer(mesh.tls.pair.key), fresh.addServer(otherKey)]);
+  assert.match((await findDefect({ old: old.read, fresh: fresh.read })) ?? '', /of a server for istiod\.test,/);
+  for (const { read } of [old, fresh]) assert.equal(await findDefect({ old: fresh.read, fresh: read }), undefined);
+});

@@ -1,17 +1,14 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
+import { has, namesOf, type Query, type ReadAdmin, scan, without } from './read-admin.ts';
 
-/** Passes the body of a path on Envoy's admin port in whole lines; nothing for 404. Rejects if Envoy does not answer. */
-export type ReadAdmin = (path: string, onLines: (text: string) => void) => Promise<void>;
+export type { ReadAdmin };
 
 interface Proxies {
   readonly old: ReadAdmin;
   readonly fresh: ReadAdmin;
 }
-
-/** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
-type Query = readonly [path: string, names: RegExp];
 
 const counted = (filter: string): Query => [
   `/stats?usedonly&filter=${encodeURIComponent(filter)}`,
@@ -113,8 +110,34 @@ async function findUnusableSecret({ old, fresh }: Proxies): Promise<string | und
   const hosts = await without(await namesOf(old, queries.host), fresh, queries.host);
   // The hosts of a secret that the new proxy does not need are missing too. Its listeners do not name these.
   const dropped = unused.size === 0 ? unused : await without(hosts, fresh, [listeners, /^ *"(.{1,256})",?$/gm]);
-  return describe('certificate for', hosts.difference(dropped));
+  return describe('certificate for', hosts.difference(dropped)) ?? (await findSharedHost({ old, fresh }));
 }
+
+/** Several servers can share a name, such as a wildcard. Envoy lists a certificate once for each server that can use it. */
+async function findSharedHost({ old, fresh }: Proxies): Promise<string | undefined> {
+  const { servers, hosts } = await countCertificates(fresh);
+  let configured = 0;
+  await scan(fresh, [listeners, /\.(DownstreamTlsContext)"/g], () => configured++);
+  if (configured <= servers) return undefined;
+  const before = await countCertificates(old);
+  const fewer = [...hosts].filter(([host, count]) => count < (before.hosts.get(host) ?? 0));
+  return describe('certificate of a server for', new Set(fewer.map(([host]) => host)));
+}
+
+/** How many entries have DNS names, and how many have each first name. */
+async function countCertificates(read: ReadAdmin) {
+  const counts = { servers: 0, hosts: new Map<string, number>() };
+  let isFirst = false;
+  await scan(read, ['/certs', /^ *"(?:dns": "|(?=(?:cert_chain|ca_cert)"))(.{1,256}?)"/gm], (text) => {
+    const isHost = text !== 'cert_chain' && text !== 'ca_cert';
+    if (isHost && isFirst && counts.servers++ < maxServers)
+      counts.hosts.set(detachText(text), (counts.hosts.get(text) ?? 0) + 1);
+    isFirst = text === 'cert_chain';
+  });
+  return counts;
+}
+
+const maxServers = 2000;
 
 const openPorts: Query = [queries.listener[0], /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 
@@ -156,33 +179,4 @@ function describe(kind: string, [name]: ReadonlySet<string>): string | undefined
 
 async function firstOf(...checks: readonly Promise<string | undefined>[]): Promise<string | undefined> {
   return (await Promise.all(checks)).find(Boolean);
-}
-
-const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
-
-/** The pod is not trusted, and many pods move at the same time. */
-const [maxNames, maxCharacters] = [20_000, 2 ** 19];
-
-async function namesOf(read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
-  const names = new Set<string>();
-  let characters = 0;
-  await scan(read, query, (name) => {
-    if (names.has(name) || names.size >= maxNames || characters >= maxCharacters) return;
-    characters += name.length;
-    names.add(detachText(name));
-  });
-  return names;
-}
-
-/** The names that are not in the answer. Without names, it sends no request. */
-async function without(names: ReadonlySet<string>, read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
-  const left = new Set(names);
-  if (left.size > 0) await scan(read, query, (name) => left.delete(name));
-  return left;
-}
-
-async function scan(read: ReadAdmin, [path, names]: Query, onName: (name: string) => unknown): Promise<void> {
-  await read(path, (text) => {
-    for (const [, name = ''] of text.matchAll(names)) onName(name);
-  });
 }

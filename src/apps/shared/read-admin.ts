@@ -1,0 +1,37 @@
+// Finds names in the answers of Envoy's admin API, with limited memory.
+import { detachText } from '../../core/std/detach.ts';
+
+/** Passes the body of a path on Envoy's admin port in whole lines; nothing for 404. Rejects if Envoy does not answer. */
+export type ReadAdmin = (path: string, onLines: (text: string) => void) => Promise<void>;
+
+/** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
+export type Query = readonly [path: string, names: RegExp];
+
+export const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
+
+/** The pod is not trusted, and many pods move at the same time. */
+const [maxNames, maxCharacters] = [20_000, 2 ** 19];
+
+export async function namesOf(read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
+  const names = new Set<string>();
+  let characters = 0;
+  await scan(read, query, (name) => {
+    if (names.has(name) || names.size >= maxNames || characters >= maxCharacters) return;
+    characters += name.length;
+    names.add(detachText(name));
+  });
+  return names;
+}
+
+/** The names that are not in the answer. Without names, it sends no request. */
+export async function without(names: ReadonlySet<string>, read: ReadAdmin, query: Query): Promise<ReadonlySet<string>> {
+  const left = new Set(names);
+  if (left.size > 0) await scan(read, query, (name) => left.delete(name));
+  return left;
+}
+
+export async function scan(read: ReadAdmin, [path, names]: Query, onName: (name: string) => unknown): Promise<void> {
+  await read(path, (text) => {
+    for (const [, name = ''] of text.matchAll(names)) onName(name);
+  });
+}
