@@ -94,6 +94,16 @@ test('a pod whose Service has another pod that never gets ready keeps its bridge
   assert.match(permission.kind === 'blocked' ? permission.because : '', /Service web can take its requests, and web-2/);
 });
 
+test('a pod waits for two hours while the other pods of its Service are replaced one by one', async () => {
+  let minutes = 0;
+  const other = () => ({ ...unready, metadata: { ...pod.metadata, name: `other-${minutes}` } });
+  const send = ({ path }: ClusterRequest) =>
+    Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [pod, other()] : services } });
+  const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => minutes * 60_000);
+  while (minutes < 200 && (await gate.enter(pod)).kind === 'later') minutes += 4;
+  assert.equal(minutes, 120);
+});
+
 test('a call that continues a move restores the Service that an interrupted call has published', async () => {
   const published = { name: 'web', annotations: { 'fairway.dev/published-for': 'web-1' } };
   const sent: unknown[] = [];

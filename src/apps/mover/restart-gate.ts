@@ -28,6 +28,8 @@ export type Permission =
 
 /** How long a pod waits for another one of its Service that starts or ends, or that another call restarts. */
 const otherMs = 5 * 60_000;
+/** How long it waits for one after the other, as in a roll-out. */
+const rollOutMs = 2 * 60 * 60_000;
 
 type Of<Kind> = Extract<RestartPermission, { readonly kind: Kind }>;
 
@@ -40,6 +42,8 @@ export class RestartGate {
   readonly #blocked = new Map<string, Of<'later'>>();
   /** Since when pods wait for another one, by name, or for their endpoints. */
   readonly #waiting = new Map<string, number>();
+  /** The other pod that each pod has waited for last. */
+  readonly #awaited = new Map<string, string>();
   readonly #published: Publications;
   #lastDecision: Promise<unknown> = Promise.resolve();
 
@@ -91,7 +95,10 @@ export class RestartGate {
   /** A Service that already publishes the pod would publish the other one too. That one may need a move of its own to get ready. */
   async #waitForOther(pod: string, { service, other }: Of<'alone'>): Promise<Permission> {
     await this.#published.restore(pod);
-    if (this.#mayWait(pod)) return { kind: 'later', until: `${other} has started or ended`, isLong: true };
+    if (this.#awaited.get(pod) !== other) this.#waiting.delete(pod);
+    this.#awaited.set(pod, other);
+    if (this.#mayWait(pod) && this.#mayWait(`${pod} roll-out`, rollOutMs))
+      return { kind: 'later', until: `${other} has started or ended`, isLong: true };
     const because = `no other pod of ${service} can take its requests, and ${other} is still starting, ending or moving`;
     return { kind: 'blocked', because };
   }
@@ -105,9 +112,9 @@ export class RestartGate {
   }
 
   /** The time begins with the first call for a pod. */
-  #mayWait(pod: string): boolean {
+  #mayWait(pod: string, limitMs = otherMs): boolean {
     if (!this.#waiting.has(pod)) this.#waiting.set(pod, this.#nowMs());
-    return this.#nowMs() - (this.#waiting.get(pod) ?? 0) < otherMs;
+    return this.#nowMs() - (this.#waiting.get(pod) ?? 0) < limitMs;
   }
 
   /**
@@ -122,8 +129,8 @@ export class RestartGate {
   /** If the pod has to stay published, a later call restores its Services. `hasFailed`: its bridge has ended, whatever its status says. */
   async finish(pod: string, hasFailed = false): Promise<void> {
     this.#restarting.delete(pod);
-    this.#waiting.delete(pod);
-    this.#waiting.delete(`${pod} endpoints`);
+    this.#awaited.delete(pod);
+    for (const key of [pod, `${pod} endpoints`, `${pod} roll-out`]) this.#waiting.delete(key);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
     if (hasFailed || found === undefined || !needsPublishing(found)) await this.#published.restore(pod);
