@@ -204,3 +204,20 @@ test('new namespaces of an exact bucket cause no needless moves', async () => {
   writeFileSync(join(cwd, 'rollouts.yml'), shares(30));
   assert.match((await capture(write, { cwd })).stdout, /; 0 needless/);
 });
+
+for (const list of [['--namespaces', 'ns'], []])
+  test(`a bucket keeps its slots when its pattern changes: ${list.join(' ')}`, async () => {
+    const rollouts = (pattern: string): string => `${all('1-25-2')}"${pattern}": {1-25-2: 50, 1-26-0: 50}\n`;
+    const slots = '  slots 1-26-0*2500 1-25-2*5000 1-26-0*2500\n';
+    const ns = Array.from({ length: 20 }, (_, i) => `ns${i}\n`).join('');
+    const lock = `fairway-lock 1\n\nbucket "ns.*"\n${slots}`;
+    const cwd = repository(
+      { 'rollouts.yml': rollouts('ns.*'), 'rollouts.lock': lock, ns },
+      { 'rollouts.yml': rollouts('(ns|dev).*') },
+    );
+    const planned = () => capture(['plan', '--namespaces', 'ns'], { cwd });
+    assert.match((await planned()).stderr, /needless-moves/);
+    await capture(['plan', '--write-lock', ...list], { cwd });
+    assert.ok(readFileSync(join(cwd, 'rollouts.lock'), 'utf8').includes(`"(ns|dev).*"\n${slots}`));
+    assert.match((await planned()).stdout, /^Nothing moves/);
+  });

@@ -1,4 +1,4 @@
-// The namespaces that an edit moves, with reasons. A move is needless if the shares did not require it: the bucket is the same, and the share of
+// The namespaces that an edit moves, with reasons. A move is needless if the shares did not require it: the bucket is the same or has another name, and the share of
 // the old revision did not shrink or that of the new one did not grow.
 import type { Inventory } from '../inventory/index.ts';
 import { type Assignment, type Bucket, type Resolver } from '../spec/index.ts';
@@ -116,8 +116,7 @@ function moveOf(
     because: reasonOf(before, after, sides),
     bucket,
     ...(after.kind === 'assigned' ? { slot: after.slot } : {}),
-    needless:
-      from !== undefined && to !== undefined && oldBucket === newBucket && isNeedless(from, to, sides, oldBucket),
+    needless: from !== undefined && to !== undefined && isNeedless(from, to, sides, [oldBucket, newBucket]),
   };
 }
 
@@ -136,9 +135,10 @@ function reasonOf(before: Assignment | undefined, after: Assignment, { sameSalt 
   return sameSalt ? 'share' : 'salt';
 }
 
-function isNeedless(from: string, to: string, sides: Sides, bucket = ''): boolean {
-  const share = (side: Sides['from'], revision: string): number => side?.get(bucket)?.get(revision) ?? 0;
-  const loses = share(sides.to, from) < share(sides.from, from);
-  const gains = share(sides.to, to) > share(sides.from, to);
-  return !loses || !gains;
+function isNeedless(from: string, to: string, sides: Sides, [old = '', present = '']: (string | undefined)[]): boolean {
+  const isRenamed = !sides.to.has(old) && sides.from?.has(present) === false;
+  if (old !== present && !isRenamed) return false;
+  const growth = (revision: string): number =>
+    (sides.to.get(present)?.get(revision) ?? 0) - (sides.from?.get(old)?.get(revision) ?? 0);
+  return growth(from) >= 0 || growth(to) <= 0;
 }
