@@ -54,7 +54,8 @@ run_fairway() {
 
 # Shows `FILE:LINE:COLUMN: error: MESSAGE` at this line of the pull request.
 annotate_problems() {
-  sed -nE 's/%/%25/g; s/^([^:,]+):([0-9]+):([0-9]+): (error|warning): (.*)$/::\4 title=Fairway,file=\1,line=\2,col=\3::\5/p' "$work/log"
+  sed -nE -e 's/%/%25/g; s/^([^:,]+):([0-9]+):([0-9]+): (error|warning): (.*)$/::\4 title=Fairway,file=\1,line=\2,col=\3::\5/p' \
+    -e 's/^([^:,]+):([0-9]+): (error|warning): (.*)$/::\3 title=Fairway,file=\1,line=\2::\4/p' "$work/log"
 }
 
 # Shows each line that a diff adds at the line before it, which the pull request has. For the runner, a carriage return also ends a line.

@@ -306,6 +306,14 @@ test('action: every input reaches the script', () => {
     if (name !== 'GH_TOKEN') assert.ok(script.includes(`$${name}`) || script.includes(`\${${name}`), name);
 });
 
+test('action: a warning of mutate is shown at its line', () => {
+  const service =
+    'apiVersion: v1\nkind: Service\nmetadata: {name: a, namespace: web}\nspec:\n  selector: {istio.io/rev: 1-24-5}\n';
+  const files = { 'deploy/a.yaml': `${deployment}        istio.io/rev: 1-24-5\n`, 'deploy/b.yaml': service };
+  const { stdout } = run('production: {1-25-2: 100}\n', { files, env: { MODE: 'mutate', MANIFESTS: 'deploy' } });
+  assert.match(stdout, /^::warning title=Fairway,file=deploy\/\w\.yaml,line=\d+::/m);
+});
+
 test('action: manifests can have several lines', () => {
   const files = { 'ok/a.yaml': `${deployment}        istio.io/rev: 1-25-2\n`, 'bad/b.yaml': deployment };
   const env = { MODE: 'mutate', MANIFESTS: 'ok\nbad\n' };
