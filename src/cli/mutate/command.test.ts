@@ -675,11 +675,17 @@ test('JSON in a stream of YAML has no escapes that kubectl rejects there', async
   assert.equal(stdout, `${labelled}---\n{"a": "🚀 / \\\\ud83d"}`);
 });
 
-const module = (applies: string): string =>
-  `export const mutator = { name: 'a', target: 'template', scope: [], applies: () => (${applies}), mutate: () => [] };`;
+const module = (applies: string, patch = '[]'): string =>
+  `export const mutator = { name: 'a', target: 'template', scope: [], applies: () => (${applies}), mutate: () => ${patch} };`;
 for (const [what, file, text, message] of [
   ['inserts at an index', 'a.yaml', 'name: a\npatch: [{op: add, path: /spec/x/0, value: c}]', /patch-inserts/],
   ['answers with a boolean', 'a.mjs', module('true'), /of a\.mjs failed: applies must return/],
+  [
+    'returns no operation',
+    'a.mjs',
+    module("{kind: 'applies', remarks: []}", '[false]'),
+    /mutate must return a list of/,
+  ],
   ['answers without remarks', 'a.mjs', module("{kind: 'applies'}"), /of a\.mjs failed: applies must return/],
 ] as const)
   test(`a mutator that ${what} is an error`, async () => {

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { byteText, readDocument } from '../../core/formats/manifest/index.ts';
 import { declaredMutator, type Mutator } from '../../core/rollout/mutate/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
-import { asObject } from '../../core/std/json.ts';
+import { asObject, type JsonObject } from '../../core/std/json.ts';
 import type { Io } from '../shared/io.ts';
 import { systemFailure } from '../shared/system-error.ts';
 
@@ -48,12 +48,23 @@ function guarded(mutator: Mutator, file: string): Mutator {
     ...mutator,
     origin: file,
     applies: (subject) => blame(() => checked(mutator.applies(subject), isVerdict, verdictText)),
-    mutate: (subject) => blame(() => checked(mutator.mutate(subject), Array.isArray, 'mutate must return a list')),
+    mutate: (subject) => blame(() => checked(mutator.mutate(subject), isPatch, patchText)),
   };
 }
 
 const verdictText =
   "applies must return {kind: 'applies', remarks: []}, {kind: 'skips', remark: {severity, code, message}} or {kind: 'fails', code, message}";
+
+const patchText = 'mutate must return a list of {op, path, value}, with add, replace, remove or test as op';
+
+function isPatch(value: unknown): boolean {
+  return Array.isArray(value) && value.map(asObject).every(isOperation);
+}
+
+function isOperation({ op, path, value }: JsonObject): boolean {
+  const needsValue = op === 'add' || op === 'replace' || op === 'test';
+  return typeof path === 'string' && (needsValue ? value !== undefined : op === 'remove');
+}
 
 function checked<T>(value: T, isValid: (value: unknown) => boolean, message: string): T {
   if (!isValid(value)) throw new TypeError(message);

@@ -1,4 +1,4 @@
-// A patch removes any members of a mapping, also while it adds one.
+// Patches with several operations for one mapping or list.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,3 +37,20 @@ for (const [style, stdin] of Object.entries(documents))
         assert.deepEqual(parse(stdout)?.metadata.annotations, { ...Object.fromEntries(kept), ...added }, keys + stderr);
       }
   });
+
+async function patched(patch: readonly object[], stdin: string): Promise<string> {
+  writeFileSync(join(cwd, 'own.yaml'), JSON.stringify({ name: 'own', patch }));
+  return (await capture(['mutate', '--revision', 'a-1', '--mutator', 'own.yaml'], { cwd, stdin })).stdout;
+}
+
+test('the comment above the next key stays', async () => {
+  const text = await patched([{ op: 'remove', path: '/metadata/annotations/a' }], block);
+  assert.match(text, /annotations:\n {4}# second\n {4}b: y\n/);
+});
+
+test('a flag is appended with its value, once, also if another flag has that value', async () => {
+  const patch = ['--v', '2'].map((value) => ({ op: 'add', path: '/spec/containers/0/args/-', value }));
+  const once = await patched(patch, block.replace('[]', '[{name: a, args: [--workers, "2"]}]'));
+  assert.deepEqual(parse(once).spec.containers[0].args, ['--workers', '2', '--v', '2']);
+  assert.equal(await patched(patch, once), once);
+});

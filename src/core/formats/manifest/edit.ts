@@ -343,15 +343,25 @@ function blockLines(members: Added, style: BlockStyle): ByteString {
 /** At least one member stays. A member goes with the separator after it, and those at the end with the one before them. */
 function removeMembers(editor: Editor, map: number, entries: Entries, removed: ReadonlySet<number>): void {
   const { tape } = editor;
+  const isBlock = kindOf(tape, map) === kinds.blockMap;
   const last = entries.findLastIndex(([key]) => !removed.has(key));
   for (let i = 0; i < last; i++) {
-    const [key] = entries[i]!;
-    if (removed.has(key)) cut(editor, startOf(tape, key), startOf(tape, entries[i + 1]![0]));
+    const [key, value] = entries[i]!;
+    if (!removed.has(key)) continue;
+    const [next] = entries[i + 1]!;
+    cut(editor, startOf(tape, key), isBlock ? commentsStart(tape, value, next) : startOf(tape, next));
   }
   if (last === entries.length - 1) return;
   const [from, to] = [endOf(tape, entries[last]![1]), endOf(tape, entries.at(-1)![1])];
-  if (kindOf(tape, map) === kinds.blockMap) cut(editor, endOfLine(tape.bytes, from), endOfLine(tape.bytes, to));
+  if (isBlock) cut(editor, endOfLine(tape.bytes, from), endOfLine(tape.bytes, to));
   else cut(editor, from, to);
+}
+
+/** Where the comment lines above a key begin, or else the key. */
+function commentsStart(tape: Tape, previous: number, key: number): number {
+  const from = endOfLine(tape.bytes, endOf(tape, previous));
+  const at = sliceOf(tape, from, Math.max(from, startOf(tape, key))).indexOf('#');
+  return at === -1 ? startOf(tape, key) : from + at;
 }
 
 /** For a mapping that loses all its members. */

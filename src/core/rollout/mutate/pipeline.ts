@@ -63,7 +63,8 @@ function checkedPatch(mutator: Mutator, subject: Subject): readonly PatchOperati
 function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remarks: Remark[]): readonly Failure[] {
   const failures: Failure[] = [];
   const base = mutator.target === 'template' ? pointerSegments(subject.template) : [];
-  for (const operation of checkedPatch(mutator, subject)) {
+  const patch = checkedPatch(mutator, subject);
+  for (const operation of patch) {
     const path = pointerSegments(operation.path);
     const list = path.at(-1) === '-' ? path.slice(0, -1) : undefined;
     const present = subject.at(mutator.target, list ?? path);
@@ -71,7 +72,7 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remark
       operation.op === 'add' ? (itemOfNothing(mutator, path, subject) ?? insertion(mutator, path, subject)) : undefined;
     if (failure !== undefined) failures.push(failure);
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
-    else if (list !== undefined) addItem(tree, [...base, ...list], { mutator, operation, present });
+    else if (list !== undefined) addItem(tree, [...base, ...list], { mutator, operation, present }, patch);
     else if (changes(operation, present)) {
       addOperation(tree, [...base, ...path], { mutator, operation, present });
       if (mutator.origin !== undefined) remarks.push(...replacementWarnings({ mutator, operation, present }));
@@ -139,10 +140,18 @@ function addOperation(
   return undefined;
 }
 
-/** Appends an item unless the list already contains it, so that a second run changes nothing. */
-function addItem(tree: ChangeWithin, path: readonly string[], { mutator, operation, present }: PlannedOperation): void {
+/** Appends an item unless the list already contains it, so that a second run changes nothing. Words of a command line count only together. */
+function addItem(
+  tree: ChangeWithin,
+  path: readonly string[],
+  { mutator, operation, present }: PlannedOperation,
+  patch: readonly PatchOperation[],
+): void {
   if (operation.op !== 'add') return;
-  const holds = Array.isArray(present) && present.some((item: Value) => sameValue(item, operation.value));
+  const together = path.at(-1) === 'args' || path.at(-1) === 'command' ? patch : [operation];
+  const items = together.flatMap((each) => (each.op === 'add' && each.path === operation.path ? [each.value] : []));
+  const holds =
+    Array.isArray(present) && present.some((_, at) => sameValue(present.slice(at, at + items.length), items));
   if (!holds) addLeaf(tree, path, { kind: 'append', items: [operation.value] }, mutator);
 }
 
