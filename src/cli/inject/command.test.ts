@@ -403,3 +403,24 @@ test('before Istio 1.27, --compat istio injects a classic sidecar as istiod does
   const found = [await isNative('1-26-0', ...compat), await isNative('1-27-0', ...compat), await isNative('1-26-0')];
   assert.deepEqual(found, [false, true, true]);
 });
+
+test('texts that look like too large numbers stay texts, and no document is ever left out', async () => {
+  const withValue = (value: string) =>
+    capture(['inject', ...image, '-'], { stdin: pod(`\n  annotations: {a: ${value}}`), cwd: folder });
+  for (const value of ['12e4567', `0x${'dA'.repeat(20)}`])
+    assert.match((await withValue(value)).stdout, new RegExp(`^ +a: ${value}\n`, 'm'));
+  const { code, stdout, stderr } = await capture(['inject', ...image, '-o', 'json'], {
+    stdin: 'a: .inf\n',
+    cwd: folder,
+  });
+  assert.deepEqual([code, stdout, stderr.includes('has .inf or .nan')], [2, '', true]);
+});
+
+test('a gRPC probe gets the default time-out, except as in Istio', async () => {
+  const stdin = pod().replace('app:1"}', 'app:1", readinessProbe: {grpc: {port: 1}}}');
+  for (const compat of [[], ['--compat', 'istio']]) {
+    const { stdout } = await capture(['inject', ...image, ...compat], { stdin, cwd: folder });
+    const table = proxyIn(stdout).env.find(({ name }) => name === 'ISTIO_KUBE_APP_PROBERS')?.value;
+    assert.equal(table?.includes('"timeoutSeconds":1'), compat.length === 0);
+  }
+});

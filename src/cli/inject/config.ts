@@ -14,6 +14,7 @@ import { SpecError, UsageError } from '../../core/std/errors.ts';
 import { asObject, isObject, textAt } from '../../core/std/json.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
+import { writeLine } from '../shared/print.ts';
 import type { InjectFlags } from './flags.ts';
 import { mapOf, readInjectorFiles } from './injector-files.ts';
 
@@ -25,6 +26,8 @@ export function injectors(flags: InjectFlags, fleet: Fleet | undefined, io: Io):
     });
   }
   const files = readInjectorFiles(flags, io);
+  if (flags.proxyImage !== undefined && files.values !== undefined)
+    writeLine(io.stderr, 'warning: --proxy-image is ignored, because the values of the injector name the image');
   const known = new Map<string, InjectorConfig>();
   return (revision) => {
     const found = known.get(revision) ?? parsed(textsFor(revision, files, { flags, fleet }), flags);

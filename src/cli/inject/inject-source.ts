@@ -54,11 +54,11 @@ export function injectSource(source: Source, state: InjectState): string {
       state.problems.push({ ...encrypted, severity: 'error', file: source.name, document: number });
     const isJson = source.slice(start, end).trimStart().startsWith('{');
     const format = state.flags.output ?? (isJson ? 'json' : 'yaml');
-    if (state.flags.output !== undefined) documents.push(write(result ?? value, format));
+    if (state.flags.output !== undefined) documents.push(write(result ?? value, format, place));
     else if (result !== undefined && result !== value) {
       // The comments above the document stay, because Helm writes there which file it comes from.
       const at = start + (format === 'yaml' ? (leading.exec(source.slice(start, end))?.[0].length ?? 0) : 0);
-      edits.push({ at, remove: end - at, insert: write(result, format) });
+      edits.push({ at, remove: end - at, insert: write(result, format, place) });
     }
     return [];
   });
@@ -242,7 +242,10 @@ function report(
   state.messages.push(`${source.name}: ${severity}: document ${document}: ${nameOf(object)}: ${text}`);
 }
 
-function write(value: JsonObject | null, format: 'yaml' | 'json'): string {
-  if (format === 'yaml') return toByteString(goYaml(value) ?? '');
-  return toByteString(`${goJson(value, { indent: 2, raw: true }) ?? ''}\n`);
+function write(value: JsonObject | null, format: 'yaml' | 'json', { source, document, state }: Place): string {
+  const text = format === 'yaml' ? goYaml(value) : goJson(value, { indent: 2, raw: true })?.concat('\n');
+  const [message, hint] = ['the document has .inf or .nan, which Kubernetes cannot read', 'put the value in quotes'];
+  if (text === undefined)
+    state.problems.push({ code: 'inject-refused', severity: 'error', message, hint, file: source.name, document });
+  return toByteString(text ?? '');
 }

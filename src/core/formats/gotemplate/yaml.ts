@@ -1,7 +1,7 @@
 // YAML as sigs.k8s.io/yaml writes it: sorted keys, lists that are not indented, long text that is not folded, and plain
 // scalars only if YAML 1.1 parses them as the same string. It converts to JSON first, so numbers lose their Go type.
 import { compareCodePoints } from '../../std/order.ts';
-import { resolvesToString } from '../yaml/index.ts';
+import { resolvesToString } from '../../std/plain-scalar.ts';
 import { formatFloat } from './float.ts';
 import { Enum, encodedData, GoFunction, type GoMap, GoStruct, StringMap, type Value } from './value.ts';
 

@@ -2,6 +2,7 @@
 // quoted if YAML 1.1 or 1.2 would resolve them differently. Numbers are never rounded: integers that a double cannot
 // represent become a bigint.
 import { CHOMPING_MODE, getScalarValue, SCALAR_STYLE, type ScalarEvent } from 'js-yaml';
+import { resolveExact } from '../../std/plain-scalar.ts';
 import { type ByteString, columnAt, fromByteString, toByteString } from './bytes.ts';
 import { endOf, kindOf, kinds, sliceOf, startOf, type Tape, tagOf } from './tape.ts';
 
@@ -61,33 +62,9 @@ export function resolvePlain(text: string): Value {
   if (text !== '' && mayResolve[text.charCodeAt(0)] !== true) return text;
   const known = resolved.get(text);
   if (known !== undefined) return known;
-  const value = resolveText(text);
+  const value = resolveExact(text);
   if (resolved.size < 256) resolved.set(text, value);
   return value;
-}
-
-function resolveText(text: string): Value {
-  if (/^(?:~|null|Null|NULL|)$/.test(text)) return null;
-  if (/^(?:y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true;
-  if (/^(?:n|N|no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false;
-  if (!/^[-+.0-9]/.test(text)) return text;
-  return resolveNumber(text) ?? text;
-}
-
-function resolveNumber(text: string): number | bigint | undefined {
-  const number = text.replaceAll('_', '');
-  const sign = number.startsWith('-') ? -1 : 1;
-  const digits = number.replace(/^[-+]/, '');
-  if (/^0o?[0-7]+$/.test(digits)) return sized(BigInt(`0o${digits.replace(/^0o?/, '')}`) * BigInt(sign));
-  if (/^(?:0|[1-9]\d*|0x[\da-fA-F]+|0b[01]+)$/.test(digits)) return sized(BigInt(digits) * BigInt(sign));
-  if (/^(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/.test(digits)) return sign * Number(digits);
-  if (/^\.(?:inf|Inf|INF)$/.test(digits)) return sign * Number.POSITIVE_INFINITY;
-  return /^\.(?:nan|NaN|NAN)$/.test(text) ? Number.NaN : undefined;
-}
-
-function sized(value: bigint): number | bigint {
-  const number = Number(value);
-  return Number.isSafeInteger(number) ? number : value;
 }
 
 const writtenPlain = new Map<string, ByteString>();

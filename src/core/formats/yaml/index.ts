@@ -1,5 +1,4 @@
 // Public API of yaml. `readYaml` returns JSON values, as Go's sigs.k8s.io/yaml does.
 export { type Json, YamlError } from './cursor.ts';
 export { readFirstValue, readYaml } from './read.ts';
-export { resolvesToString } from './scalar.ts';
 export { type KnownText, readSimilar } from './similar.ts';

@@ -3,6 +3,7 @@
 // errors. It keeps no positions, which makes it fast for rendered templates; src/core/formats/manifest edits files.
 
 import { put } from '../../std/json.ts';
+import { resolvePlain } from '../../std/plain-scalar.ts';
 import {
   atLineEnd,
   colon,
@@ -25,7 +26,6 @@ import {
   toContent,
   toLineEnd,
 } from './cursor.ts';
-import { resolvePlain } from './scalar.ts';
 import { blockScalar, quoted } from './text.ts';
 
 /** Parses the first document of a text; null if it is empty. Throws YamlError. */

@@ -42,7 +42,7 @@ export function rewriteProbes(pod: JsonObject, options: RewriteOptions): readonl
   for (const container of containers.filter((each) => each['name'] !== proxyName)) {
     const ports = namedPorts(container);
     for (const handler of handlersOf(container)) {
-      const entry = entryOf(handler, ports, options.meshPort);
+      const entry = entryOf(handler, ports, options);
       const unusable = tooNewFor(proxy, handler, options.compat) ?? tooEarly(pod, container, handler, options.compat);
       const reason = unusable ?? whyUnsupported(entry, options);
       if (reason !== undefined) {
@@ -112,19 +112,25 @@ function namedPorts(container: JsonObject): ReadonlyMap<string, number> {
 /** The agent's entry for a handler; undefined if the handler is not a request. */
 type Entry = JsonObject | 'unknown-port' | 'agent-port' | undefined;
 
-function entryOf({ parent, key, hasTimeout }: Handler, ports: ReadonlyMap<string, number>, meshPort: number): Entry {
+function entryOf(
+  { parent, key, hasTimeout }: Handler,
+  ports: ReadonlyMap<string, number>,
+  options: RewriteOptions,
+): Entry {
   const handler = objectAt(parent, key);
   const kind = kindIn(handler, hasTimeout);
   if (kind === undefined) return undefined;
   const action = clone(objectAt(handler, kind));
   if (kind !== 'grpc') {
     const port = action['port'] ?? 0;
-    if (port === meshPort) return 'agent-port';
+    if (port === options.meshPort) return 'agent-port';
     const number = typeof port === 'string' ? ports.get(port) : port;
     if (number === undefined) return 'unknown-port';
     action['port'] = number;
   }
-  const seconds = hasTimeout ? handler['timeoutSeconds'] : undefined;
+  const given = hasTimeout ? handler['timeoutSeconds'] : undefined;
+  // A file lacks the API server's default. Without it, Istio's agent fails each gRPC probe.
+  const seconds = kind === 'grpc' && options.compat !== 'istio' ? given || 1 : given;
   return {
     [kind]: encode(podType(actionTypes[kind]), action),
     ...(seconds === undefined ? {} : { timeoutSeconds: seconds }),

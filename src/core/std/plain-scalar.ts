@@ -1,6 +1,6 @@
 // How goyaml v2, which Kubernetes' tools use, resolves plain YAML scalars (YAML 1.1 with extensions): `yes`, `0o17`,
 // `1_000` and `.inf` are not strings.
-import { parseFloat64 } from '../../std/go-number.ts';
+import { parseFloat64 } from './go-number.ts';
 
 const words: ReadonlyMap<string, boolean | null | number> = new Map<string, boolean | null | number>([
   ...['y', 'Y', 'yes', 'Yes', 'YES', 'true', 'True', 'TRUE', 'on', 'On', 'ON'].map((word) => [word, true] as const),
@@ -22,6 +22,12 @@ export function resolvesToString(text: string): boolean {
 
 /** The JSON value of a plain scalar. Integers beyond 2^53 lose precision, as in a float64. */
 export function resolvePlain(text: string): string | number | boolean | null {
+  const value = resolveExact(text);
+  return typeof value === 'bigint' ? Number(value) : value;
+}
+
+/** The same, but such integers are a bigint. A number that is too large for Go is a string, such as the commit hash `12e4567`. */
+export function resolveExact(text: string): string | number | bigint | boolean | null {
   const word = words.get(text);
   if (word !== undefined) return word;
   const first = text.charCodeAt(0);
@@ -29,15 +35,15 @@ export function resolvePlain(text: string): string | number | boolean | null {
   return numeric ? (resolveNumber(text) ?? text) : text;
 }
 
-function resolveNumber(text: string): number | undefined {
+function resolveNumber(text: string): number | bigint | undefined {
   const plain = text.replaceAll('_', '');
   const integer = resolveInteger(plain);
   if (integer !== undefined) return integer;
-  if (float.test(plain)) return parseFloat64(plain);
-  return undefined;
+  const number = float.test(plain) ? parseFloat64(plain) : undefined;
+  return number !== undefined && /^[-+]?[1-9]\d*$/.test(plain) ? BigInt(plain) : number;
 }
 
-function resolveInteger(plain: string): number | undefined {
+function resolveInteger(plain: string): number | bigint | undefined {
   const negative = plain.startsWith('-');
   const digits = /^[+-]/.test(plain) ? plain.slice(1) : plain;
   if (/^(?:0|[1-9]\d*)$/.test(digits)) return within(BigInt(digits), negative);
@@ -47,8 +53,9 @@ function resolveInteger(plain: string): number | undefined {
   return /^0[0-7]+$/.test(digits) ? within(BigInt(`0o${digits.slice(1)}`), negative) : undefined;
 }
 
-function within(value: bigint, negative: boolean): number | undefined {
+function within(value: bigint, negative: boolean): number | bigint | undefined {
   const limit = negative ? 2n ** 63n : 2n ** 64n - 1n;
   if (value > limit) return undefined;
-  return Number(negative ? -value : value);
+  const signed = negative ? -value : value;
+  return value > Number.MAX_SAFE_INTEGER ? signed : Number(signed);
 }
