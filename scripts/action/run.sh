@@ -98,7 +98,7 @@ find_base() {
       # With a depth, a complete checkout would lose its history.
       local depth=()
       [ "$(git rev-parse --is-shallow-repository)" = false ] || depth=(--depth 1)
-      git fetch --quiet --no-tags ${depth[@]+"${depth[@]}"} origin "$base" || fail "there is no base $base"
+      git fetch --quiet --no-tags ${depth[@]+"${depth[@]}"} origin "${base#origin/}" || fail "there is no base $base"
       base=$(git rev-parse FETCH_HEAD)
     fi
   elif [ -z "${GITHUB_BASE_REF:-}" ]; then

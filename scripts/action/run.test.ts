@@ -175,6 +175,7 @@ test('action: works with the shallow clone of actions/checkout, and with a compl
 test('action: a base that must be fetched does not cut the history', () => {
   const { status, isShallow } = run('production: {1-25-2: 100}\n', { complete: true, env: { BASE: 'main' } });
   assert.deepEqual([status, isShallow], [0, false]);
+  assert.equal(run('production: {1-25-2: 100}\n', { env: { BASE: 'origin/main' } }).status, 0);
 });
 
 test('action: with a read-only token, the plan is only in the summary', () => {

@@ -673,6 +673,8 @@ test('JSON in a stream of YAML has no escapes that kubectl rejects there', async
   const cwd = folderWith({ 'a.yaml': deployment, 'b.json': String.raw`{"a": "\uD83D\uDE80 \/ \\ud83d"}` });
   const { stdout } = await capture([...revision, '.'], { cwd });
   assert.equal(stdout, `${labelled}---\n{"a": "🚀 / \\\\ud83d"}`);
+  writeFileSync(join(cwd, 'b.json'), '\t{"a": 1}\n\t');
+  assert.doesNotMatch((await capture([...revision, '.'], { cwd })).stdout, /\t/);
 });
 
 const module = (applies: string, patch = '[]'): string =>

@@ -30,10 +30,11 @@ function textOf(pieces: readonly Piece[], maxBytes?: number): string {
     .join('');
 }
 
-/** kubectl accepts a byte order mark, an escaped slash and an escaped pair of surrogates only in a file of JSON. */
+/** kubectl accepts a byte order mark, a tab around the value, an escaped slash and an escaped pair of surrogates only in a file of JSON. */
 function asYaml(json: string): string {
   return json
     .replace(/^\xef\xbb\xbf/, '')
+    .replace(/^\s+|(?<=\})\s+$/g, (blanks) => blanks.replaceAll('\t', ' '))
     .replace(/\\[\\/]|\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}/gi, (escape) =>
       escape === '\\\\' ? escape : toByteString(JSON.parse(`"${escape.toLowerCase()}"`) as string),
     );

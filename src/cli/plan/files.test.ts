@@ -221,3 +221,10 @@ for (const list of [['--namespaces', 'ns'], []])
     assert.ok(readFileSync(join(cwd, 'rollouts.lock'), 'utf8').includes(`"(ns|dev).*"\n${slots}`));
     assert.match((await planned()).stdout, /^Nothing moves/);
   });
+
+test("validate checks a cluster's own file alone, if --rollouts names it", async () => {
+  const settings = `${fleet['fairway.yml']}buckets: {"a.*": {mode: exact}}`;
+  const cwd = repository({ ...fleet, 'fairway.yml': settings, 'rollouts.yml': `${all('1-25-2')}"a.*": {1-25-2: 100}` });
+  const { code, stderr } = await capture(['validate', '--rollouts', 'test.yml', '--strict'], { cwd });
+  assert.deepEqual([code, stderr], [0, 'test.yml: 1 bucket, no problems\n']);
+});

@@ -352,6 +352,12 @@ for (const [args, message] of pulled)
     assert.equal(line?.split(/event Pulled +/)[1]?.trim(), message);
   });
 
+test('explain does not take a container with the image auto for a proxy', async () => {
+  const stdin =
+    '{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: istio-proxy, image: auto}]}}';
+  assert.match((await capture(['pod', 'explain', '-'], { stdin })).stdout, /no proxy yet/);
+});
+
 test('explain says that a pod of the mesh has no proxy yet', async () => {
   const stdin =
     '{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {istio.io/rev: a}}, spec: {containers: [{name: c, image: c}]}}';

@@ -59,7 +59,11 @@ function guardWarnings({ rollouts, fleet, paths }: RolloutFiles): readonly Probl
 }
 
 /** The files of each cluster that has its own rollouts.yml. @throws SpecError with the problems of all */
-async function loadClusters({ fleet }: RolloutFiles, flags: RolloutFlags, io: Io): Promise<readonly RolloutFiles[]> {
+async function loadClusters(
+  { fleet, paths }: RolloutFiles,
+  flags: RolloutFlags,
+  io: Io,
+): Promise<readonly RolloutFiles[]> {
   const loaded = new Map<string, RolloutFiles>();
   const problems: Problem[] = [];
   for (const [name, { rollouts }] of fleet.clusters ?? []) {
@@ -72,7 +76,8 @@ async function loadClusters({ fleet }: RolloutFiles, flags: RolloutFlags, io: Io
     }
   }
   if (problems.length > 0) throw new SpecError(withoutRepeats([problems]).flat());
-  return [...loaded.values()];
+  // A file that --rollouts names can replace those of all clusters.
+  return [...loaded.values()].filter((own) => flags.rollouts === undefined || own.paths.rollouts !== paths.rollouts);
 }
 
 async function loadCluster(cluster: string, { lock, ...flags }: RolloutFlags, io: Io): Promise<RolloutFiles> {

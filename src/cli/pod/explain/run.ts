@@ -81,8 +81,9 @@ function risksOf(
 }
 
 function missingProxy({ metadata, spec }: Pick<Pod, 'metadata' | 'spec'>): readonly string[] {
-  const hasProxy = [...spec.containers, ...(spec.initContainers ?? [])].some(({ name }) => name === 'istio-proxy');
-  if (hasProxy || metadata.labels?.[revisionKey] === undefined || metadata.labels[injectKey] === 'false') return [];
+  const proxy = [...spec.containers, ...(spec.initContainers ?? [])].find(({ name }) => name === 'istio-proxy');
+  const isLabelled = metadata.labels?.[revisionKey] !== undefined && metadata.labels[injectKey] !== 'false';
+  if (proxy === undefined ? !isLabelled : proxy.image !== 'auto') return [];
   return ['the pod has no proxy yet; to include it, explain the output of `fairway inject`'];
 }
 
