@@ -89,3 +89,10 @@ test('a rejected certificate is missed although another server has its names', t
   assert.match((await findDefect({ old: old.read, fresh: fresh.read })) ?? '', /of a server for istiod\.test,/);
   for (const { read } of [old, fresh]) assert.equal(await findDefect({ old: fresh.read, fresh: read }), undefined);
 });
+
+test('a host that a gateway lacks is missed', timeLimit, async (t) => {
+  const { read: old } = await startEnvoy(t, '1.40.0', routes('80', 'a|80', 'shop.test'));
+  const { read: fresh } = await startEnvoy(t, '1.40.0');
+  assert.match((await findDefect({ old, fresh })) ?? '', /does not serve shop\.test,/);
+  assert.equal(await findDefect({ old: fresh, fresh: old }), undefined);
+});

@@ -117,9 +117,9 @@ function fileLog(path: string): Uint8Array {
 }
 
 /** Routes all requests to one cluster, without a time-out. */
-export function routes(name: string, clusterName: string): Resource {
+export function routes(name: string, clusterName: string, domain = '*'): Resource {
   const action = encode([1, clusterName], [8, new Uint8Array(0)]);
-  const host = encode([1, 'all'], [2, '*'], [3, encode([1, encode([1, '/'])], [2, action])]);
+  const host = encode([1, 'all'], [2, domain], [3, encode([1, encode([1, '/'])], [2, action])]);
   return resource(types.routes, name, encode([1, name], [2, host]));
 }
 

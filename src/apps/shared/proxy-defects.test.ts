@@ -12,6 +12,8 @@ const cds = { cds: 'cluster_manager.cds.update_rejected: 1\n' };
 const lds = { lds: 'listener_manager.lds.update_rejected: 2\n' };
 const named = '  "name": "a"\n';
 const host = '  "dns": "a.test"\n';
+const list = (field: string, ...items: string[]): string =>
+  ` "${field}": [\n${items.map((item) => `  "${item}"`).join(',\n')}\n ],\n "other": [\n  "b.test"\n ]\n`;
 const silent: ReadAdmin = () => Promise.reject(new Error('no answer'));
 
 for (const [what, old, fresh, expected] of [
@@ -46,6 +48,18 @@ for (const [what, old, fresh, expected] of [
     'the new gateway has another name for it',
     { '/listeners': 'a::0.0.0.0:80\n' },
     { '/listeners': '[::]_80::[::]:80\n' },
+    /^none$/,
+  ],
+  [
+    'the new gateway lacks a server on a shared port',
+    { active_state: list('server_names', 'a.test', 'b.test') },
+    { active_state: list('server_names', 'a.test') },
+    /does not serve b\.test,/,
+  ],
+  [
+    'the old gateway has no routes',
+    { route_configs: list('domains', '*') },
+    { route_configs: list('domains', 'a') },
     /^none$/,
   ],
   ['the new sidecar lacks a port', { '/listeners': 'virtualInbound::0.0.0.0:15006\na::0.0.0.0:80\n' }, {}, /^none$/],

@@ -1,14 +1,10 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { has, namesOf, type Query, type ReadAdmin, scan, without } from './read-admin.ts';
+import { findGatewayDefect } from './gateway-defects.ts';
+import { has, namesOf, type Proxies, type Query, type ReadAdmin, scan, without } from './read-admin.ts';
 
 export type { ReadAdmin };
-
-interface Proxies {
-  readonly old: ReadAdmin;
-  readonly fresh: ReadAdmin;
-}
 
 const counted = (filter: string): Query => [
   `/stats?usedonly&filter=${encodeURIComponent(filter)}`,
@@ -65,7 +61,7 @@ export async function findLostConfiguration(proxies: Proxies): Promise<string | 
     findUnloaded(proxies, 'route'),
     findUnloaded(proxies, 'extension'),
     findUnusableSecret(proxies),
-    findClosedPort(proxies),
+    findGatewayDefect(proxies),
   );
 }
 
@@ -138,18 +134,6 @@ async function countCertificates(read: ReadAdmin) {
 }
 
 const maxServers = 2000;
-
-const openPorts: Query = [queries.listener[0], /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
-
-/** A gateway is ready without any listener, for example if the new istiod does not see its Gateway. The listeners of sidecars may differ. */
-async function findClosedPort({ old, fresh }: Proxies): Promise<string | undefined> {
-  if (await has(old, [queries.listener[0], /^(virtual(?:In|Out)bound)::/gm])) return undefined;
-  const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
-  return (
-    port &&
-    `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`
-  );
-}
 
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
   if (!(await has(old, wasmMachines))) return undefined;

@@ -4,6 +4,11 @@ import { detachText } from '../../core/std/detach.ts';
 /** Passes the body of a path on Envoy's admin port in whole lines; nothing for 404. Rejects if Envoy does not answer. */
 export type ReadAdmin = (path: string, onLines: (text: string) => void) => Promise<void>;
 
+export interface Proxies {
+  readonly old: ReadAdmin;
+  readonly fresh: ReadAdmin;
+}
+
 /** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
 export type Query = readonly [path: string, names: RegExp];
 

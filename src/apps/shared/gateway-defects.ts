@@ -1,0 +1,50 @@
+// Finds ports and hosts that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
+import { escapeControls } from '../../core/std/escape-controls.ts';
+import { has, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
+
+const openPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
+
+/** The answers and their fields with lists of hosts. */
+const hostLists = [
+  ['/config_dump?resource=dynamic_listeners&mask=active_state', 'server_names'],
+  ['/config_dump?resource=dynamic_route_configs', 'domains'],
+] as const;
+
+/** Sidecars are not compared, because their listeners and hosts may differ. */
+export async function findGatewayDefect({ old, fresh }: Proxies): Promise<string | undefined> {
+  if (await has(old, ['/listeners', /^(virtual(?:In|Out)bound)::/gm])) return undefined;
+  const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
+  if (port !== undefined)
+    return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;
+  for (const [path, field] of hostLists) {
+    const host = await findLostHost({ old: listsOf(old, field), fresh: listsOf(fresh, field) }, path);
+    if (host !== undefined)
+      return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes`;
+  }
+  return undefined;
+}
+
+/** `*` does not count, because a port without routes has it. Nor do the Services of an east-west gateway, which change too often. */
+async function findLostHost({ old, fresh }: Proxies, path: string): Promise<string | undefined> {
+  const hosts: Query = [path, /^ *"(?!\*"|outbound_\.)([^":]{1,256})",?$/gm];
+  const missing = await without(await namesOf(old, hosts), fresh, hosts);
+  // It may have been deleted, or have arrived, since the first request.
+  const [host] = await without(missing.difference(await without(missing, old, hosts)), fresh, hosts);
+  return host;
+}
+
+/** Passes only the items of the lists with this name. */
+function listsOf(read: ReadAdmin, field: string): ReadAdmin {
+  const bounds = new RegExp(`^ *(?:("${field}": \\[)|\\],?)$`, 'gm');
+  return (path, onLines) => {
+    let isInside = false;
+    return read(path, (text) => {
+      let from = 0;
+      for (const { 1: opening, index } of text.matchAll(bounds)) {
+        if (isInside) onLines(text.slice(from, index));
+        [isInside, from] = [opening !== undefined, index];
+      }
+      if (isInside) onLines(text.slice(from));
+    });
+  };
+}
