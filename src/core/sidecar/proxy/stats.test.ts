@@ -65,6 +65,12 @@ const bodies: readonly (readonly [what: string, body: string, connections: numbe
   ],
   ['a response in the buffer of a connection', 'http.inbound.downstream_cx_tx_bytes_buffered: 900000', 0, 1],
   ['a response that waits for the window of HTTP/2', 'http2.pending_send_bytes: 900000', 0, 1],
+  [
+    'a scrape with mutual TLS',
+    'http.secure_stats.downstream_rq_active: 1\nhttp.secure_merged_stats.downstream_rq_active: 1',
+    0,
+    0,
+  ],
   ['a scrape in the buffer', 'http.stats.downstream_cx_tx_bytes_buffered: 900000', 0, 0],
   ['other counters only', 'cluster.x.upstream_cx_active: 5', 0, 0],
 ];

@@ -91,7 +91,7 @@ function isOwnAddress(listener: string, ports: readonly number[]): boolean {
 }
 
 /** Stat prefixes of the agent's HTTP listeners in the bootstrap, and of Envoy's admin listener. */
-const ownHttp: ReadonlySet<string> = new Set(['admin', 'agent', 'stats']);
+const ownHttp: ReadonlySet<string> = new Set(['admin', 'agent', 'stats', 'secure_stats', 'secure_merged_stats']);
 
 function isTrafficHttp(name: string, counter: string): boolean {
   if (!name.startsWith('http.') || !name.endsWith(`.${counter}`)) return false;
