@@ -34,6 +34,13 @@ const rows: readonly (readonly [name: string, spec: PodSpec, scenario: Scenario,
       1,
       '0/1 Init:Error 0',
     ],
+    [
+      'restarts of an init container do not count after it has ended',
+      { initContainers: [init], containers: [main] },
+      { containers: { i: { runs: [[{ exit: 1 }], []] } } },
+      30,
+      '1/1 Running 0',
+    ],
     ['a sidecar counts in READY', { initContainers: [sidecar], containers: [main] }, {}, 1, '2/2 Running 0'],
     ['crash loop', { containers: [main] }, { containers: { m: { run: [{ exit: 1 }] } } }, 1, '0/1 Error 1'],
     [

@@ -17,10 +17,11 @@ export function columnsOf(pod: Pod): Columns {
   const sidecars = inits.filter(({ container }) => container.restartPolicy === 'Always');
   const counted = [...sidecars, ...mains];
   const initializing = initStatus(inits);
+  const isStarting = initializing !== undefined && !isInitialized(pod);
   return {
     ready: `${counted.filter(({ status }) => status?.ready === true).length}/${counted.length}`,
-    status: deletionStatus(pod) ?? (isInitialized(pod) ? undefined : initializing) ?? mainStatus(pod, mains),
-    restarts: [...inits, ...mains].reduce((sum, { status }) => sum + (status?.restartCount ?? 0), 0),
+    status: deletionStatus(pod) ?? (isStarting ? initializing : undefined) ?? mainStatus(pod, mains),
+    restarts: (isStarting ? inits : counted).reduce((sum, { status }) => sum + (status?.restartCount ?? 0), 0),
   };
 }
 
