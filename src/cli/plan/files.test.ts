@@ -228,3 +228,13 @@ test("validate checks a cluster's own file alone, if --rollouts names it", async
   const { code, stderr } = await capture(['validate', '--rollouts', 'test.yml', '--strict'], { cwd });
   assert.deepEqual([code, stderr], [0, 'test.yml: 1 bucket, no problems\n']);
 });
+
+test('no other pattern takes istio-system from its own line', async () => {
+  for (const pattern of ['.*-(system|infra)', 'istio-syst.*']) {
+    const cwd = repository({
+      'rollouts.yml': `${all('1-25-2')}istio-system: {1-26-0: 100}\n"${pattern}": {1-25-2: 100}`,
+    });
+    assert.match((await capture(['resolve', 'istio-system'], { cwd })).stdout, /1-26-0/);
+    assert.equal((await capture(['validate', '--strict'], { cwd })).code, 0);
+  }
+});

@@ -11,6 +11,7 @@ import { type ProblemDetails, problemAt } from '../../formats/spec-file/index.ts
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { isNamespaceName, namespaceRule } from '../../std/object-name.ts';
+import { controlPlaneNamespace } from '../../workload/index.ts';
 import { candidatePairs } from './candidate-pairs.ts';
 import { allExcluded, pinsOutside } from './pins.ts';
 import type { Bucket, Rollouts } from './rollouts.ts';
@@ -43,7 +44,7 @@ export function findConflicts(
   names?: readonly string[],
   exclude: readonly Pattern[] = [],
 ): readonly Problem[] {
-  const buckets = rollouts.buckets.filter((bucket): bucket is Patterned => bucket.pattern !== undefined);
+  const buckets = rollouts.buckets.filter(competes);
   let left = maxWork;
   const spend = (work: number): boolean => (left -= work) > 0;
   const { all } = createMatcher(buckets);
@@ -62,6 +63,11 @@ export function findConflicts(
     ...ties.slice(0, maxTies),
     ...ended,
   ];
+}
+
+/** No pattern competes with the name of the control plane's namespace. */
+function competes(bucket: Bucket): bucket is Patterned {
+  return bucket.pattern !== undefined && bucket.name !== controlPlaneNamespace;
 }
 
 /** A warning if a limit ended the search. */

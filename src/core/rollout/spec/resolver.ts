@@ -68,6 +68,8 @@ export interface Ownership {
 
 type Patterned = Bucket & { readonly pattern: Pattern };
 
+const isPin = ({ pattern }: Patterned): boolean => pattern.literal;
+
 export function createResolver({ rollouts, lock, fleet, slotOf = slots(fleet?.salt ?? '') }: ResolverInput): Resolver {
   const matcher = createMatcher(rollouts.buckets.filter((bucket): bucket is Patterned => bucket.pattern !== undefined));
   const owners = new Map<Bucket, Ownership>();
@@ -77,7 +79,8 @@ export function createResolver({ rollouts, lock, fleet, slotOf = slots(fleet?.sa
     return known;
   };
   const resolve = (namespace: string): Assignment => {
-    const longest = matcher.longest(namespace);
+    const longest =
+      namespace === controlPlaneNamespace ? matcher.all(namespace).filter(isPin) : matcher.longest(namespace);
     const first = longest[0];
     const out = outside(namespace, fleet?.exclude ?? [], first?.pattern.literal);
     if (out !== undefined) return out;
