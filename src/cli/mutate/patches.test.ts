@@ -54,3 +54,16 @@ test('a flag is appended with its value, once, also if another flag has that val
   assert.deepEqual(parse(once).spec.containers[0].args, ['--workers', '2', '--v', '2']);
   assert.equal(await patched(patch, once), once);
 });
+
+test('a patch appends to a list and changes its items', async () => {
+  const [item, variable] = [{ name: 'logs' }, { name: 'A', value: 'b' }];
+  const patch = [
+    { op: 'add', path: '/spec/containers/-', value: item },
+    { op: 'add', path: '/spec/containers/0/env/-', value: variable },
+  ];
+  for (const spec of ['{containers: [{name: a}]}', '\n  containers:\n  - name: a'])
+    for (const operations of [patch, patch.toReversed()]) {
+      const text = await patched(operations, block.replace('{containers: []}', spec));
+      assert.deepEqual(parse(text).spec.containers, [{ name: 'a', env: [variable] }, item]);
+    }
+});

@@ -4,12 +4,12 @@ import type { Value } from './scalar.ts';
 
 /**
  * One node of the tree. `append` requires a sequence or no value; `within` a mapping, or a sequence whose members are
- * indexes.
+ * indexes. The `members` of `append` change the items that exist.
  */
 export type Change =
   | { readonly kind: 'set'; readonly value: Value }
   | { readonly kind: 'remove' }
-  | { readonly kind: 'append'; readonly items: readonly Value[] }
+  | { readonly kind: 'append'; readonly items: readonly Value[]; readonly members?: Map<string, Change> }
   | { readonly kind: 'within'; readonly members: Map<string, Change> };
 
 export type ChangeWithin = Extract<Change, { kind: 'within' }>;
@@ -21,23 +21,29 @@ export function emptyChange(): ChangeWithin {
 
 /** Adds a change at a path. Returns false if it conflicts with another change at, above or below the path. */
 export function addChange(tree: ChangeWithin, path: readonly string[], change: Change): boolean {
-  let at = tree;
-  for (const segment of path.slice(0, -1)) {
-    const next = at.members.get(segment) ?? emptyChange();
-    if (next.kind !== 'within') return false;
-    at.members.set(segment, next);
-    at = next;
-  }
-  const last = path.at(-1);
-  if (last === undefined) return false;
-  const present = at.members.get(last);
-  const joined = present === undefined ? change : bothAppend(present, change);
-  if (joined !== undefined) at.members.set(last, joined);
-  return joined !== undefined;
+  const [segment, ...rest] = path;
+  if (segment === undefined) return false;
+  const inner = rest.reduceRight<Change>(
+    (below, key) => ({ kind: 'within', members: new Map([[key, below]]) }),
+    change,
+  );
+  return addMember(tree.members, segment, inner);
 }
 
-function bothAppend(a: Change, b: Change): Change | undefined {
-  return a.kind === 'append' && b.kind === 'append' ? { kind: 'append', items: [...a.items, ...b.items] } : undefined;
+function addMember(members: Map<string, Change>, key: string, change: Change): boolean {
+  const present = members.get(key);
+  const both = present === undefined ? change : join(present, change);
+  if (both !== undefined) members.set(key, both);
+  return both !== undefined;
+}
+
+function join(a: Change, b: Change): Change | undefined {
+  if (a.kind === 'set' || a.kind === 'remove' || b.kind === 'set' || b.kind === 'remove') return undefined;
+  const members = a.members ?? new Map<string, Change>();
+  for (const [key, inner] of b.members ?? []) if (!addMember(members, key, inner)) return undefined;
+  if (a.kind === 'within' && b.kind === 'within') return a;
+  const items = [a, b].flatMap((each) => (each.kind === 'append' ? each.items : []));
+  return [...members.keys()].every((key) => /^\d+$/.test(key)) ? { kind: 'append', items, members } : undefined;
 }
 
 /** The value that a tree creates if there was none before. */

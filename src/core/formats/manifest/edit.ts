@@ -132,7 +132,7 @@ function editMember(editor: Editor, place: Place, key: string, change: Change): 
   const second = ownKey(tape, place.node, nextOf(tape, value), key);
   if (second !== noNode) reportProblem(editor, second, `the key "${key}" is duplicated`, duplicateHint);
   else if (change.kind === 'set') replaceValue(editor, value, change.value, indentOf(tape, keyNode, value));
-  else if (change.kind === 'append') appendItems(editor, value, change.items);
+  else if (change.kind === 'append') appendItems(editor, value, change);
   else if (change.kind === 'within')
     editWithin(editor, { node: value, key: keyNode, step: stepOf(tape, keyNode, value) }, change);
   return true;
@@ -146,13 +146,18 @@ function editSeq(editor: Editor, seq: number, change: ChangeWithin): void {
       reportProblem(editor, seq, `the list has no item ${segment}; items can be changed, not added`);
     else if (inner.kind === 'set') replaceValue(editor, item, inner.value);
     else if (inner.kind === 'remove') reportProblem(editor, item, 'items of a list cannot be removed');
-    else if (inner.kind === 'append') appendItems(editor, item, inner.items);
+    else if (inner.kind === 'append') appendItems(editor, item, inner);
     else editWithin(editor, { node: item, key: noNode, step: 2 }, inner);
   }
 }
 
-function appendItems(editor: Editor, node: number, added: readonly Value[]): void {
+function appendItems(
+  editor: Editor,
+  node: number,
+  { items: added, members }: Extract<Change, { kind: 'append' }>,
+): void {
   const { tape } = editor;
+  if (members !== undefined) editSeq(editor, node, { kind: 'within', members });
   const last = [...items(tape, node)].at(-1);
   const quote = editor.json?.quote ?? 'plain';
   const texts = added.map((item) => writeScalar(item, quote));

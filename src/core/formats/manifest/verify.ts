@@ -5,7 +5,7 @@ import { type Change, sameValue, valueOf } from './change.ts';
 import type { Edit } from './edit.ts';
 import { items, keyEquals, pairs, readValue } from './node.ts';
 import type { CopiedNodes } from './reparse.ts';
-import { scalarText, type Value } from './scalar.ts';
+import { scalarText } from './scalar.ts';
 import { isMap, isSeq, kindOf, kinds, nextOf, sameNodes, startOf, type Tape } from './tape.ts';
 
 /**
@@ -57,7 +57,7 @@ function childrenOf(tape: Tape, node: number): readonly number[] {
 
 function matches(verification: Verification, a: number, b: number, change: Change): boolean {
   const { before, after } = verification;
-  if (change.kind === 'append') return matchesAppend(verification, a, b, change.items);
+  if (change.kind === 'append') return matchesAppend(verification, a, b, change);
   if (change.kind !== 'within') return change.kind === 'set' && sameValue(readValue(after, b), change.value);
   if (isMap(before, a)) return matchesMap(verification, a, b, change.members);
   if (isSeq(before, a)) return matchesSeq(verification, a, b, change.members);
@@ -133,13 +133,20 @@ function matchesSeq(verification: Verification, a: number, b: number, members: R
   );
 }
 
-function matchesAppend(verification: Verification, a: number, b: number, added: readonly Value[]): boolean {
+function matchesAppend(
+  verification: Verification,
+  a: number,
+  b: number,
+  change: Extract<Change, { kind: 'append' }>,
+): boolean {
   const { before, after } = verification;
   if (!isSeq(after, b)) return false;
   const oldItems = isSeq(before, a) ? [...items(before, a)] : [];
   const newItems = [...items(after, b)];
   const gained = newItems.slice(oldItems.length).map((item) => readValue(after, item));
-  return oldItems.every((old, i) => unchanged(verification, old, newItems[i] ?? 0)) && sameValue(gained, added);
+  const isKept = (old: number, i: number) =>
+    valueMatches(verification, old, newItems[i] ?? 0, change.members?.get(String(i)));
+  return oldItems.every(isKept) && sameValue(gained, change.items);
 }
 
 /** Checks that `*base` was changed to `{<<: *base, …}`. */
