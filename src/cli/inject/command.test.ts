@@ -424,3 +424,11 @@ test('a gRPC probe gets the default time-out, except as in Istio', async () => {
     assert.equal(table?.includes('"timeoutSeconds":1'), compat.length === 0);
   }
 });
+
+test("proxyMetadata replaces a variable of Fairway's own template", async () => {
+  const proxyMetadata = { ISTIO_META_CLUSTER_ID: 'eu', GOMEMLIMIT: '1GiB', CA_ADDR: 'ca:443', TRUST_DOMAIN: 'td' };
+  const stdin = pod(`\n  annotations: {proxy.istio.io/config: '${JSON.stringify({ proxyMetadata })}'}`);
+  const { env } = proxyIn((await capture(['inject', ...image], { stdin, cwd: folder })).stdout);
+  const given = env.filter(({ name }) => name in proxyMetadata).map(({ name, value }) => [name, value]);
+  assert.deepEqual(given.sort(), Object.entries(proxyMetadata).sort());
+});

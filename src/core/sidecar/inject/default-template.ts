@@ -21,7 +21,7 @@ export function defaultValuesText({ image, discovery, revision }: DefaultValues)
       logAsJson: false,
       network: '',
       meshID: '',
-      multiCluster: { clusterName: 'Kubernetes' },
+      multiCluster: { clusterName: '' },
       sds: { token: { aud: 'istio-ca' } },
       proxy_init: { image },
       proxy: {
@@ -207,20 +207,28 @@ spec:
     - {name: REWRITE_PROBE_LEGACY_LOCALHOST_DESTINATION, value: "true"}
     {{- end }}
     - {name: PILOT_CERT_PROVIDER, value: {{ .Values.global.pilotCertProvider | quote }}}
+    {{- if not (isset .ProxyConfig.ProxyMetadata "CA_ADDR") }}
     - {name: CA_ADDR, value: {{ .Values.global.caAddress | default .ProxyConfig.DiscoveryAddress | quote }}}
+    {{- end }}
     {{- range $name, $path := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" "INSTANCE_IP" "status.podIP" "SERVICE_ACCOUNT" "spec.serviceAccountName" "HOST_IP" "status.hostIP" "ISTIO_META_NODE_NAME" "spec.nodeName" }}
     - {name: {{ $name }}, valueFrom: {fieldRef: {fieldPath: {{ $path }}}}}
     {{- end }}
     - {name: ISTIO_CPU_LIMIT, valueFrom: {resourceFieldRef: {resource: limits.cpu, divisor: "1"}}}
+    {{- if not (isset .ProxyConfig.ProxyMetadata "GOMEMLIMIT") }}
     - {name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}}
+    {{- end }}
     - {name: PROXY_CONFIG, value: {{ protoToJSON .ProxyConfig | quote }}}
     - name: ISTIO_META_POD_PORTS
       value: {{ $ports := list }}{{ range .Spec.Containers }}{{ range .Ports }}{{ $ports = append $ports (structToJSON .) }}{{ end }}{{ end }}{{ printf "[%s]" (join "," $ports) | quote }}
     - {name: ISTIO_META_APP_CONTAINERS, value: {{ join "," $apps | quote }}}
+    {{- if not (isset .ProxyConfig.ProxyMetadata "ISTIO_META_CLUSTER_ID") }}
     - {name: ISTIO_META_CLUSTER_ID, value: {{ .Values.global.multiCluster.clusterName | default "Kubernetes" | quote }}}
+    {{- end }}
     - {name: ISTIO_META_INTERCEPTION_MODE, value: {{ $mode | quote }}}
     - {name: ISTIO_META_MESH_ID, value: {{ .Values.global.meshID | default $trust | quote }}}
+    {{- if not (isset .ProxyConfig.ProxyMetadata "TRUST_DOMAIN") }}
     - {name: TRUST_DOMAIN, value: {{ $trust | quote }}}
+    {{- end }}
     {{- with .Values.global.network }}
     - {name: ISTIO_META_NETWORK, value: {{ . | quote }}}
     {{- end }}
