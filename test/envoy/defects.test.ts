@@ -83,14 +83,14 @@ for (const envoy of [envoyVersions[0], envoyVersions.at(-1)].filter((each) => ea
     await until('the cluster is missed', async () => (await compare()).includes('lacks the cluster a|80,'));
   });
 
-test('a rejected certificate is missed although another server has its names', timeLimit, async (t) => {
+test('a rejected certificate is reported although another server has its names', timeLimit, async (t) => {
   const [old, fresh] = [await startEnvoy(t, '1.40.0'), await startEnvoy(t, '1.40.0')];
   await Promise.all([old.addServer(mesh.tls.pair.key), fresh.addServer(otherKey)]);
   assert.match((await findDefect({ old: old.read, fresh: fresh.read })) ?? '', /of a server for istiod\.test,/);
   for (const { read } of [old, fresh]) assert.equal(await findDefect({ old: fresh.read, fresh: read }), undefined);
 });
 
-test('a host that a gateway lacks is missed', timeLimit, async (t) => {
+test('a host that a gateway lacks is reported', timeLimit, async (t) => {
   const { read: old } = await startEnvoy(t, '1.40.0', routes('80', 'a|80', 'shop.test'));
   const { read: fresh } = await startEnvoy(t, '1.40.0');
   assert.match((await findDefect({ old, fresh })) ?? '', /does not serve shop\.test,/);

@@ -28,7 +28,7 @@ export type Permission =
 
 /** How long a pod waits for another one of its Service that starts or ends, or that another call restarts. */
 const otherMs = 5 * 60_000;
-/** How long it waits for one after the other, as in a roll-out. */
+/** How long a pod waits in total while a roll-out replaces the other pods. */
 const rollOutMs = 2 * 60 * 60_000;
 
 type Of<Kind> = Extract<RestartPermission, { readonly kind: Kind }>;

@@ -198,7 +198,8 @@ test('--template accepts a ConfigMap as kubectl prints it', async () => {
     'map.json',
     JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', data: { config, values: '{"x": "map"}' } }),
   );
-  const { stdout, stderr } = await capture(['inject', '--template', map, '-'], { stdin: pod(), cwd: folder });
+  const { stdout, stderr } = await capture(['inject', ...image, '--template', map, '-'], { stdin: pod(), cwd: folder });
+  assert.match(stderr, /--proxy-image is ignored/);
   assert.match(stdout, /from: map/, stderr);
 });
 
@@ -426,7 +427,7 @@ test('a gRPC probe gets the default time-out, except as in Istio', async () => {
 });
 
 test("proxyMetadata replaces a variable of Fairway's own template", async () => {
-  const proxyMetadata = { ISTIO_META_CLUSTER_ID: 'eu', GOMEMLIMIT: '1GiB', CA_ADDR: 'ca:443', TRUST_DOMAIN: 'td' };
+  const proxyMetadata = { ISTIO_META_CLUSTER_ID: 'eu', GOMEMLIMIT: '1GiB', CA_ADDR: 'ca:443', ISTIO_META_MESH_ID: 'm' };
   const stdin = pod(`\n  annotations: {proxy.istio.io/config: '${JSON.stringify({ proxyMetadata })}'}`);
   const { env } = proxyIn((await capture(['inject', ...image], { stdin, cwd: folder })).stdout);
   const given = env.filter(({ name }) => name in proxyMetadata).map(({ name, value }) => [name, value]);

@@ -130,7 +130,10 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
     };
     metrics.setLeader(true);
     await Promise.all([
-      leadPods({ ...leader, ...podSources(leader), podHttp, instance: hostname(), stuckGroups: () => stuck }, signal),
+      leadPods(
+        { ...leader, ...podSources(leader), podHttp, instance: hostname(), stuckGroups: cloud && (() => stuck) },
+        signal,
+      ),
       cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onProblems }, signal),
     ]);
     metrics.setLeader(false);

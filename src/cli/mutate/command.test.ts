@@ -440,7 +440,7 @@ test('with --revision, a fairway.yaml is reported', async () => {
 });
 
 test('a list of namespaces is an error if it is empty or has only names', async () => {
-  for (const list of ['', 'namespace/shop']) {
+  for (const list of ['', 'namespace/shop', '["shop"]']) {
     const cwd = folderWith({ 'a.yaml': labelled, list });
     assert.match(
       (await capture([...revision, '--namespaces', 'list', 'a.yaml'], { cwd })).stderr,

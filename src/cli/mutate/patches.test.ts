@@ -46,12 +46,14 @@ async function patched(patch: readonly object[], stdin: string): Promise<string>
 test('the comment above the next key stays', async () => {
   const text = await patched([{ op: 'remove', path: '/metadata/annotations/a' }], block);
   assert.match(text, /annotations:\n {4}# second\n {4}b: y\n/);
+  const both = ['a', 'b'].map((key) => ({ op: 'remove', path: `/metadata/annotations/${key}` }));
+  assert.doesNotMatch(await patched(both, block), /#/);
 });
 
 test('a flag is appended with its value, once, also if another flag has that value', async () => {
-  const patch = ['--v', '2'].map((value) => ({ op: 'add', path: '/spec/containers/0/args/-', value }));
-  const once = await patched(patch, block.replace('[]', '[{name: a, args: [--workers, "2"]}]'));
-  assert.deepEqual(parse(once).spec.containers[0].args, ['--workers', '2', '--v', '2']);
+  const patch = ['--a', '--v', '2'].map((value) => ({ op: 'add', path: '/spec/containers/0/args/-', value }));
+  const once = await patched(patch, block.replace('[]', '[{name: a, args: [--a, --workers, "2"]}]'));
+  assert.deepEqual(parse(once).spec.containers[0].args, ['--a', '--workers', '2', '--v', '2']);
   assert.equal(await patched(patch, once), once);
 });
 

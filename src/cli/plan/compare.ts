@@ -45,7 +45,7 @@ export async function compare(
 
 function withJoinHint(problem: Problem): Problem {
   const hint =
-    'the cluster now follows the lock of other clusters; to avoid that, change its file when both files have one revision';
+    'the cluster now follows the lock of other clusters; to avoid that, switch it while both files give 100% to the same revision';
   return problem.code === 'needless-moves' ? { ...problem, hint } : problem;
 }
 

@@ -238,3 +238,20 @@ test('no other pattern takes istio-system from its own line', async () => {
     assert.equal((await capture(['validate', '--strict'], { cwd })).code, 0);
   }
 });
+
+test('two buckets keep their slots when both patterns change, and their merger has no needless moves', async () => {
+  const rollouts = (...patterns: string[]): string =>
+    all('1-25-2') + patterns.map((each) => `"${each}": {1-25-2: 50, 1-26-0: 50}\n`).join('');
+  const lock =
+    'fairway-lock 1\n\nbucket "a.*"\n  slots 1-26-0*5000 1-25-2*5000\n\nbucket "b.*"\n  slots 1-25-2*5000 1-26-0*5000\n';
+  const ns = Array.from({ length: 10 }, (_, i) => `a${i}\nb${i}\n`).join('');
+  const cwd = repository(
+    { 'rollouts.yml': rollouts('a.*', 'b.*'), 'rollouts.lock': lock, ns },
+    { 'rollouts.yml': rollouts('a.+', 'b.+') },
+  );
+  const write = async () => (await capture(['plan', '--write-lock', '--namespaces', 'ns'], { cwd })).stdout;
+  await capture(['plan', '--write-lock'], { cwd });
+  assert.match(await write(), /^Nothing moves/);
+  writeFileSync(join(cwd, 'rollouts.yml'), rollouts('[ab].*'));
+  assert.match(await write(), /^10 of 20 namespaces move; 0 needless/);
+});

@@ -76,7 +76,7 @@ async function loadClusters(
     }
   }
   if (problems.length > 0) throw new SpecError(withoutRepeats([problems]).flat());
-  // A file that --rollouts names can replace those of all clusters.
+  // The file of --rollouts is checked already.
   return [...loaded.values()].filter((own) => flags.rollouts === undefined || own.paths.rollouts !== paths.rollouts);
 }
 

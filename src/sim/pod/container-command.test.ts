@@ -90,6 +90,8 @@ for (const [script, stays] of [
   ["app --topics 'a|b' # app | tee", false],
   ['app --bootstrap-server k:9092 2>&1 | tee log', true],
   ['app |\n  tee log; exit $?', true],
+  ['app | tee log || true', true],
+  ['if x; then { app | tee log; }; fi; rm f', true],
   ['exec app | tee log', true],
   ['exec app & wait', true],
   ['exec 2>&1; app | tee log', true],

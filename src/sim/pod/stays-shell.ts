@@ -8,7 +8,7 @@ import type { Container } from '../../core/pod/lifecycle/index.ts';
 export function staysShell({ command = [], args = [] }: Container): boolean {
   const commands = commandsOf(scriptOf([...command, ...args]));
   if (commands.some((each) => /(?:^|\s)trap\s/.test(each) || isExec(each))) return false;
-  const last = commands.findLast((each) => !/^(?:exit|echo)(?:\s[^|]*)?$/.test(each)) ?? '';
+  const last = commands.findLast((each) => !/^(?:exit|echo|rm|true|:|fi|esac|\})(?:\s[^|]*)?$/.test(each)) ?? '';
   return /\||^(?:done|wait)(?:\s|$)/.test(last);
 }
 

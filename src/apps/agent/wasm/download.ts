@@ -40,7 +40,7 @@ export async function download(downloads: Downloads, request: DownloadRequest): 
   }
 }
 
-/** As in Istio's agent, which retries 408, 429 and 499 only for registries. A roll-out can make any server throttle its clients. */
+/** 408, 429, 499, and server errors except 501, 505 and 511. Istio's agent retries the first three only for registries. */
 function isTemporary(response: Downloaded): boolean {
   if (response.kind === 'failed' || [408, 429, 499].includes(response.status)) return true;
   return response.status >= 500 && ![501, 505, 511].includes(response.status);

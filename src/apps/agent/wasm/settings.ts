@@ -22,7 +22,7 @@ export const wasmRows = {
   wasmPurgeMs: duration('1h', { env: 'WASM_PURGE_INTERVAL', doc: 'time between two removals of expired modules' }),
   wasmRequestTimeoutMs: duration('15s', {
     env: 'WASM_HTTP_REQUEST_TIMEOUT',
-    doc: 'time-out of one request for a module',
+    doc: 'time-out of one request for a module, except to a registry',
   }),
   wasmAttempts: count(
     '5',

@@ -24,8 +24,8 @@ export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'clust
   readonly readPending: (rules: MoveRules) => Promise<readonly Pending[]>;
   readonly readRules: () => Omit<MoveRules, 'isPaused'>;
   readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
-  /** From the last pass over the virtual machines. */
-  readonly stuckGroups?: () => readonly StuckGroup[] | undefined;
+  /** From the last pass over the virtual machines. Before the first one it returns undefined, and those of the Mesh stay. */
+  readonly stuckGroups?: (() => readonly StuckGroup[] | undefined) | undefined;
   /** Finishes interrupted moves whose pods have ended, which the watch does not show. */
   readonly cleanUp: (context: PodMoverContext) => Promise<void>;
 }
@@ -116,7 +116,8 @@ class Leader {
   }
 
   #saved(schedule: Schedule, nowMs: number): MoverState {
-    const stuckGroups = this.#context.stuckGroups?.();
+    const read = this.#context.stuckGroups;
+    const stuckGroups = read && (read() ?? this.#state?.mesh.status?.mover?.stuckGroups);
     return { ...moverState(schedule, nowMs), ...(stuckGroups && { stuckGroups }) };
   }
 

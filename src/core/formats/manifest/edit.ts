@@ -354,7 +354,11 @@ function removeMembers(editor: Editor, map: number, entries: Entries, removed: R
     const [key, value] = entries[i]!;
     if (!removed.has(key)) continue;
     const [next] = entries[i + 1]!;
-    cut(editor, startOf(tape, key), isBlock ? commentsStart(tape, value, next) : startOf(tape, next));
+    cut(
+      editor,
+      startOf(tape, key),
+      isBlock && !removed.has(next) ? commentsStart(tape, value, next) : startOf(tape, next),
+    );
   }
   if (last === entries.length - 1) return;
   const [from, to] = [endOf(tape, entries[last]![1]), endOf(tape, entries.at(-1)![1])];

@@ -26,6 +26,7 @@ import {
   passMs,
   pendingPods,
   recalledMoves,
+  stuckGroups,
 } from './index.ts';
 
 const [older, newer] = ['1-25-2', '1-26-0'];
@@ -496,4 +497,12 @@ test('a pod whose move has stopped for a hold does not wait for the other pods o
   assert.deepEqual(cluster.pass(), ['held/web/1']);
   cluster.end({ kind: 'later', because: 'it has stopped' }, recalledMoves(cluster.schedule, cluster.pending));
   assert.deepEqual(cluster.pass(), ['held/web/0']);
+});
+
+test('the Mesh gets the first problem of 100 groups of machines, with a limited length', () => {
+  const problem = (stuckGroup: string, message: string) =>
+    ({ code: 'machine-stuck', severity: 'warning', stuckGroup, message }) as const;
+  const others = Array.from({ length: 200 }, (_, i) => problem(`shop/${i}`, ''));
+  const groups = stuckGroups([problem('shop/a', 'x'.repeat(999)), problem('shop/a', 'y'), ...others]);
+  assert.deepEqual([groups.length, groups[0]?.message], [100, 'x'.repeat(400)]);
 });

@@ -60,7 +60,7 @@ function fromObjects(text: string, named: Named): Parsed<readonly Namespace[]> {
 function namespacesIn(value: unknown): Namespace[] {
   if (Array.isArray(value))
     return value.flatMap((item) =>
-      typeof item === 'string' ? [{ name: item, labels: new Map() }] : namespacesIn(item),
+      typeof item === 'string' ? [{ name: item, labels: noLabels }] : namespacesIn(item),
     );
   if (typeof value !== 'object' || value === null) return [];
   const { kind, items, metadata } = value as {

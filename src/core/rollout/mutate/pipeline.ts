@@ -140,7 +140,7 @@ function addOperation(
   return undefined;
 }
 
-/** Appends an item unless the list already contains it, so that a second run changes nothing. Words of a command line count only together. */
+/** Appends an item unless the list already contains it, so that a second run changes nothing. A flag counts only together with its values. */
 function addItem(
   tree: ChangeWithin,
   path: readonly string[],
@@ -148,11 +148,20 @@ function addItem(
   patch: readonly PatchOperation[],
 ): void {
   if (operation.op !== 'add') return;
-  const together = path.at(-1) === 'args' || path.at(-1) === 'command' ? patch : [operation];
-  const items = together.flatMap((each) => (each.op === 'add' && each.path === operation.path ? [each.value] : []));
+  const items = path.at(-1) === 'args' || path.at(-1) === 'command' ? wordsAround(operation, patch) : [operation.value];
   const holds =
     Array.isArray(present) && present.some((_, at) => sameValue(present.slice(at, at + items.length), items));
   if (!holds) addLeaf(tree, path, { kind: 'append', items: [operation.value] }, mutator);
+}
+
+/** The flag and the values that the patch appends with this operation. */
+function wordsAround(operation: PatchOperation, patch: readonly PatchOperation[]): readonly Value[] {
+  const added = patch.flatMap((each) => (each.op === 'add' && each.path === operation.path ? [each] : []));
+  const words = added.map(({ value }) => value);
+  const own = added.findIndex((each) => each === operation);
+  const isFlag = (word: Value): boolean => typeof word === 'string' && word.startsWith('-');
+  const end = words.findIndex((word, at) => at > own && isFlag(word));
+  return words.slice(Math.max(0, words.slice(0, own + 1).findLastIndex(isFlag)), end === -1 ? undefined : end);
 }
 
 function addLeaf(tree: ChangeWithin, path: readonly string[], change: Change, mutator: Mutator): void {

@@ -36,12 +36,7 @@ interface MovesInput {
 export function movesOf({ before, resolved, from, to, inventory }: MovesInput): readonly Move[] {
   const workloads = meshedWorkloads(inventory);
   const machines = Map.groupBy(inventory.machines ?? [], ({ namespace }) => namespace);
-  const sides = {
-    from: from === undefined ? undefined : sharesByBucket(from),
-    to: sharesByBucket(to),
-    fleet: to.fleet,
-    sameSalt: from?.fleet.salt === to.fleet.salt,
-  };
+  const sides = sidesOf(from, to);
   const formerBuckets = from && bucketsIfSamePatterns(from, to);
   const moves: Move[] = [];
   for (const [namespace, assignment] of resolved) {
@@ -82,8 +77,17 @@ function bucketsIfSamePatterns(from: Side, to: Side): ReadonlyMap<string | undef
 interface Sides {
   readonly from: ReadonlyMap<string, Bucket['shares']> | undefined;
   readonly to: ReadonlyMap<string, Bucket['shares']>;
+  /** Undefined if several buckets were removed, because a lock cannot keep the slots of merged ones. */
+  readonly onlyRemoved: string | undefined;
   readonly fleet: Side['fleet'];
   readonly sameSalt: boolean;
+}
+
+function sidesOf(old: Side | undefined, present: Side): Sides {
+  const [from, to] = [old && sharesByBucket(old), sharesByBucket(present)];
+  const [removed, other] = [...(from?.keys() ?? [])].filter((name) => !to.has(name));
+  const onlyRemoved = other === undefined ? removed : undefined;
+  return { from, to, onlyRemoved, fleet: present.fleet, sameSalt: old?.fleet.salt === present.fleet.salt };
 }
 
 function sharesByBucket(side: Side): ReadonlyMap<string, Bucket['shares']> {
@@ -136,7 +140,7 @@ function reasonOf(before: Assignment | undefined, after: Assignment, { sameSalt 
 }
 
 function isNeedless(from: string, to: string, sides: Sides, [old = '', present = '']: (string | undefined)[]): boolean {
-  const isRenamed = !sides.to.has(old) && sides.from?.has(present) === false;
+  const isRenamed = old === sides.onlyRemoved && sides.from?.has(present) === false;
   if (old !== present && !isRenamed) return false;
   const growth = (revision: string): number =>
     (sides.to.get(present)?.get(revision) ?? 0) - (sides.from?.get(old)?.get(revision) ?? 0);

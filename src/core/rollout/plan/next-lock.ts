@@ -68,20 +68,16 @@ interface NextBucket {
 /** The owners that the new lock starts from. A lock that was restored with an edit stays, because it takes back the namespaces that moved last. */
 function firstOwners(bucket: Bucket, context: Context): Ownership {
   const { input, before, after, old } = context;
-  const [earlier, present] = [old.get(bucket.name), after.ownership(bucket)];
-  if (before === undefined) return present;
-  if (earlier === undefined) {
-    const renamed = present.remembered ? undefined : formerBucket(bucket, context);
-    return renamed === undefined ? present : before.ownership(renamed);
-  }
+  const [earlier, present] = [old.get(bucket.name) ?? formerBucket(bucket, context), after.ownership(bucket)];
+  if (earlier === undefined || before === undefined) return present;
   const former = before.ownership(earlier);
-  const isEdited = [...bucket.shares].some(([revision, share]) => (earlier.shares.get(revision) ?? 0) !== share);
+  const isEdited = haveOtherShares(earlier, bucket);
   const isMinimal = movesFewestSlots(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
-  const hasNewShares = sameRuns(input.to.lock?.get(bucket.name)?.runs ?? [], present.runs);
-  return isEdited && hasNewShares && isMinimal ? present : former;
+  const isLockCurrent = sameRuns(input.to.lock?.get(bucket.name)?.runs ?? [], present.runs);
+  return isEdited && isLockCurrent && isMinimal ? present : former;
 }
 
-/** The removed bucket that had most of the namespaces of a new one, so that a change of a pattern keeps their revisions. Without namespaces, the shares decide. */
+/** The removed bucket that had most of the namespaces of a new one, so that a change of a pattern keeps their revisions. Without namespaces, it is the only one with the same shares. */
 function formerBucket(bucket: Bucket, { input, before, old, buckets }: Context): Bucket | undefined {
   const kept = new Set(bucketsOf(input.to).map(({ name }) => name));
   const removed = [...old.values()].filter(({ name }) => !kept.has(name));
@@ -89,11 +85,17 @@ function formerBucket(bucket: Bucket, { input, before, old, buckets }: Context):
   const members = [...buckets].flatMap(
     ([namespace, name]) => (name === bucket.name && before?.resolve(namespace)) || [],
   );
-  if (members.length === 0)
-    return removed.find(({ shares }) => [...bucket.shares].every(([name, share]) => (shares.get(name) ?? 0) === share));
+  if (members.length === 0) {
+    const [only, other] = removed.filter((each) => !haveOtherShares(each, bucket));
+    return other === undefined && input.to.lock?.has(bucket.name) !== true ? only : undefined;
+  }
   const sources = Map.groupBy(members, (each) => (each.kind === 'assigned' ? each.bucket : undefined));
   const countOf = ({ name }: Bucket): number => sources.get(name)?.length ?? 0;
   return removed.filter((each) => countOf(each) > 0).sort((a, b) => countOf(b) - countOf(a))[0];
+}
+
+function haveOtherShares(a: Bucket, b: Bucket): boolean {
+  return [...b.shares].some(([revision, share]) => (a.shares.get(revision) ?? 0) !== share);
 }
 
 function sameRuns(a: Ownership['runs'], b: Ownership['runs']): boolean {

@@ -68,7 +68,9 @@ export interface Ownership {
 
 type Patterned = Bucket & { readonly pattern: Pattern };
 
-const isPin = ({ pattern }: Patterned): boolean => pattern.literal;
+/** Only its own name matches the control plane's namespace. */
+const canMatch = ({ pattern }: Patterned, namespace: string): boolean =>
+  pattern.literal || namespace !== controlPlaneNamespace;
 
 export function createResolver({ rollouts, lock, fleet, slotOf = slots(fleet?.salt ?? '') }: ResolverInput): Resolver {
   const matcher = createMatcher(rollouts.buckets.filter((bucket): bucket is Patterned => bucket.pattern !== undefined));
@@ -78,9 +80,9 @@ export function createResolver({ rollouts, lock, fleet, slotOf = slots(fleet?.sa
     owners.set(bucket, known);
     return known;
   };
+  const matching = (namespace: string) => matcher.all(namespace).filter((each) => canMatch(each, namespace));
   const resolve = (namespace: string): Assignment => {
-    const longest =
-      namespace === controlPlaneNamespace ? matcher.all(namespace).filter(isPin) : matcher.longest(namespace);
+    const longest = namespace === controlPlaneNamespace ? matching(namespace) : matcher.longest(namespace);
     const first = longest[0];
     const out = outside(namespace, fleet?.exclude ?? [], first?.pattern.literal);
     if (out !== undefined) return out;
@@ -91,7 +93,7 @@ export function createResolver({ rollouts, lock, fleet, slotOf = slots(fleet?.sa
   const resolveIn = (namespace: string, bucket: Bucket): Assignment =>
     outside(namespace, fleet?.exclude ?? [], bucket.pattern?.literal) ??
     assign(namespace, bucket, ownership(bucket), slotOf(namespace));
-  return { resolve, resolveIn, matching: matcher.all, ownership, slotOf };
+  return { resolve, resolveIn, matching, ownership, slotOf };
 }
 
 /** The control plane's namespace has a revision only if a pattern is its name (`isNamed`): patterns such as `.*` mean applications. */

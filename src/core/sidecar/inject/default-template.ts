@@ -206,10 +206,6 @@ spec:
     {{- if eq .InboundTrafficPolicyMode "localhost" }}
     - {name: REWRITE_PROBE_LEGACY_LOCALHOST_DESTINATION, value: "true"}
     {{- end }}
-    - {name: PILOT_CERT_PROVIDER, value: {{ .Values.global.pilotCertProvider | quote }}}
-    {{- if not (isset .ProxyConfig.ProxyMetadata "CA_ADDR") }}
-    - {name: CA_ADDR, value: {{ .Values.global.caAddress | default .ProxyConfig.DiscoveryAddress | quote }}}
-    {{- end }}
     {{- range $name, $path := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" "INSTANCE_IP" "status.podIP" "SERVICE_ACCOUNT" "spec.serviceAccountName" "HOST_IP" "status.hostIP" "ISTIO_META_NODE_NAME" "spec.nodeName" }}
     - {name: {{ $name }}, valueFrom: {fieldRef: {fieldPath: {{ $path }}}}}
     {{- end }}
@@ -221,20 +217,13 @@ spec:
     - name: ISTIO_META_POD_PORTS
       value: {{ $ports := list }}{{ range .Spec.Containers }}{{ range .Ports }}{{ $ports = append $ports (structToJSON .) }}{{ end }}{{ end }}{{ printf "[%s]" (join "," $ports) | quote }}
     - {name: ISTIO_META_APP_CONTAINERS, value: {{ join "," $apps | quote }}}
-    {{- if not (isset .ProxyConfig.ProxyMetadata "ISTIO_META_CLUSTER_ID") }}
-    - {name: ISTIO_META_CLUSTER_ID, value: {{ .Values.global.multiCluster.clusterName | default "Kubernetes" | quote }}}
-    {{- end }}
-    - {name: ISTIO_META_INTERCEPTION_MODE, value: {{ $mode | quote }}}
-    - {name: ISTIO_META_MESH_ID, value: {{ .Values.global.meshID | default $trust | quote }}}
-    {{- if not (isset .ProxyConfig.ProxyMetadata "TRUST_DOMAIN") }}
-    - {name: TRUST_DOMAIN, value: {{ $trust | quote }}}
-    {{- end }}
-    {{- with .Values.global.network }}
-    - {name: ISTIO_META_NETWORK, value: {{ . | quote }}}
-    {{- end }}
-    {{- with index .ObjectMeta.Labels "service.istio.io/workload-name" | default .DeploymentMeta.Name }}
-    - {name: ISTIO_META_WORKLOAD_NAME, value: {{ . | quote }}}
-    {{- end }}
+    {{- $usual := dict "PILOT_CERT_PROVIDER" .Values.global.pilotCertProvider "CA_ADDR" (.Values.global.caAddress | default .ProxyConfig.DiscoveryAddress) "TRUST_DOMAIN" $trust
+      "ISTIO_META_CLUSTER_ID" (.Values.global.multiCluster.clusterName | default "Kubernetes") "ISTIO_META_INTERCEPTION_MODE" $mode
+      "ISTIO_META_MESH_ID" (.Values.global.meshID | default $trust) "ISTIO_META_NETWORK" .Values.global.network
+      "ISTIO_META_WORKLOAD_NAME" (index .ObjectMeta.Labels "service.istio.io/workload-name" | default .DeploymentMeta.Name) }}
+    {{- range $name, $value := $usual }}{{ if and $value (not (isset $.ProxyConfig.ProxyMetadata $name)) }}
+    - {name: {{ $name }}, value: {{ $value | quote }}}
+    {{- end }}{{ end }}
     {{- if and .TypeMeta.APIVersion .DeploymentMeta.Name }}
     - {name: ISTIO_META_OWNER, value: {{ printf "kubernetes://apis/%s/namespaces/%s/%ss/%s" .TypeMeta.APIVersion (.DeploymentMeta.Namespace | default "default") (toLower .TypeMeta.Kind) .DeploymentMeta.Name | quote }}}
     {{- end }}

@@ -2,7 +2,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import { isOverdue, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
+import { isOverdue, isUpdating, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
 import { hasFailedRollback } from './retry.ts';
 
 export interface UpdateProblem extends Problem {
@@ -59,7 +59,7 @@ function withoutEntries({ name, target }: Group): Problem {
   return { code: 'machine-group', severity: 'warning', path: name, message, hint };
 }
 
-export function limitProblems(group: Group, due: readonly Machine[]): readonly Problem[] {
+export function limitProblems(group: Group, due: readonly Machine[]): readonly UpdateProblem[] {
   const { machines, name: path } = group;
   if (due.length === 0) return [];
   const common = { code: 'group-limit', severity: 'warning', path } as const;
@@ -68,16 +68,19 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly P
   const unhealthy = machines.filter(({ isHealthy }) => !isHealthy);
   if (unhealthy.length < limitOf(group)) return [];
   const message = `updates wait, because machines without a healthy WorkloadEntry use up maxUnavailable: ${namesOf(unhealthy)}`;
-  return [{ ...common, message, hint: repairHint }];
+  // A machine can be unhealthy for a moment during its update.
+  return [{ ...common, ...(unhealthy.some(isUpdating) ? {} : { stuckGroup: path }), message, hint: repairHint }];
 }
 
 /** @param back the machines that have to go back */
-export function rollbackProblems(group: Group, back: readonly Machine[]): readonly Problem[] {
+export function rollbackProblems(group: Group, back: readonly Machine[]): readonly UpdateProblem[] {
   if (back.length > 0 && !group.machines.some(({ isHealthy }) => isHealthy)) return [withoutEntries(group)];
   const broken = group.machines.filter((each) => isBroken(each, group));
   if (broken.length < limitOf(group) || !back.some(({ isHealthy }) => isHealthy)) return [];
   const message = `the rollback waits, because machines have become unhealthy during it: ${namesOf(broken)}`;
-  return [{ code: 'group-limit', severity: 'warning', path: group.name, message, hint: repairHint }];
+  return [
+    { code: 'group-limit', severity: 'warning', path: group.name, stuckGroup: group.name, message, hint: repairHint },
+  ];
 }
 
 const repairHint = 'repair or stop these machines, or raise maxUnavailable in fairway.yml';
