@@ -429,7 +429,9 @@ test('a gRPC probe gets the default time-out, except as in Istio', async () => {
 test("proxyMetadata replaces a variable of Fairway's own template", async () => {
   const proxyMetadata = { ISTIO_META_CLUSTER_ID: 'eu', GOMEMLIMIT: '1GiB', CA_ADDR: 'ca:443', ISTIO_META_MESH_ID: 'm' };
   const stdin = pod(`\n  annotations: {proxy.istio.io/config: '${JSON.stringify({ proxyMetadata })}'}`);
-  const { env } = proxyIn((await capture(['inject', ...image], { stdin, cwd: folder })).stdout);
+  const { stdout, stderr } = await capture(['inject', ...image], { stdin, cwd: folder });
+  assert.match(stderr, /its own GOMEMLIMIT, so the pods are rejected/);
+  const { env } = proxyIn(stdout);
   const given = env.filter(({ name }) => name in proxyMetadata).map(({ name, value }) => [name, value]);
   assert.deepEqual(given.sort(), Object.entries(proxyMetadata).sort());
 });

@@ -27,7 +27,19 @@ export function refusalWarnings(before: JsonObject, after: JsonObject, options: 
   return [
     ...refusals({ before: specOf(before), after: specOf(after) }, rules, version),
     ...annotationRefusals({ before: partOf(before, 'metadata'), after: partOf(after, 'metadata') }),
+    ...variableWarnings(specOf(after)),
   ];
+}
+
+/** Istio's template adds the variables of proxyMetadata to its own, and takes GOMEMLIMIT from the limits. */
+function variableWarnings(spec: JsonObject): readonly string[] {
+  const containers = [...objectsAt(spec, 'initContainers'), ...objectsAt(spec, 'containers')];
+  const variables = objectsAt(containers.find((each) => nameOf(each) === 'istio-proxy') ?? {}, 'env');
+  return [...Map.groupBy(variables, nameOf)].flatMap(([name, some]) => {
+    if (name === 'GOMEMLIMIT' && some.some((each) => 'value' in each))
+      return `the proxy has its own ${name}, so the pods are rejected if istiod injects them again`;
+    return some.length > 1 ? `the proxy has the variable ${name} twice, which server-side apply rejects` : [];
+  });
 }
 
 /** A StatefulSet gives its pods a volume for each of its claims. */

@@ -69,3 +69,10 @@ test('a patch appends to a list and changes its items', async () => {
       assert.deepEqual(parse(text).spec.containers, [{ name: 'a', env: [variable] }, item]);
     }
 });
+
+test('no item is appended before the blank lines that a text keeps', async () => {
+  const patch = [{ op: 'add', path: '/spec/x/-', value: 'b' }];
+  const withText = (text: string) => patched(patch, block.replace('{containers: []}', `\n  x:\n  - ${text}\n  z: 1`));
+  assert.equal(await withText('|+\n    a\n'), '');
+  assert.deepEqual(parse(await withText('|+\n    a')).spec.x, ['a\n', 'b']);
+});

@@ -255,3 +255,16 @@ test('two buckets keep their slots when both patterns change, and their merger h
   writeFileSync(join(cwd, 'rollouts.yml'), rollouts('[ab].*'));
   assert.match(await write(), /^10 of 20 namespaces move; 0 needless/);
 });
+
+test('an exact bucket with another pattern needs the moves that its counts require', async () => {
+  const files = (pattern: string) => ({
+    'fairway.yml': `buckets: {"${pattern}": {mode: exact}}`,
+    'rollouts.yml': `${all('1-25-2')}"${pattern}": {1-25-2: 50, 1-26-0: 50}`,
+  });
+  const cwd = repository(
+    { ...files('a.*'), ns: Array.from({ length: 40 }, (_, i) => `a${i}\n`).join('') },
+    files('a.+'),
+  );
+  const { stdout } = await capture(['plan', '--write-lock', '--namespaces', 'ns'], { cwd });
+  assert.match(stdout, /^\d+ of 40 namespaces move; 0 needless/);
+});

@@ -169,6 +169,7 @@ function appendItems(
     editor.edits.push({ at: endOf(tape, last), remove: 0, insert: texts.map((text) => `, ${text}`).join('') });
   } else {
     const at = endOfLine(tape.bytes, endOf(tape, last));
+    checkKeptLines(editor, last, [at]);
     const lead = `${newlineAt(tape.bytes, at)}${' '.repeat(columnAt(tape.bytes, startOf(tape, node)))}- `;
     editor.edits.push({ at, remove: 0, insert: texts.map((text) => lead + text).join('') });
   }
@@ -362,8 +363,23 @@ function removeMembers(editor: Editor, map: number, entries: Entries, removed: R
   }
   if (last === entries.length - 1) return;
   const [from, to] = [endOf(tape, entries[last]![1]), endOf(tape, entries.at(-1)![1])];
+  checkKeptLines(editor, entries[last]![1], [from, to]);
   if (isBlock) cut(editor, endOfLine(tape.bytes, from), endOfLine(tape.bytes, to));
   else cut(editor, from, to);
+}
+
+/** Blank lines belong to a `|+` scalar before them. So if the node ends with one, no edit may add or remove the blank lines after these offsets. */
+function checkKeptLines(editor: Editor, node: number, offsets: readonly number[]): void {
+  const { tape } = editor;
+  const leaf = nextOf(tape, node) - 1;
+  if (!/^[|>]\d?\+/.test(sliceOf(tape, startOf(tape, leaf), endOf(tape, leaf)))) return;
+  if (offsets.some((at) => /^.*\r?\n *\r?\n/.test(sliceOf(tape, at, Math.min(at + 4096, tape.bytes.length)))))
+    reportProblem(
+      editor,
+      leaf,
+      'the change would affect the blank lines that this text keeps',
+      'remove its + indicator',
+    );
 }
 
 /** Where the comment lines above a key begin, or else the key. */

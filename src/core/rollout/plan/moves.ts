@@ -46,13 +46,13 @@ export function movesOf({ before, resolved, from, to, inventory }: MovesInput): 
     if (move === undefined) continue;
     moves.push({ namespace, ...move, ...sizeOf(workloads.get(namespace) ?? [], machines.get(namespace)) });
   }
-  return withExactShares(moves, to);
+  return withExactShares(moves, sides);
 }
 
 /** In an exact bucket, new namespaces can require moves too. So a move is required if it is part of the net loss and gain of its two revisions. */
-function withExactShares(moves: readonly Move[], { fleet }: Side): readonly Move[] {
-  const isExact = ({ because, bucket }: Move): boolean =>
-    because === 'share' && fleet.buckets.get(bucket?.to ?? '')?.mode === 'exact';
+function withExactShares(moves: readonly Move[], sides: Sides): readonly Move[] {
+  const isExact = ({ because, bucket: { from = '', to = '' } = {} }: Move): boolean =>
+    (because === 'share' || isRenamed(from, to, sides)) && sides.fleet.buckets.get(to)?.mode === 'exact';
   const [gains, exact] = [new Map<string, number>(), moves.filter(isExact)];
   const gainOf = (move: Move, side: 'from' | 'to'): number => gains.get(`${move[side]} ${move.bucket?.to}`) ?? 0;
   const count = (move: Move, step: number): void => {
@@ -140,9 +140,12 @@ function reasonOf(before: Assignment | undefined, after: Assignment, { sameSalt 
 }
 
 function isNeedless(from: string, to: string, sides: Sides, [old = '', present = '']: (string | undefined)[]): boolean {
-  const isRenamed = old === sides.onlyRemoved && sides.from?.has(present) === false;
-  if (old !== present && !isRenamed) return false;
+  if (old !== present && !isRenamed(old, present, sides)) return false;
   const growth = (revision: string): number =>
     (sides.to.get(present)?.get(revision) ?? 0) - (sides.from?.get(old)?.get(revision) ?? 0);
   return growth(from) >= 0 || growth(to) <= 0;
+}
+
+function isRenamed(old: string, present: string, { onlyRemoved, from }: Sides): boolean {
+  return old === onlyRemoved && from?.has(present) === false;
 }
