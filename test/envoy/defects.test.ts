@@ -88,6 +88,9 @@ test('a rejected certificate is reported although another server has its names',
   await Promise.all([old.addServer(mesh.tls.pair.key), fresh.addServer(otherKey)]);
   assert.match((await findDefect({ old: old.read, fresh: fresh.read })) ?? '', /of a server for istiod\.test,/);
   for (const { read } of [old, fresh]) assert.equal(await findDefect({ old: fresh.read, fresh: read }), undefined);
+  old.plane.remove(types.listener, '0.0.0.0_81');
+  await until('the drain', async () => (await findDefect({ old: old.read, fresh: fresh.read })) === undefined);
+  await old.read('/certs', (text) => assert.equal(text.match(/"istiod\.test"/g)?.length, 2));
 });
 
 test('a host that a gateway lacks is reported', timeLimit, async (t) => {

@@ -21,6 +21,7 @@ const dumped = (resource: string, mask: string, filter = others): Query => [
 const queries = {
   rejectedClusters: counted('cluster_manager.cds.update_rejected'),
   rejectedListeners: counted('listener_manager.lds.update_rejected'),
+  draining: counted('listener_manager.total_(?:filter_chains|listeners)_draining'),
   cluster: dumped('dynamic_active_clusters', 'cluster.name', ''),
   listener: ['/listeners', /^(.{1,256}?)::/gm],
   route: dumped('dynamic_route_configs', 'route_config.name'),
@@ -114,7 +115,8 @@ async function findSharedHost({ old, fresh }: Proxies): Promise<string | undefin
   const { servers, hosts } = await countCertificates(fresh);
   let configured = 0;
   await scan(fresh, [listeners, /\.(DownstreamTlsContext)"/g], () => configured++);
-  if (configured <= servers) return undefined;
+  // A server that was removed keeps its certificate while it drains.
+  if (configured <= servers || (await has(old, queries.draining))) return undefined;
   const before = await countCertificates(old);
   const fewer = [...hosts].filter(([host, count]) => count < (before.hosts.get(host) ?? 0));
   return describe('certificate of a server for', new Set(fewer.map(([host]) => host)));

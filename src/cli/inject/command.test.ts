@@ -433,5 +433,5 @@ test("proxyMetadata replaces a variable of Fairway's own template", async () => 
   assert.match(stderr, /its own GOMEMLIMIT, so the pods are rejected/);
   const { env } = proxyIn(stdout);
   const given = env.filter(({ name }) => name in proxyMetadata).map(({ name, value }) => [name, value]);
-  assert.deepEqual(given.sort(), Object.entries(proxyMetadata).sort());
+  assert.deepEqual([given.length, Object.fromEntries(given)], [4, proxyMetadata]);
 });

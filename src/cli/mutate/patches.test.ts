@@ -25,7 +25,7 @@ for (const [style, stdin] of Object.entries(documents))
     for (const keys of ['a', 'b', 'c', 'ab', 'ac', 'bc', 'cba'])
       for (const added of [{}, { d: 'w' }]) {
         const patch = [
-          ...[...keys].map((key) => ({ op: 'remove', path: `/metadata/annotations/${key}` })),
+          ...keys.split('').map((key) => ({ op: 'remove', path: `/metadata/annotations/${key}` })),
           ...Object.entries(added).map(([key, value]) => ({ op: 'add', path: `/metadata/annotations/${key}`, value })),
         ];
         writeFileSync(join(cwd, 'own.yaml'), JSON.stringify({ name: 'own', patch }));

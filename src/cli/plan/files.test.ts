@@ -182,8 +182,8 @@ for (const flags of [[], ['--cluster', 'canary']])
     const lock = (slots: string): string => `fairway-lock 1\n\nbucket "production"\n  slots ${slots}\n`;
     const [halves, shared] = ['production: {1-25-2: 50, 1-26-0: 50}', lock('1-26-0*5000 1-25-2*5000')];
     const own = { 'canary.yml': halves, 'canary.lock': lock('1-25-2*5000 1-26-0*5000') };
-    const fleet = 'clusters: {canary: {rollouts: canary.yml}, eu: {}}';
-    const cwd = repository({ ...own, 'fairway.yml': fleet, 'rollouts.yml': halves, 'rollouts.lock': shared });
+    const clusters = 'clusters: {canary: {rollouts: canary.yml}, eu: {}}';
+    const cwd = repository({ ...own, 'fairway.yml': clusters, 'rollouts.yml': halves, 'rollouts.lock': shared });
     writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {canary: {}, eu: {}}');
     assert.match(
       (await capture(['plan', '--write-lock', ...flags], { cwd })).stderr,
@@ -195,12 +195,12 @@ for (const flags of [[], ['--cluster', 'canary']])
 test('new namespaces of an exact bucket cause no needless moves', async () => {
   const names = (length: number): string => Array.from({ length }, (_, i) => `team${i + 1}\n`).join('');
   const shares = (last: number): string => `production: {1-24-0: 20, 1-25-0: ${80 - last}, 1-26-0: ${last}}`;
-  const fleet = 'buckets: {production: {mode: exact}}';
-  const first = repository({ 'fairway.yml': fleet, 'rollouts.yml': shares(10), ns: names(12) });
+  const exact = 'buckets: {production: {mode: exact}}';
+  const first = repository({ 'fairway.yml': exact, 'rollouts.yml': shares(10), ns: names(12) });
   const write = ['plan', '--namespaces', 'ns', '--write-lock'];
   await capture([...write, '--from', 'none'], { cwd: first });
   const lock = readFileSync(join(first, 'rollouts.lock'), 'utf8');
-  const cwd = repository({ 'fairway.yml': fleet, 'rollouts.yml': shares(10), 'rollouts.lock': lock, ns: names(13) });
+  const cwd = repository({ 'fairway.yml': exact, 'rollouts.yml': shares(10), 'rollouts.lock': lock, ns: names(13) });
   writeFileSync(join(cwd, 'rollouts.yml'), shares(30));
   assert.match((await capture(write, { cwd })).stdout, /; 0 needless/);
 });

@@ -201,12 +201,12 @@ test('virtual machines are late in a pause, and if the cluster lacks their revis
 
 test('virtual machines that the mover reports need help until they have moved', () => {
   const state = { stuckGroups: [{ group: 'shop/vm', message: 'i-1 is pinned', remedy: 'unpin it' }] };
-  const reasons = (revision: string, workload = 'WorkloadGroup/vm') => {
+  const shown = (revision: string, workload = 'WorkloadGroup/vm') => {
     const inventory = { workloads: [], machines: [{ namespace: 'shop', workload, revision, count: 2 }] };
     return progress({ inventory, state }).stragglers.map((each) => `${each.because}: ${each.message}: ${each.remedy}`);
   };
-  assert.deepEqual(reasons('1-25-2'), ['machine-stuck: i-1 is pinned: unpin it']);
-  assert.deepEqual([reasons(to), reasons('1-25-2', 'WorkloadGroup/other')], [[], []]);
+  assert.deepEqual(shown('1-25-2'), ['machine-stuck: i-1 is pinned: unpin it']);
+  assert.deepEqual([shown(to), shown('1-25-2', 'WorkloadGroup/other')], [[], []]);
 });
 
 test('a failed move to the revision of a hold names the hold', () => {
