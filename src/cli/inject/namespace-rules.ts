@@ -2,7 +2,7 @@
 
 import { defaultKubeletVersion, kubeletVersions } from '../../core/pod/lifecycle/index.ts';
 import { annotationRefusals, type NamespaceRules, refusals, rulesOf } from '../../core/pod/refusal/index.ts';
-import type { JsonObject } from '../../core/sidecar/inject/index.ts';
+import { findProxy, type JsonObject } from '../../core/sidecar/inject/index.ts';
 import { type JsonValue, nameOf, objectAt, objectsAt, textAt, valueAt } from '../../core/std/json.ts';
 import { type KindTable, templatePath } from '../../core/workload/index.ts';
 
@@ -33,8 +33,7 @@ export function refusalWarnings(before: JsonObject, after: JsonObject, options: 
 
 /** Istio's template adds the variables of proxyMetadata to its own, and takes GOMEMLIMIT from the limits. */
 function variableWarnings(spec: JsonObject): readonly string[] {
-  const containers = [...objectsAt(spec, 'initContainers'), ...objectsAt(spec, 'containers')];
-  const variables = objectsAt(containers.find((each) => nameOf(each) === 'istio-proxy') ?? {}, 'env');
+  const variables = objectsAt(findProxy({ spec }) ?? {}, 'env');
   return [...Map.groupBy(variables, nameOf)].flatMap(([name, some]) => {
     if (name === 'GOMEMLIMIT' && some.some((each) => 'value' in each))
       return `the proxy has its own ${name}, so the pods are rejected if istiod injects them again`;

@@ -26,7 +26,7 @@ export function resolvePlain(text: string): string | number | boolean | null {
   return typeof value === 'bigint' ? Number(value) : value;
 }
 
-/** The same, but such integers are a bigint. A number that is too large for Go is a string, such as the commit hash `12e4567`. */
+/** Like `resolvePlain`, but integers beyond 2^53 are a bigint. A number that is too large for Go is a string, such as the commit hash `12e4567`. */
 export function resolveExact(text: string): string | number | bigint | boolean | null {
   const word = words.get(text);
   if (word !== undefined) return word;

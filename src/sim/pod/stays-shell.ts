@@ -8,9 +8,12 @@ import type { Container } from '../../core/pod/lifecycle/index.ts';
 export function staysShell({ command = [], args = [] }: Container): boolean {
   const commands = commandsOf(scriptOf([...command, ...args]));
   if (commands.some((each) => /(?:^|\s)trap\s/.test(each) || isExec(each))) return false;
-  const last = commands.findLast((each) => !/^(?:exit|echo|rm|true|:|fi|esac|\})(?:\s[^|]*)?$/.test(each)) ?? '';
+  const last = commands.findLast((each) => !closingCommand.test(each)) ?? '';
   return /\||^(?:done|wait)(?:\s|$)/.test(last);
 }
+
+/** Commands and keywords that often follow the application at the end of a script. */
+const closingCommand = /^(?:exit|echo|rm|true|:|fi|esac|\})(?:\s[^|]*)?$/;
 
 function scriptOf(words: readonly string[]): string {
   const [shell = '', ...args] = words.slice(/(?:^|\/)(?:env|busybox)$/.test(words[0] ?? '') ? 1 : 0);
@@ -18,7 +21,7 @@ function scriptOf(words: readonly string[]): string {
   return flag === -1 ? '' : (args.slice(flag + 1).find((arg) => !arg.startsWith('-')) ?? '');
 }
 
-/** Without quoted text, comments and substitutions. A pipe is one command, and one in the background ends with `&`. */
+/** Splits a script into commands, and hides quoted text, comments and substitutions. A pipe is one command, and one in the background ends with `&`. */
 function commandsOf(script: string): readonly string[] {
   const inner = /\$\([^()]*\)/g;
   return script

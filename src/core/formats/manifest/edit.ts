@@ -368,7 +368,7 @@ function removeMembers(editor: Editor, map: number, entries: Entries, removed: R
   else cut(editor, from, to);
 }
 
-/** Blank lines belong to a `|+` scalar before them. So if the node ends with one, no edit may add or remove the blank lines after these offsets. */
+/** A `|+` scalar includes the blank lines after it. Reports a problem if the node ends with such a scalar, and a blank line follows an offset. */
 function checkKeptLines(editor: Editor, node: number, offsets: readonly number[]): void {
   const { tape } = editor;
   const leaf = nextOf(tape, node) - 1;

@@ -77,7 +77,10 @@ function firstOwners(bucket: Bucket, context: Context): Ownership {
   return isEdited && isLockCurrent && isMinimal ? present : former;
 }
 
-/** The removed bucket that had most of the namespaces of a new one, so that a change of a pattern keeps their revisions. Without namespaces, it is the only one with the same shares. */
+/**
+ * Finds the bucket that a new one replaces, so that its namespaces keep their revisions when a pattern changes. That is the removed bucket
+ * that had most of them. If no namespaces are known, it is the only removed bucket with the same shares.
+ */
 function formerBucket(bucket: Bucket, { input, before, old, buckets }: Context): Bucket | undefined {
   const kept = new Set(bucketsOf(input.to).map(({ name }) => name));
   const removed = [...old.values()].filter(({ name }) => !kept.has(name));

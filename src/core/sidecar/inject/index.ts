@@ -3,6 +3,7 @@
 
 export type { JsonObject, JsonValue } from '../../std/json.ts';
 export { type InjectorConfig, type InjectorTexts, parseInjector } from './config.ts';
+export { findProxy } from './container.ts';
 export { type Because, type Decision, decide } from './decide.ts';
 export { type DefaultValues, defaultConfigText, defaultValuesText } from './default-template.ts';
 export { InjectError, UnknownTemplateError } from './error.ts';
