@@ -128,7 +128,7 @@ const nameOf = ({ kind, metadata }: KubeObject): string => `${String(kind)} ${(m
 /** An injector's configuration for one revision, with its webhooks in an annotation, from which the server adds them. */
 function injectorTemplate({ metadata, ...object }: KubeObject): string {
   const { webhooks: _, ...rest } = object;
-  const annotations = { [declaredWebhooksKey]: 'WEBHOOKS' };
+  const annotations = { ...(metadata as { annotations: object }).annotations, [declaredWebhooksKey]: 'WEBHOOKS' };
   const text = webhooksTemplate().replace(/^(?!\{\{)(?=.)/gm, ' '.repeat(6));
   return `---\n${fill(yaml({ ...rest, metadata: { ...(metadata as object), annotations } }))}`.replace(
     'WEBHOOKS\n',

@@ -10,12 +10,15 @@ import {
   readProxySize,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { runsWasm } from '../shared/proxy-defects.ts';
 import { adminPortOf } from './observe.ts';
 import type { PodClient } from './pod-client.ts';
 
 /** Undefined if the pod has no memory limit. */
 export async function askProxySize(client: PodClient, pod: Pod): Promise<MemoryUse | undefined> {
-  return hasMemoryLimit(pod) ? readProxySize(await ask(client, '/memory')) : undefined;
+  if (!hasMemoryLimit(pod)) return undefined;
+  const size = readProxySize(await ask(client, '/memory'));
+  return { ...size, runsWasm: await runsWasm(async (path, onLines) => onLines(await ask(client, path))) };
 }
 
 /** A closed Envoy keeps its UDP sockets, and rejects new connections on them. A move that has begun is finished. */

@@ -138,13 +138,15 @@ async function countCertificates(read: ReadAdmin) {
 const maxServers = 2000;
 
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
-  if (!(await has(old, wasmMachines))) return undefined;
+  if (!(await runsWasm(old))) return undefined;
   const count = await countLostModules(fresh);
   if (count === 0 || count <= (await countLostModules(old))) return undefined;
   return 'the new proxy cannot download or load a Wasm module that the old one runs; its log says why';
 }
 
-const wasmMachines = counted('wasm\\..{0,99}\\.v8\\.active');
+export function runsWasm(read: ReadAdmin): Promise<boolean> {
+  return has(read, counted('wasm\\..{0,99}\\.v8\\.active'));
+}
 
 /**
  * An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. Envoy also lists a module that it
@@ -155,7 +157,7 @@ async function countLostModules(read: ReadAdmin): Promise<number> {
   const types = /\.(?:rbac|http\.wasm)\.v3\.(RBAC|Wasm)"/g;
   await scan(read, [`/config_dump?resource=ecds_filters${others}`, types], (type) => counts[type as 'RBAC' | 'Wasm']++);
   const { size } = await namesOf(read, ['/stats?filter=vm_reload$', /^wasm\.(.{1,256})\.vm_reload: /gm]);
-  const loaded = size === 0 && (await has(read, wasmMachines)) ? counts.Wasm : size;
+  const loaded = size === 0 && (await runsWasm(read)) ? counts.Wasm : size;
   return counts.RBAC + Math.max(0, counts.Wasm - loaded);
 }
 

@@ -18,18 +18,17 @@ import { requireTemplates } from '../admission/take-over/templates.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
-import { readDeployedRules } from '../shared/deployed-rules.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { notAnApiServer } from '../shared/list-objects.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
+import { readStaleRules } from '../shared/stale-rules.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
 import { afterHolds } from './after-holds.ts';
 import { readGatewayProblems } from './gateways.ts';
 import { readNextSidecarProblems } from './next-sidecars.ts';
 import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
-import { staleRules } from './stale-rules.ts';
 
 type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
 const furtherChecks: readonly Check[] = [
@@ -55,7 +54,8 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const unheld = snapshot.held?.length ? await readSnapshot({ ...options, ignoresHolds: true }) : undefined;
     const later = unheld === undefined ? [] : afterHolds(now, await readFindings(cluster, unheld, flags));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
-    const found = [now, later, unused, hiddenRevision(snapshot, read), await readStale(cluster, snapshot, read)].flat();
+    const stale = await readStaleRules(cluster, snapshot, read);
+    const found = [now, later, unused, hiddenRevision(snapshot, read), stale].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
@@ -82,12 +82,6 @@ function hiddenRevision({ namespaces, configurations }: Snapshot, read: ReadRule
   if (read === undefined) return [];
   const assignments = namespaces.map(({ name }) => read.rules.assignmentOf(name));
   return hiddenDefault(assignments, revisionBehind(injectorsOf(configurations), 'default'), read.fleet);
-}
-
-async function readStale(cluster: ApiServer, { configurations, namespaces }: Snapshot, read: ReadRules | undefined) {
-  const deployed = await readDeployedRules(cluster, configurations);
-  const names = namespaces.map(({ name }) => name);
-  return deployed === undefined ? [] : staleRules(deployed, read, names);
 }
 
 function injectedByIstiod({ configurations }: Snapshot): readonly string[] {

@@ -391,6 +391,29 @@ for (const [operation, warns] of [
     assert.deepEqual([code, stderr.includes('[patch-replaces]')], [0, warns], stderr);
   });
 
+for (const [patch, lines, problem] of [
+  ['{op: add, path: /spec/containers/-, value: {name: logs, image: a}}', 0, undefined],
+  ['{op: add, path: /spec/containers/-, value: {name: logs, image: b}}', 0, 'patch-item-differs'],
+  ['{op: add, path: /spec/containers/0/volumeMounts/-, value: {name: v, mountPath: /b}}', 1, undefined],
+  ['{op: add, path: /spec/volumes, value: []}, {op: add, path: /spec/volumes/-, value: {name: v}}', 1, undefined],
+] as const)
+  test(`the patch ${patch} adds ${lines} lines in two runs`, async () => {
+    const cwd = folderWith({ 'own.yaml': `name: own\npatch: [${patch}]\n` });
+    const stdin =
+      'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n  namespace: shop\nspec:\n  containers:\n  - name: logs\n    image: a\n    volumeMounts:\n    - {name: v, mountPath: /a}\n';
+    const labelled = await capture(revision, { stdin, cwd });
+    const first = await capture([...revision, '--mutator', 'own.yaml'], { stdin, cwd });
+    const second = await capture([...revision, '--mutator', 'own.yaml'], { stdin: first.stdout, cwd });
+    const added = second.stdout.split('\n').length - labelled.stdout.split('\n').length;
+    assert.deepEqual([added, /\[(patch-.*)\]/.exec(second.stderr)?.[1]], [lines, problem], second.stderr);
+  });
+
+test('a declared mutator with an unknown key is an error', async () => {
+  const cwd = folderWith({ 'own.yaml': 'name: own\nkind: [Job]\npatch: [{op: remove, path: /a}]\n' });
+  const { code, stderr } = await capture([...revision, '--mutator', 'own.yaml'], { stdin: '', cwd });
+  assert.deepEqual([code, /kind: is an unknown key/.test(stderr)], [2, true], stderr);
+});
+
 test('a declared patch for a missing item of a list is an error', async () => {
   const cwd = folderWith({
     'item.yaml': 'name: item\npatch:\n- {op: add, path: /spec/containers/0, value: {name: x}}\n',

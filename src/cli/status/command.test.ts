@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import { configName, krisprConfigurationName } from '../../core/admission/install/index.ts';
 import { dayMs } from '../../core/std/duration.ts';
 import { capture } from '../testing/capture.ts';
 import { deployment, injectorOf, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
@@ -339,4 +340,19 @@ test('of many objects of one namespace that lose the pods of a workload, status 
   }));
   const { stderr } = await status([...pods('1-25-2'), ...routes], 1);
   assert.equal(stderr.match(/other\/VirtualService/g)?.length, 10);
+});
+
+test('status warns of an edit that has not arrived in the cluster', async () => {
+  const webhooks = [{ name: 'a', clientConfig: { service: { namespace: 'mesh', name: 'a' } } }];
+  const krispr = { ...injectorOf('1-26-0'), metadata: { name: krisprConfigurationName }, webhooks };
+  const warningsWith = async (rollouts: string) => {
+    const data = { 'rollouts.yml': rollouts, 'fairway.yml': 'maxNodeLifetime: 14d' };
+    const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'mesh', name: configName }, data };
+    const { code, stderr } = await status([...pods('1-26-0', '1-25-2'), krispr, configMap], 1);
+    assert.equal(code, 0);
+    return stderr;
+  };
+  assert.match(await warningsWith('production: {1-25-2: 100}'), /warning.*give different revisions to shop/);
+  assert.match(await warningsWith('production: {1-25-2: 90}'), /warning.*its rules are invalid/);
+  assert.doesNotMatch(await warningsWith('production: {1-26-0: 100}\ncart: {1-25-2: 100}'), /krispr-stale/);
 });

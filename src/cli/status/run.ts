@@ -1,10 +1,8 @@
 // Reads clusters and rollouts.yml, and prints how far the upgrade is.
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { injectedByFairway, injectorsOf, krisprsOf } from '../../core/admission/injectors/index.ts';
 import {
   type ClusterState,
-  inCluster,
   initContainerWarnings,
   labelCommands,
   lostNamespaceWarnings,
@@ -13,24 +11,16 @@ import {
   progressOf,
   uncountedProblems,
 } from '../../core/progress/index.ts';
-import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import { shellFlag } from '../../core/std/shell-flag.ts';
-import { type ManualGateway, selectableLabels } from '../../core/workload/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
-import { readIstiodImages, readSidecarKinds } from '../shared/istiods.ts';
-import { readLabelUsers, readManualGateways } from '../shared/label-users.ts';
 import { lastCommit } from '../shared/last-commit.ts';
-import { isForbidden, noneIfForbidden } from '../shared/list-objects.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
-import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
-import { readSidecars, readTemplates, untriedSidecars } from './read-templates.ts';
+import { readMore } from './read-more.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -142,56 +132,4 @@ function parseTime(text: string): number {
   throw new UsageError(`--edited ${text} is not a time of RFC 3339`, {
     hint: 'write for example 2026-11-30T08:00:00Z',
   });
-}
-
-async function readMore(cluster: ApiServer, state: ClusterState, flags: StatusFlags, io: Io) {
-  const more = await readSelections(cluster, state, flags);
-  if (flags.manifests !== undefined) {
-    writeProblems(inCluster(state, untriedSidecars({ ...state, ...more })), io);
-    return more;
-  }
-  const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
-  const sidecars = await readSidecars(cluster, { ...state, ...more });
-  writeProblems(inCluster(state, [...problems, ...sidecars.problems]), io);
-  return { ...more, rejectedTemplates: workloads, rejectingNamespaces: sidecars.namespaces };
-}
-
-async function readSelections(cluster: ApiServer, { fleet, inventory }: ClusterState, { manifests }: StatusFlags) {
-  const hasKeptProxies = inventory.workloads.some(({ kindDependence }) => kindDependence === 'injected');
-  const namespaces = await namespacesOf(cluster);
-  const users = await readLabelUsers(cluster, namespaces);
-  // Files have no endpoints.
-  const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
-  const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  return {
-    ...users,
-    manualGateways: await withGatewaysOfWorkloads(cluster, users.manualGateways, inventory),
-    silent,
-    images: await readIstiodImages(cluster),
-    sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
-    ownInjectors: injectedByFairway(injectorsOf(await configurationsOf(cluster))),
-    namespaceLabels,
-    lacksKrispr: manifests === undefined && (await lacksKrispr(cluster)),
-  };
-}
-
-/** @param known Gateways that were read for the labels of namespaces */
-async function withGatewaysOfWorkloads(
-  cluster: ApiServer,
-  known: readonly ManualGateway[],
-  { workloads }: ClusterState['inventory'],
-): Promise<readonly ManualGateway[]> {
-  const isNeeded = known.length === 0 && workloads.some(({ isGateway }) => isGateway === true);
-  return isNeeded ? await readManualGateways(cluster).catch(noneIfForbidden) : known;
-}
-
-/** Whether the cluster has neither Krispr's webhook nor its policy. False if the account may not look for the policy. */
-async function lacksKrispr(cluster: ApiServer): Promise<boolean> {
-  if (krisprsOf(await configurationsOf(cluster)).length > 0) return false;
-  try {
-    return !(await isPolicyBound(cluster));
-  } catch (error) {
-    if (isForbidden(error)) return false;
-    throw error;
-  }
 }

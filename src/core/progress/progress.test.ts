@@ -209,6 +209,20 @@ test('virtual machines that the mover reports need help until they have moved', 
   assert.deepEqual([shown(to), shown('1-25-2', 'WorkloadGroup/other')], [[], []]);
 });
 
+test('virtual machines that cannot reach the revision of a hold show the reason', () => {
+  const state = { stuckGroups: [{ group: 'shop/vm', message: 'i-1 is pinned', remedy: 'unpin it' }] };
+  const shown = (revision: string) => {
+    const inventory = {
+      workloads: [],
+      machines: [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision, count: 2 }],
+      revisions: new Map([to, '1-24-5'].map((each) => [each, {}])),
+    };
+    return progress({ inventory, state, cluster: heldOn('1-24-5') }).stragglers[0];
+  };
+  assert.equal(shown(to)?.message, 'held on 1-24-5, but not there yet: i-1 is pinned');
+  assert.equal(shown('1-24-5')?.because, 'held');
+});
+
 test('a failed move to the revision of a hold names the hold', () => {
   const stop = { ...db, to: '1-24-5', because: 'move-failed', message: 'no secret', remedy: 'fix it' } as const;
   const inventory = { revisions: new Map([to, stop.to].map((each) => [each, {}])) };

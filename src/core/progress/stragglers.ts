@@ -38,8 +38,10 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
   return (workload) => {
     const { namespace, to } = workload.remaining;
     const hold = holds.get(namespace);
-    if (hold !== undefined && hold.revision !== to)
-      return withHold(stopOf(workload, hold.revision), hold) ?? held(hold, workload, cluster);
+    if (hold !== undefined && hold.revision !== to) {
+      const stuck = isAllOn(workload, hold.revision) ? undefined : stuckOf(workload);
+      return withHold(stopOf(workload, hold.revision) ?? stuck, hold) ?? held(hold, workload, cluster);
+    }
     if (workload.isMachines) return isBehind(workload) ? stuckOf(workload) : undefined;
     const reason = isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload);
     return failureOf(workload, to) ?? reason ?? (workload.isBridged ? bridged : undefined);
@@ -144,12 +146,13 @@ function withHold(stop: Reason | undefined, { revision }: Hold): Reason | undefi
   return stop && { ...stop, message: `held on ${revision}, but not there yet: ${stop.message}` };
 }
 
-function held(
-  { namespace, revision, untilMs, because }: Hold,
-  { size, remaining, isMachines, isBridged }: Counted,
-  cluster: ClusterState,
-): Reason {
-  const hasArrived = remaining.pods === size && remaining.from.every((each) => each === revision);
+function isAllOn({ size, remaining }: Counted, revision: string): boolean {
+  return remaining.pods === size && remaining.from.every((each) => each === revision);
+}
+
+function held({ namespace, revision, untilMs, because }: Hold, workload: Counted, cluster: ClusterState): Reason {
+  const { isMachines, isBridged } = workload;
+  const hasArrived = isAllOn(workload, revision);
   const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : `, but not all ${isMachines ? 'VMs' : 'pods'} are there yet`}`;
   return {
     because: 'held',

@@ -92,7 +92,7 @@ export {
   nativeSidecarKey,
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
-export { endsProxy, namesGatewayTemplate } from './own-proxy.ts';
+export { endsProxy, namesGatewayTemplate, proxyName } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export {
   breaksAgent,

@@ -5,7 +5,8 @@ import { labelText, templatesKey } from './labels.ts';
 /** Reads the values of a pod by their path. */
 export type Reader = (path: readonly string[]) => unknown;
 
-const proxyName = 'istio-proxy';
+/** The name of the proxy's container. */
+export const proxyName = 'istio-proxy';
 /** Each read by index walks the list of a manifest, so a hostile list would take quadratic time. */
 const mostContainers = 100;
 

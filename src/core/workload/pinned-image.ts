@@ -1,9 +1,10 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
+
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
 import { startsForwardingHooks, supports } from './agent-version.ts';
 import { injectionStatusKey } from './labels.ts';
-import { findContainerPath, ownProxyPath, type Reader, rewritesHandlers } from './own-proxy.ts';
+import { findContainerPath, ownProxyPath, proxyName, type Reader, rewritesHandlers } from './own-proxy.ts';
 
 /** The annotation in which an injector saves the pod's own containers. */
 export const overridesKey = 'proxy.istio.io/overrides';
@@ -21,7 +22,7 @@ export function hasOutdatedAgent(at: Reader): boolean {
   const image = pinnedImage(at);
   if (image === undefined || supports({ image }, 'lifecycleHook', 'istio') || !rewritesHandlers(at)) return false;
   const hasHook = (name: unknown, path: readonly string[]): boolean =>
-    name !== 'istio-proxy' && forwardedHooks.some((hook) => at([...path, 'lifecycle', ...hook]) !== undefined);
+    name !== proxyName && forwardedHooks.some((hook) => at([...path, 'lifecycle', ...hook]) !== undefined);
   return findContainerPath(at, hasHook) !== undefined;
 }
 

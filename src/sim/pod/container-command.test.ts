@@ -95,9 +95,21 @@ for (const [script, stays] of [
   ['exec app | tee log', true],
   ['exec app & wait', true],
   ['exec 2>&1; app | tee log', true],
+  ['source /signals.sh; app & wait $!', false],
+  ['while pgrep java; do sleep 1; done', false],
 ] as const)
   test(`the shell ${stays ? 'stays' : 'does not stay'} PID 1 in: ${script}`, () =>
     assert.equal(staysShell({ name: 'c', command: ['sh', '-c', script] }), stays));
+
+const pipe = ['sh', '-c', 'app | tee log'];
+const hooked = (...command: string[]) => ({ command: pipe, lifecycle: { preStop: { exec: { command } } } });
+for (const [what, fields, stays] of [
+  ['the entry point of the image', { args: pipe }, false],
+  ['a hook that stops the application', hooked('pkill', 'app'), false],
+  ['a hook that sleeps', hooked('/bin/sh', '-c', 'sleep 5'), true],
+] as const)
+  test(`a pipe ${stays ? 'ignores' : 'may not ignore'} its termination with ${what}`, () =>
+    assert.equal(staysShell({ name: 'c', ...fields }), stays));
 
 test('trap accepts the name of a signal in lower case', () => {
   const parsed = (signal: string) => containerCommand({ name: 'c', command: ['sh', '-c', `trap "exit 0" ${signal}`] });

@@ -3,13 +3,25 @@ import type { Container } from '../../core/pod/lifecycle/index.ts';
 
 /**
  * Whether the shell certainly stays PID 1 without a handler, so that the stop signal has no effect. Shells can replace themselves with
- * their last command, but not with a pipe, a loop or `wait`.
+ * their last command, but not with a pipe, a loop or `wait`. Without `command`, PID 1 is the entry point of the image.
  */
-export function staysShell({ command = [], args = [] }: Container): boolean {
+export function staysShell({ command, args = [], lifecycle }: Container): boolean {
+  if (command === undefined || mayStopApplication(lifecycle?.preStop)) return false;
   const commands = commandsOf(scriptOf([...command, ...args]));
-  if (commands.some((each) => /(?:^|\s)trap\s/.test(each) || isExec(each))) return false;
+  if (commands.some((each) => mayTrap.test(each) || followsProcess.test(each) || isExec(each))) return false;
   const last = commands.findLast((each) => !closingCommand.test(each)) ?? '';
   return /\||^(?:done|wait)(?:\s|$)/.test(last);
+}
+
+/** A file that the shell reads can set a trap too. */
+const mayTrap = /(?:^|\s)trap\s|^(?:source|\.)\s/;
+/** A loop that ends with the process of another container. */
+const followsProcess = /^while\s.*\b(?:pgrep|pidof|kill)\s/;
+
+function mayStopApplication(hook: NonNullable<Container['lifecycle']>['preStop']): boolean {
+  if (hook === undefined || hook.sleep !== undefined) return false;
+  const words = hook.exec?.command ?? [];
+  return !/^(?:\S*\/)?sleep [\d.]+s?$/.test((scriptOf(words) || words.join(' ')).trim());
 }
 
 /** Commands and keywords that often follow the application at the end of a script. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encode, readMessage } from '../../../core/formats/wire/index.ts';
-import { certificateService, secretService } from '../../../core/sidecar/identity/index.ts';
+import { certificateService, crlFile, secretService } from '../../../core/sidecar/identity/index.ts';
 import type { GrpcClientCall, GrpcHandler, GrpcServerCall, GrpcTarget } from '../../../ports/grpc.ts';
 import { readConfig } from '../config.ts';
 import { logTo } from '../log.ts';
@@ -105,7 +105,8 @@ function secretsIn(bytes: Uint8Array): readonly string[] {
     const secret = readMessage(resource)?.message(2);
     const content = secret?.bytes(2) === undefined ? secret?.message(4) : secret.message(2);
     const certificate = content?.message(1)?.text(2) ?? '';
-    return `${secret?.text(1)}: ${[...certificate.matchAll(/of (\S+) until/g)].map(([, of]) => of).join(' ')}`;
+    const crl = content?.bytes(7) === undefined ? '' : ' and a CRL';
+    return `${secret?.text(1)}: ${[...certificate.matchAll(/of (\S+) until/g)].map(([, of]) => of).join(' ')}${crl}`;
   });
 }
 
@@ -318,3 +319,17 @@ test('an unknown method or an invalid message ends only its own call', async () 
   assert.ok(host.lines.some((line) => line.includes('Envoy rejected a secret') && line.includes('bad key')));
   assert.ok(host.lines.some((line) => line.includes('invalid name of a secret')));
 });
+
+for (const [value, expected] of [
+  ['true', 'ROOTCA: r and a CRL'],
+  ['false', 'ROOTCA: r'],
+] as const)
+  test(`with PILOT_ENABLE_CA_CRL=${value}, Envoy gets ${expected}`, async () => {
+    const files = { './etc/certs/root-cert.pem': fakeCertificate('r', 1e13), [crlFile]: 'x' };
+    const { host, start } = scene({ env: { PILOT_ENABLE_CA_CRL: value }, files });
+    await start();
+    const envoy = open(host, ownSocket);
+    void envoy.call.send(ask('ROOTCA'));
+    await host.advance(0);
+    assert.deepEqual(envoy.sent, [expected]);
+  });

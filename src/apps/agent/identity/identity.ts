@@ -61,7 +61,7 @@ function createCertificates(
   agentSource: AgentSource | undefined,
 ): Certificates {
   const { host, log } = context;
-  const { renewal: policy, keyProvider } = options;
+  const { renewal: policy, keyProvider, usesCrl } = options;
   const changed = (): void => {
     sds.changed();
     output?.write();
@@ -70,7 +70,7 @@ function createCertificates(
   const workload = request && workloadCertificate({ host, log, policy, request, changed });
   const files = watchFiles({ host, log, debounceMs: options.fileDebounceMs, changed });
   let anchors = '';
-  const secrets = secretsFrom({ host, files, agentSource, workload, keyProvider, anchors: () => anchors });
+  const secrets = secretsFrom({ host, files, agentSource, workload, keyProvider, usesCrl, anchors: () => anchors });
   const output = agentSource && options.output && outputCertificates(options.output, secrets, context);
   const sds = sdsServer({ log, secrets, nonce: host.nonce });
   const setAnchors = (pem: string): void => {

@@ -18,6 +18,7 @@ export interface IdentityOptions {
   readonly isServedByOther: boolean;
   /** Undefined: Envoy signs with the key itself. */
   readonly keyProvider: KeyProvider | undefined;
+  readonly usesCrl: boolean;
   /** Delay between a change of a certificate file and reading it. */
   readonly fileDebounceMs: number;
   /** Undefined: no copies are written. */
@@ -35,6 +36,7 @@ export function identityOptions(sources: Sources, isServedByOther: boolean): Ide
     source: { ...settings, discoveryAddress: proxyConfig.discoveryAddress },
     isServedByOther,
     keyProvider: keyProviderOf(proxyConfig.raw),
+    usesCrl: settings.usesCrl,
     fileDebounceMs,
     output: folder === '' ? undefined : { folder, mode },
     requests: { ...requestsOf(settings, env), keepalive: keepaliveOf(settings) },

@@ -27,6 +27,7 @@ export interface SecretSources {
   readonly agentSource: AgentSource | undefined;
   /** Undefined: Envoy signs with the key itself. */
   readonly keyProvider: KeyProvider | undefined;
+  readonly usesCrl: boolean;
   /** Undefined: nothing comes from a CA. */
   readonly workload: WorkloadCertificate | undefined;
   /** The trust anchors of the control plane, in PEM. They are added to a root from a file. */
@@ -86,8 +87,8 @@ function withAnchors({ anchors }: SecretSources, secret: Secret | undefined): Se
 }
 
 /** A CA that revokes certificates writes its list to this file, and Envoy reads it. */
-function withCrl({ host }: SecretSources, secret: Secret | undefined): Secret | undefined {
-  if (secret?.kind !== 'roots' || !host.files.exists(crlFile)) return secret;
+function withCrl({ host, usesCrl }: SecretSources, secret: Secret | undefined): Secret | undefined {
+  if (secret?.kind !== 'roots' || !usesCrl || !host.files.exists(crlFile)) return secret;
   return { ...secret, crlFile };
 }
 

@@ -1,5 +1,5 @@
 // Settings of certificates, as rows of the table of `proxy`. Names and defaults are Istio's (pilot-agent/options).
-import { agentSocket, socketFolder } from '../../../core/sidecar/identity/index.ts';
+import { agentSocket, crlFile, socketFolder } from '../../../core/sidecar/identity/index.ts';
 import type { Values } from '../settings/table.ts';
 import { bool, choice, duration, share, text } from '../settings/values.ts';
 
@@ -58,6 +58,10 @@ export const identityRows = {
   fileMountedCerts: bool('false', {
     env: 'FILE_MOUNTED_CERTS',
     doc: 'certificates are in `./etc/certs`, and no CA is used',
+  }),
+  usesCrl: bool('true', {
+    env: 'PILOT_ENABLE_CA_CRL',
+    doc: `if \`${crlFile}\` exists, Envoy checks all certificates against this revocation list. It then rejects those of other CAs, such as external hosts`,
   }),
   fileDebounceMs: duration('100ms', {
     env: 'FILE_DEBOUNCE_DURATION',

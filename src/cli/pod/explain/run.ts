@@ -1,4 +1,5 @@
 // `fairway pod explain`: predicts start and termination of one pod and prints them as sentences or as data.
+
 import {
   type Budget,
   budgetFindings,
@@ -13,7 +14,7 @@ import { classicProxyRisks } from '../../../core/sidecar/classic/index.ts';
 import { bridgeRisks } from '../../../core/sidecar/handover/index.ts';
 import { type Finding, formatProblem } from '../../../core/std/errors.ts';
 import { asObject } from '../../../core/std/json.ts';
-import { injectKey, revisionKey } from '../../../core/workload/index.ts';
+import { injectKey, proxyName, revisionKey } from '../../../core/workload/index.ts';
 import {
   assumptionsOf,
   describeTermination,
@@ -81,7 +82,7 @@ function risksOf(
 }
 
 function missingProxy({ metadata, spec }: Pick<Pod, 'metadata' | 'spec'>): readonly string[] {
-  const proxy = [...spec.containers, ...(spec.initContainers ?? [])].find(({ name }) => name === 'istio-proxy');
+  const proxy = [...spec.containers, ...(spec.initContainers ?? [])].find(({ name }) => name === proxyName);
   const isLabelled = metadata.labels?.[revisionKey] !== undefined && metadata.labels[injectKey] !== 'false';
   if (proxy === undefined ? !isLabelled : proxy.image !== 'auto') return [];
   return ['the pod has no proxy yet; to include it, explain the output of `fairway inject`'];

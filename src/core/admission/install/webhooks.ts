@@ -40,7 +40,7 @@ export function krisprConfiguration(options: InstallOptions): KubeObject {
 export function krisprSelectors({ namespace }: InstallOptions) {
   return {
     selectors: {
-      namespaceSelector: { matchExpressions: [notNamed([...uninjectedNamespaces, namespace])] },
+      namespaceSelector: { matchExpressions: [notNamed([...uninjectedNamespaces, namespace]), notOfAks] },
       objectSelector: { matchExpressions: [notIn(injectKey, ['false'])] },
     },
     conditions: [onPodNetwork, noMirrorPod, noMovedPod],
@@ -90,7 +90,11 @@ function selections({ name, isDefault, everyNamespace }: InjectedRevision): read
     { name: 'namespace', namespaces: [isIn(injectionKey, ['enabled'])], pods: [notIn(injectKey, ['false'])] },
     { name: 'object', namespaces: neither, pods: [isIn(injectKey, ['true']), absent(revisionKey)] },
   ];
-  const auto: Selection = { name: 'auto', namespaces: neither, pods: [absent(injectKey), absent(revisionKey)] };
+  const auto: Selection = {
+    name: 'auto',
+    namespaces: [...neither, notOfAks],
+    pods: [absent(injectKey), absent(revisionKey)],
+  };
   return [...named, ...byDefault, ...(everyNamespace ? [auto] : [])];
 }
 
@@ -121,6 +125,10 @@ const noMovedPod = {
   expression: `!request.dryRun || !has(object.metadata.annotations) || !('${movedProxyKey}' in object.metadata.annotations)`,
 } as const;
 
+/** AKS would edit the selectors, and each later server-side apply would fail with a conflict. `notOfAks` replaces that edit. */
+const withoutAksEnforcer = { 'admissions.enforcer/disabled': 'true' };
+const notOfAks = notIn('kubernetes.azure.com/managedby', ['aks']);
+
 function configuration(
   name: string,
   labels: Readonly<Record<string, string>>,
@@ -129,7 +137,7 @@ function configuration(
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'MutatingWebhookConfiguration',
-    metadata: { name, labels: { ...ownLabels, ...labels } },
+    metadata: { name, labels: { ...ownLabels, ...labels }, annotations: withoutAksEnforcer },
     webhooks,
   };
 }

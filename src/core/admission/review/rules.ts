@@ -48,13 +48,14 @@ export function readRules(files: RuleFiles, cluster?: string): Parsed<ReadRules>
   if (rollouts === undefined) return missing(paths.rollouts, loadFleet(fleet, cluster));
   const loaded = loadRollouts({ rollouts, fleet, lock: fileOf(files, paths.lock), cluster, tolerated });
   if (loaded.kind === 'invalid') return loaded;
-  const value = {
-    rules: rulesOf(createResolver(loaded.value), loaded.value.fleet),
-    fleet: loaded.value.fleet,
-    files: loaded.value,
-  };
+  const value = rulesFrom(loaded.value);
   const ignored = fleet === undefined ? fileOf(files, otherEnding(paths.fleet)) : undefined;
   return { kind: 'valid', value, problems: [...(ignored ? [ignoredFleet(ignored.name)] : []), ...loaded.problems] };
+}
+
+/** The rules of files that are loaded already. */
+export function rulesFrom(files: RolloutRules): ReadRules {
+  return { rules: rulesOf(createResolver(files), files.fleet), fleet: files.fleet, files };
 }
 
 /** Rules that change no pod, with the settings of fairway.yml if that file is valid. */

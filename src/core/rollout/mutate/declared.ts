@@ -1,9 +1,10 @@
 // Mutators that a YAML or JSON file declares: one patch for workloads of the given kinds.
 import type { Value } from '../../formats/manifest/index.ts';
 import type { Problem } from '../../std/errors.ts';
-import { valueAt } from '../../std/json.ts';
+import { asObject, valueAt } from '../../std/json.ts';
 import { applies, type Mutator, type PatchOperation, skips } from './mutator.ts';
 
+const keys = ['name', 'target', 'kinds', 'patch'];
 const form = 'name: NAME, target: template|workload, kinds: [KIND…], patch: [{op, path, value}…]';
 
 /** The mutator that a parsed file declares, or the problems of the file. */
@@ -15,6 +16,7 @@ export function declaredMutator(value: Value, file: string): Mutator | readonly 
   const target = valueAt(value, ['target']) ?? 'template';
   const kinds = valueAt(value, ['kinds']) ?? [];
   const patch = valueAt(value, ['patch']);
+  for (const key of Object.keys(asObject(value))) if (!keys.includes(key)) complain(key, 'is an unknown key');
   if (typeof name !== 'string' || name === '') complain('name', 'is required');
   if (target !== 'template' && target !== 'workload') complain('target', 'is template or workload');
   if (!isTexts(kinds)) complain('kinds', 'is a list of kinds');

@@ -11,6 +11,7 @@ import {
 import { InvariantError, UsageError } from '../../std/errors.ts';
 import { isObject } from '../../std/json.ts';
 import { pointerSegments } from '../../std/json-pointer.ts';
+import { findItem } from './find-item.ts';
 import { type Mutator, type PatchOperation, pointerOf, type Remark, type Verdict } from './mutator.ts';
 import type { State, Subject } from './subject.ts';
 
@@ -72,8 +73,9 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remark
       operation.op === 'add' ? (itemOfNothing(mutator, path, subject) ?? insertion(mutator, path, subject)) : undefined;
     if (failure !== undefined) failures.push(failure);
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
-    else if (list !== undefined) addItem(tree, [...base, ...list], { mutator, operation, present }, patch);
-    else if (changes(operation, present)) {
+    else if (list !== undefined)
+      remarks.push(...addItem(tree, [...base, ...list], { mutator, operation, present }, patch));
+    else if (changes(operation, present) && !onlyMakesParent(operation, patch)) {
       addOperation(tree, [...base, ...path], { mutator, operation, present });
       if (mutator.origin !== undefined) remarks.push(...replacementWarnings({ mutator, operation, present }));
     }
@@ -103,6 +105,12 @@ function insertion({ name, target }: Mutator, path: readonly string[], subject: 
 function changes(operation: PatchOperation, present: Value | undefined): boolean {
   if (operation.op === 'remove') return present !== undefined;
   return operation.op !== 'test' && (present === undefined || !sameValue(present, operation.value));
+}
+
+/** JSON Patch needs an empty map or list before the first member. Here, missing parents are created. */
+function onlyMakesParent(operation: PatchOperation, patch: readonly PatchOperation[]): boolean {
+  const isEmpty = operation.op === 'add' && (sameValue(operation.value, {}) || sameValue(operation.value, []));
+  return isEmpty && patch.some(({ path }) => path.startsWith(`${operation.path}/`));
 }
 
 interface PlannedOperation {
@@ -140,28 +148,19 @@ function addOperation(
   return undefined;
 }
 
-/** Appends an item unless the list already contains it, so that a second run changes nothing. A flag counts only together with its values. */
+/** Appends an item unless the list already has it, so that a second run changes nothing. */
 function addItem(
   tree: ChangeWithin,
   path: readonly string[],
   { mutator, operation, present }: PlannedOperation,
   patch: readonly PatchOperation[],
-): void {
-  if (operation.op !== 'add') return;
-  const items = path.at(-1) === 'args' || path.at(-1) === 'command' ? wordsAround(operation, patch) : [operation.value];
-  const holds =
-    Array.isArray(present) && present.some((_, at) => sameValue(present.slice(at, at + items.length), items));
-  if (!holds) addLeaf(tree, path, { kind: 'append', items: [operation.value] }, mutator);
-}
-
-/** The flag and the values that the patch appends with this operation. */
-function wordsAround(operation: PatchOperation, patch: readonly PatchOperation[]): readonly Value[] {
-  const added = patch.flatMap((each) => (each.op === 'add' && each.path === operation.path ? [each] : []));
-  const words = added.map(({ value }) => value);
-  const own = added.findIndex((each) => each === operation);
-  const isFlag = (word: Value): boolean => typeof word === 'string' && word.startsWith('-');
-  const end = words.findIndex((word, at) => at > own && isFlag(word));
-  return words.slice(Math.max(0, words.slice(0, own + 1).findLastIndex(isFlag)), end === -1 ? undefined : end);
+): readonly Remark[] {
+  if (operation.op !== 'add') return [];
+  const found = findItem(Array.isArray(present) ? present : [], operation, patch);
+  if (found === 'missing') addLeaf(tree, path, { kind: 'append', items: [operation.value] }, mutator);
+  if (found !== 'different') return [];
+  const message = `mutator "${mutator.name}" does not append to ${operation.path}: an item with its name has other values`;
+  return [{ severity: 'warning', code: 'patch-item-differs', message, hint: 'edit or remove that item' }];
 }
 
 function addLeaf(tree: ChangeWithin, path: readonly string[], change: Change, mutator: Mutator): void {

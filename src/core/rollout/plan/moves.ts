@@ -3,6 +3,7 @@
 import type { Inventory } from '../inventory/index.ts';
 import { type Assignment, type Bucket, type Resolver } from '../spec/index.ts';
 import { isOlder } from './lower-version.ts';
+import { bucketOf, renamedBuckets } from './renamed.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
 import { bucketsOf, type Side } from './side.ts';
 
@@ -36,7 +37,7 @@ interface MovesInput {
 export function movesOf({ before, resolved, from, to, inventory }: MovesInput): readonly Move[] {
   const workloads = meshedWorkloads(inventory);
   const machines = Map.groupBy(inventory.machines ?? [], ({ namespace }) => namespace);
-  const sides = sidesOf(from, to);
+  const sides = sidesOf(from, to, renamedBuckets({ from, to, before }, resolved.values()));
   const formerBuckets = from && bucketsIfSamePatterns(from, to);
   const moves: Move[] = [];
   for (const [namespace, assignment] of resolved) {
@@ -77,17 +78,14 @@ function bucketsIfSamePatterns(from: Side, to: Side): ReadonlyMap<string | undef
 interface Sides {
   readonly from: ReadonlyMap<string, Bucket['shares']> | undefined;
   readonly to: ReadonlyMap<string, Bucket['shares']>;
-  /** Undefined if several buckets were removed, because a lock cannot keep the slots of merged ones. */
-  readonly onlyRemoved: string | undefined;
+  readonly renamed: ReturnType<typeof renamedBuckets>;
   readonly fleet: Side['fleet'];
   readonly sameSalt: boolean;
 }
 
-function sidesOf(old: Side | undefined, present: Side): Sides {
+function sidesOf(old: Side | undefined, present: Side, renamed: Sides['renamed']): Sides {
   const [from, to] = [old && sharesByBucket(old), sharesByBucket(present)];
-  const [removed, other] = [...(from?.keys() ?? [])].filter((name) => !to.has(name));
-  const onlyRemoved = other === undefined ? removed : undefined;
-  return { from, to, onlyRemoved, fleet: present.fleet, sameSalt: old?.fleet.salt === present.fleet.salt };
+  return { from, to, renamed, fleet: present.fleet, sameSalt: old?.fleet.salt === present.fleet.salt };
 }
 
 function sharesByBucket(side: Side): ReadonlyMap<string, Bucket['shares']> {
@@ -128,10 +126,6 @@ function revisionOf(assignment: Assignment | undefined): string | undefined {
   return assignment?.kind === 'assigned' ? assignment.revision : undefined;
 }
 
-function bucketOf(assignment: Assignment | undefined): string | undefined {
-  return assignment?.kind === 'assigned' ? assignment.bucket : undefined;
-}
-
 function reasonOf(before: Assignment | undefined, after: Assignment, { sameSalt }: Sides): Move['because'] {
   if (after.kind === 'tie' || before?.kind === 'tie') return 'tie';
   if (after.kind === 'outside' || before?.kind !== 'assigned') return 'mesh';
@@ -146,6 +140,6 @@ function isNeedless(from: string, to: string, sides: Sides, [old = '', present =
   return growth(from) >= 0 || growth(to) <= 0;
 }
 
-function isRenamed(old: string, present: string, { onlyRemoved, from }: Sides): boolean {
-  return old === onlyRemoved && from?.has(present) === false;
+function isRenamed(old: string, present: string, { renamed }: Sides): boolean {
+  return renamed.get(present)?.name === old;
 }

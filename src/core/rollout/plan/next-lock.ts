@@ -13,6 +13,7 @@ import {
   type Resolver,
 } from '../spec/index.ts';
 import { movesFewestSlots } from './buckets.ts';
+import { haveOtherShares, renamedBuckets } from './renamed.ts';
 import { bucketsOf, type Side } from './side.ts';
 
 export interface NextLock {
@@ -31,13 +32,17 @@ interface NextLockInput {
 export function nextLock(input: NextLockInput): NextLock {
   const { from, to, inventory, forget = false } = input;
   const after = createResolver(to);
+  const before = from === undefined ? undefined : createResolver(from);
+  const assignments = inventory.namespaces.map(({ name }) => after.resolve(name));
+  const assigned = assignments.filter((one) => one.kind === 'assigned');
   const context: Context = {
     input,
     after,
-    before: from === undefined ? undefined : createResolver(from),
+    before,
+    renamed: renamedBuckets({ from, to, before }, assignments),
     old: new Map(from === undefined ? [] : bucketsOf(from).map((bucket) => [bucket.name, bucket])),
     listed: new Set(inventory.namespaces.map(({ name }) => name)),
-    buckets: bucketsByName(inventory, after),
+    buckets: new Map(assigned.map(({ namespace, bucket }) => [namespace, bucket])),
   };
   const entries = bucketsOf(to).map((bucket) => nextBucket(bucket, context));
   const known = new Set([...entries.map(({ name }) => name), ...context.old.keys()]);
@@ -53,6 +58,7 @@ interface Context {
   readonly before: Resolver | undefined;
   readonly after: Resolver;
   readonly old: ReadonlyMap<string, Bucket>;
+  readonly renamed: ReturnType<typeof renamedBuckets>;
   /** The names of the inventory. */
   readonly listed: ReadonlySet<string>;
   /** The bucket of each name of the inventory that has one. */
@@ -67,38 +73,14 @@ interface NextBucket {
 
 /** The owners that the new lock starts from. A lock that was restored with an edit stays, because it takes back the namespaces that moved last. */
 function firstOwners(bucket: Bucket, context: Context): Ownership {
-  const { input, before, after, old } = context;
-  const [earlier, present] = [old.get(bucket.name) ?? formerBucket(bucket, context), after.ownership(bucket)];
+  const { input, before, after, old, renamed } = context;
+  const [earlier, present] = [old.get(bucket.name) ?? renamed.get(bucket.name), after.ownership(bucket)];
   if (earlier === undefined || before === undefined) return present;
   const former = before.ownership(earlier);
   const isEdited = haveOtherShares(earlier, bucket);
   const isMinimal = movesFewestSlots(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
   const isLockCurrent = sameRuns(input.to.lock?.get(bucket.name)?.runs ?? [], present.runs);
   return isEdited && isLockCurrent && isMinimal ? present : former;
-}
-
-/**
- * Finds the bucket that a new one replaces, so that its namespaces keep their revisions when a pattern changes. That is the removed bucket
- * that had most of them. If no namespaces are known, it is the only removed bucket with the same shares.
- */
-function formerBucket(bucket: Bucket, { input, before, old, buckets }: Context): Bucket | undefined {
-  const kept = new Set(bucketsOf(input.to).map(({ name }) => name));
-  const removed = [...old.values()].filter(({ name }) => !kept.has(name));
-  if (removed.length === 0) return undefined;
-  const members = [...buckets].flatMap(
-    ([namespace, name]) => (name === bucket.name && before?.resolve(namespace)) || [],
-  );
-  if (members.length === 0) {
-    const [only, other] = removed.filter((each) => !haveOtherShares(each, bucket));
-    return other === undefined && input.to.lock?.has(bucket.name) !== true ? only : undefined;
-  }
-  const sources = Map.groupBy(members, (each) => (each.kind === 'assigned' ? each.bucket : undefined));
-  const countOf = ({ name }: Bucket): number => sources.get(name)?.length ?? 0;
-  return removed.filter((each) => countOf(each) > 0).sort((a, b) => countOf(b) - countOf(a))[0];
-}
-
-function haveOtherShares(a: Bucket, b: Bucket): boolean {
-  return [...b.shares].some(([revision, share]) => (a.shares.get(revision) ?? 0) !== share);
 }
 
 function sameRuns(a: Ownership['runs'], b: Ownership['runs']): boolean {
@@ -131,9 +113,4 @@ function nextBucket(bucket: Bucket, context: Context): NextBucket {
     [...present, ...kept].map((name) => [name, owned.names.get(name) ?? ownerOf(owned.runs, after.slotOf(name)) ?? '']),
   );
   return { name: bucket.name, locked: { runs, names: handOverNames(names, bucket, after.slotOf) }, unknown };
-}
-
-function bucketsByName({ namespaces }: Inventory, after: Resolver): ReadonlyMap<string, string> {
-  const assigned = namespaces.flatMap(({ name }) => after.resolve(name)).filter((one) => one.kind === 'assigned');
-  return new Map(assigned.map(({ namespace, bucket }) => [namespace, bucket]));
 }

@@ -9,6 +9,7 @@ import {
   nativeSidecarHint as hint,
   lacksHookProgram,
   leastDrain,
+  proxyName,
 } from '../../workload/index.ts';
 import { drainBudget, drainTimesOf } from '../proxy/index.ts';
 import { earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
@@ -18,7 +19,7 @@ const path = 'spec';
 /** The risks of a pod's spec after the injection; none if its proxy is a native sidecar. */
 export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): readonly Finding[] {
   const containers = objectsAt(spec, 'containers');
-  const proxy = containers.find((container) => nameOf(container) === 'istio-proxy');
+  const proxy = containers.find((container) => nameOf(container) === proxyName);
   if (proxy === undefined) return [];
   const apps = containers.filter((container) => container !== proxy);
   const sidecars = objectsAt(spec, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');

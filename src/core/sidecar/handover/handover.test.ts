@@ -366,6 +366,7 @@ test("both proxies must fit into the proxy's limit, with the size that Envoy rep
   assert.match(refusal('{"total_physical_bytes": "262144000"}') ?? '', /needs 776 MiB for both/);
   for (const answer of ['{"total_physical_bytes": "104857600"}', '{}', 'text'])
     assert.equal(refusal(answer), undefined);
+  assert.match(bridgeRefusal(gateway, { ...readProxySize('{}'), runsWasm: true })?.because ?? '', /Wasm modules/);
 });
 
 test('an Envoy whose health check was failed still counts as ready', () => {

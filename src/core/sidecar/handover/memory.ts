@@ -27,6 +27,8 @@ const besideHeapMib = 60;
 /** The memory of a proxy in MiB, as Envoy reports it. Used if the cluster does not measure the pod. */
 interface ProxySize {
   readonly proxyMib: number;
+  /** The number lacks the memory of Wasm modules, which can be many times more. */
+  readonly runsWasm?: boolean;
 }
 
 export type MemoryUse = PodMetrics | ProxySize;
@@ -46,10 +48,16 @@ export function memoryRefusal(pod: Pod, use: MemoryUse = { proxyMib: bridgeMib }
   const limit = podLimitOf(pod);
   if (limit === undefined) return undefined;
   if ('containers' in use) return useRefusal(limit, use);
+  if (use.runsWasm === true) return unknownSize;
   return pod.spec.resources?.limits?.['memory'] === undefined
     ? limitRefusal(pod, use)
     : podLimitRefusal(pod, limit, use);
 }
+
+const unknownSize: Refusal = {
+  because: 'it has a memory limit, and without metrics the memory of its Wasm modules is unknown',
+  hint: 'install a metrics server, or restart the pod',
+};
 
 /** Both proxies have the same configuration, but the bridge loads all of it at once. That needed 15 % more in a test. */
 function bridgeSize(ownMib: number): number {

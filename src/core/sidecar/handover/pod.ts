@@ -1,4 +1,5 @@
 // The parts of a pod that a handover reads, as the API server returns them.
+import { proxyName } from '../../workload/index.ts';
 
 export interface Pod {
   readonly metadata: PodMetadata;
@@ -114,8 +115,7 @@ export interface ContainerStatus {
   };
 }
 
-/** The name of the container that Istio's injector adds. */
-export const proxyName = 'istio-proxy';
+export { proxyName };
 
 /** A native sidecar is an init container. */
 export type ProxyList = 'initContainers' | 'containers';

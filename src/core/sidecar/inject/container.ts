@@ -1,7 +1,8 @@
 // Names of the injected containers, and functions that find and move containers in a pod.
 import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../../std/json.ts';
+import { proxyName } from '../../workload/index.ts';
 
-export const proxyName = 'istio-proxy';
+export { proxyName };
 export const initName = 'istio-init';
 export const validationName = 'istio-validation';
 export const coreDumpName = 'enable-core-dump';

@@ -15,12 +15,11 @@ import {
 } from '../../formats/gotemplate/index.ts';
 import type { JsonObject } from '../../std/json.ts';
 import { withoutProxyDefaults } from '../mesh/index.ts';
+import { proxyName } from './container.ts';
 import { formatGoDuration } from './duration.ts';
 import { appendMultusNetwork } from './multus.ts';
 import { otelResourceAttributes } from './otel.ts';
 import { excludeInboundPort } from './ports.ts';
-
-const proxyContainer = 'istio-proxy';
 
 /** All functions of injection templates. */
 export const injectionFunctions: Readonly<Record<string, GoFunction>> = {
@@ -34,7 +33,7 @@ export const injectionFunctions: Readonly<Record<string, GoFunction>> = {
   ),
   includeInboundPorts: new GoFunction(['list'], undefined, ([containers]) => portsOf(containers, () => true)),
   applicationPorts: new GoFunction(['list'], undefined, ([containers]) =>
-    portsOf(containers, (name) => name !== proxyContainer),
+    portsOf(containers, (name) => name !== proxyName),
   ),
   kubevirtInterfaces: new GoFunction(['string'], undefined, ([text]) => text),
   excludeInterfaces: new GoFunction(['string'], undefined, ([text]) => text),

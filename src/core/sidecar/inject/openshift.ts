@@ -1,6 +1,8 @@
 // OpenShift assigns a range of user and group ids to each namespace. The proxy uses the last ids, which applications do
 // not have.
+
 import type { JsonObject } from '../../std/json.ts';
+import { initName, proxyName, validationName } from './container.ts';
 
 const uidRange = 'openshift.io/sa.scc.uid-range';
 const groups = 'openshift.io/sa.scc.supplemental-groups';
@@ -26,11 +28,8 @@ function lastOf(block: string): number | undefined {
 export function dropAssignedUser(pod: JsonObject): void {
   const spec = pod['spec'] as JsonObject | undefined;
   const containers = ['containers', 'initContainers'].flatMap((list) => (spec?.[list] ?? []) as JsonObject[]);
-  const [proxyUser, appUser] = [
-    userOf(containers, (name) => name === 'istio-proxy'),
-    userOf(containers, isApplication),
-  ];
-  const proxy = containers.find((container) => container['name'] === 'istio-proxy');
+  const [proxyUser, appUser] = [userOf(containers, (name) => name === proxyName), userOf(containers, isApplication)];
+  const proxy = containers.find((container) => container['name'] === proxyName);
   const context = proxy?.['securityContext'] as JsonObject | undefined;
   if (context === undefined || proxyUser !== appUser) return;
   delete context['runAsUser'];
@@ -38,7 +37,7 @@ export function dropAssignedUser(pod: JsonObject): void {
 }
 
 function isApplication(name: unknown): boolean {
-  return name !== 'istio-proxy' && name !== 'istio-init' && name !== 'istio-validation';
+  return name !== proxyName && name !== initName && name !== validationName;
 }
 
 /** The user of the last container that has one, or 0. */

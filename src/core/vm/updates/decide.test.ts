@@ -396,3 +396,17 @@ test('a rollback changes the tag of a machine that is pinned to an older revisio
   const { changes } = decideUpdates(machines, { ...usual, mover: { ...defaultMover, ...frozen } }, nowMs);
   assert.equal(changes[0]?.tags[tagKeys.revision], '1-2');
 });
+
+test('a group that waits for unhealthy machines is stuck, unless one of them is being updated', () => {
+  const rules = { ...usual, mover: { ...defaultMover, machines: { ...defaultMover.machines, spreadMs: 0 } } };
+  const stuckOf = (...names: readonly State[]) =>
+    decideUpdates(machinesOf(names), rules, nowMs).problems.map(({ code, stuckGroup }) => [code, stuckGroup]);
+  assert.deepEqual(stuckOf('old', 'down'), [['group-limit', 'shop/web']]);
+  assert.deepEqual(stuckOf('old', 'justBroken'), [['group-limit', undefined]]);
+});
+
+test('a healthy machine is not stuck if it has failed with a revision that is no longer wanted', () => {
+  const rules = { ...usual, targetOf: () => '1-3', mover: { ...defaultMover, ...frozen } };
+  const codesOf = (name: State) => decideUpdates(machinesOf([name]), rules, nowMs).problems.map(({ code }) => code);
+  assert.deepEqual([codesOf('failed'), codesOf('firstFailed')], [[], ['machine-stuck']]);
+});

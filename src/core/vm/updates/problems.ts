@@ -10,9 +10,10 @@ export interface UpdateProblem extends Problem {
   readonly stuckGroup?: string;
 }
 
-export function machineProblem(machine: Machine, { name, nowMs }: Group): UpdateProblem | undefined {
+export function machineProblem(machine: Machine, { name, nowMs, target }: Group): UpdateProblem | undefined {
   const state = updateOf(machine);
-  if (state === 'none' || (state === 'arrived' && machine.isHealthy)) return undefined;
+  const isOver = state === 'arrived' || (state === 'failed' && revisionOf(machine) !== target);
+  if (state === 'none' || (isOver && machine.isHealthy)) return undefined;
   const downloadError = machine.report?.downloadError;
   if (state !== 'failed' && state !== 'pinned' && downloadError === undefined && !isOverdue(machine, nowMs))
     return undefined;

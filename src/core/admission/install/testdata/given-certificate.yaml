@@ -473,6 +473,8 @@ metadata:
     app.kubernetes.io/name: fairway-admission
     app.kubernetes.io/part-of: fairway
     app.kubernetes.io/component: krispr
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: krispr.fairway.dev
     clientConfig:
@@ -505,6 +507,10 @@ webhooks:
             - kube-node-lease
             - local-path-storage
             - fairway-system
+        - key: kubernetes.azure.com/managedby
+          operator: NotIn
+          values:
+            - aks
     objectSelector:
       matchExpressions:
         - key: sidecar.istio.io/inject

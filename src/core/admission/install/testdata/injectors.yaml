@@ -716,6 +716,8 @@ metadata:
     app.kubernetes.io/name: fairway-admission
     app.kubernetes.io/part-of: fairway
     app.kubernetes.io/component: krispr
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: krispr.fairway.dev
     clientConfig:
@@ -747,6 +749,10 @@ webhooks:
             - kube-node-lease
             - local-path-storage
             - fairway-system
+        - key: kubernetes.azure.com/managedby
+          operator: NotIn
+          values:
+            - aks
     objectSelector:
       matchExpressions:
         - key: sidecar.istio.io/inject
@@ -774,6 +780,8 @@ metadata:
     app.kubernetes.io/part-of: fairway
     app.kubernetes.io/component: injector
     fairway.dev/revision: 1-25-2
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: rev.namespace.inject.fairway.dev
     clientConfig:
@@ -997,6 +1005,10 @@ webhooks:
           operator: DoesNotExist
         - key: istio-injection
           operator: DoesNotExist
+        - key: kubernetes.azure.com/managedby
+          operator: NotIn
+          values:
+            - aks
         - key: kubernetes.io/metadata.name
           operator: NotIn
           values:
@@ -1029,6 +1041,8 @@ metadata:
     app.kubernetes.io/part-of: fairway
     app.kubernetes.io/component: injector
     fairway.dev/revision: 1-26-0
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: rev.namespace.inject.fairway.dev
     clientConfig:

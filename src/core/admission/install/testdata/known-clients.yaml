@@ -609,6 +609,8 @@ metadata:
     app.kubernetes.io/name: fairway-admission
     app.kubernetes.io/part-of: fairway
     app.kubernetes.io/component: krispr
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: krispr.fairway.dev
     clientConfig:
@@ -640,6 +642,10 @@ webhooks:
             - kube-node-lease
             - local-path-storage
             - fairway-system
+        - key: kubernetes.azure.com/managedby
+          operator: NotIn
+          values:
+            - aks
     objectSelector:
       matchExpressions:
         - key: sidecar.istio.io/inject

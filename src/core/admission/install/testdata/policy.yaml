@@ -506,6 +506,10 @@ spec:
             - kube-node-lease
             - local-path-storage
             - fairway-system
+        - key: kubernetes.azure.com/managedby
+          operator: NotIn
+          values:
+            - aks
     objectSelector:
       matchExpressions:
         - key: sidecar.istio.io/inject

@@ -1,10 +1,11 @@
 // The shutdown guard. An application that exits at SIGTERM loses the requests that still arrive until all clients have removed its endpoint.
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
+
 import type { Value } from '../../../formats/manifest/index.ts';
 import type { Problem } from '../../../std/errors.ts';
 import { asObject, objectAt } from '../../../std/json.ts';
-import { nativeSidecarKey, pinnedImage, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
+import { nativeSidecarKey, pinnedImage, proxyName, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
@@ -140,7 +141,7 @@ function isMap(value: unknown): value is Record<string, Value> {
 }
 
 function isProxy(container: Record<string, Value>): boolean {
-  return container['name'] === 'istio-proxy';
+  return container['name'] === proxyName;
 }
 
 function carriesProxy(subject: Subject): boolean {

@@ -1,5 +1,7 @@
 // Recognizes patches of workloads, which the shutdown guard must not change: it would replace the hooks and the grace period of the base.
+
 import { asList, asObject } from '../../../std/json.ts';
+import { proxyName } from '../../../workload/index.ts';
 import type { Verdict } from '../mutator.ts';
 import type { Subject } from '../subject.ts';
 
@@ -19,6 +21,6 @@ function missingPart(subject: Subject): string | undefined {
   if (subject.kind === 'Pod' || subject.stateAt('template', ['spec', 'containers']) !== 'list') return undefined;
   if (selecting.has(subject.kind) && subject.stateAt('workload', ['spec', 'selector']) !== 'map') return 'the selector';
   const containers = asList(subject.at('template', ['spec', 'containers'])).map(asObject);
-  const lacksImage = containers.some((each) => each['image'] === undefined && each['name'] !== 'istio-proxy');
+  const lacksImage = containers.some((each) => each['image'] === undefined && each['name'] !== proxyName);
   return lacksImage ? 'the image of a container' : undefined;
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { krisprConfigurationName } from '../../core/admission/install/index.ts';
 import { type RuleFiles, readRules } from '../../core/admission/review/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { readDeployedRules } from '../shared/deployed-rules.ts';
+import { readDeployedRules } from './deployed-rules.ts';
 import { staleRules } from './stale-rules.ts';
 
 const old = 'production: {a-1: 100}\n';

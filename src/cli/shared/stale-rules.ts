@@ -1,10 +1,23 @@
 // Compares the rules in Krispr's ConfigMap with those of `--config`, for all namespaces of the cluster.
 import { isDeepStrictEqual } from 'node:util';
+import type { Snapshot } from '../../core/admission/injectors/index.ts';
 import type { ReadRules, Rules } from '../../core/admission/review/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
-import type { DeployedRules } from '../shared/deployed-rules.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { type DeployedRules, readDeployedRules } from './deployed-rules.ts';
+
+/** Finds nothing if the rules of the cluster cannot be read. */
+export async function readStaleRules(
+  cluster: ApiServer,
+  { configurations, namespaces }: Pick<Snapshot, 'configurations' | 'namespaces'>,
+  wanted: ReadRules | undefined,
+): Promise<readonly Problem[]> {
+  const deployed = await readDeployedRules(cluster, configurations);
+  const names = namespaces.map(({ name }) => name);
+  return deployed === undefined ? [] : staleRules(deployed, wanted, names);
+}
 
 /** @param wanted the rules of `--config`; undefined without rollouts.yml */
 export function staleRules(

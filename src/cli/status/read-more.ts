@@ -1,0 +1,78 @@
+// Reads what `fairway status` needs besides the workloads of a cluster: what selects them, and what would reject their next pods.
+import { injectedByFairway, injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
+import { rulesFrom } from '../../core/admission/review/index.ts';
+import { type ClusterState, inCluster } from '../../core/progress/index.ts';
+import { proxyVersions } from '../../core/rollout/fleet/index.ts';
+import { type Problem } from '../../core/std/errors.ts';
+import { type ManualGateway, selectableLabels } from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
+import type { Io } from '../shared/io.ts';
+import { readIstiodImages, readSidecarKinds } from '../shared/istiods.ts';
+import { readLabelUsers, readManualGateways } from '../shared/label-users.ts';
+import { isForbidden, noneIfForbidden } from '../shared/list-objects.ts';
+import { writeProblems } from '../shared/print.ts';
+import { readSilentRevisions } from '../shared/silent-revisions.ts';
+import { readStaleRules } from '../shared/stale-rules.ts';
+import { type StatesFlags } from './read-clusters.ts';
+import { readSidecars, readTemplates, untriedSidecars } from './read-templates.ts';
+
+export async function readMore(cluster: ApiServer, state: ClusterState, flags: StatesFlags, io: Io) {
+  const known = { namespaces: await namespacesOf(cluster), configurations: await configurationsOf(cluster) };
+  const more = await readSelections(cluster, { ...state, ...known }, flags);
+  // The exit code describes only the progress.
+  const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
+  writeProblems(inCluster(state, stale), io);
+  if (flags.manifests !== undefined) {
+    writeProblems(inCluster(state, untriedSidecars({ ...state, ...more })), io);
+    return more;
+  }
+  const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
+  const sidecars = await readSidecars(cluster, { ...state, ...more });
+  writeProblems(inCluster(state, [...problems, ...sidecars.problems]), io);
+  return { ...more, rejectedTemplates: workloads, rejectingNamespaces: sidecars.namespaces };
+}
+
+const asWarning = (problem: Problem): Problem => ({ ...problem, severity: 'warning' });
+
+async function readSelections(
+  cluster: ApiServer,
+  { fleet, inventory, namespaces, configurations }: ClusterState & Pick<Snapshot, 'namespaces' | 'configurations'>,
+  { manifests }: StatesFlags,
+) {
+  const hasKeptProxies = inventory.workloads.some(({ kindDependence }) => kindDependence === 'injected');
+  const users = await readLabelUsers(cluster, namespaces);
+  // Files have no endpoints.
+  const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
+  const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
+  return {
+    ...users,
+    manualGateways: await withGatewaysOfWorkloads(cluster, users.manualGateways, inventory),
+    silent,
+    images: await readIstiodImages(cluster),
+    sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
+    ownInjectors: injectedByFairway(injectorsOf(configurations)),
+    namespaceLabels,
+    lacksKrispr: manifests === undefined && krisprsOf(configurations).length === 0 && (await lacksPolicy(cluster)),
+  };
+}
+
+/** @param known Gateways that were read for the labels of namespaces */
+async function withGatewaysOfWorkloads(
+  cluster: ApiServer,
+  known: readonly ManualGateway[],
+  { workloads }: ClusterState['inventory'],
+): Promise<readonly ManualGateway[]> {
+  const isNeeded = known.length === 0 && workloads.some(({ isGateway }) => isGateway === true);
+  return isNeeded ? await readManualGateways(cluster).catch(noneIfForbidden) : known;
+}
+
+/** False if the account may not look for Krispr's policy. */
+async function lacksPolicy(cluster: ApiServer): Promise<boolean> {
+  try {
+    return !(await isPolicyBound(cluster));
+  } catch (error) {
+    if (isForbidden(error)) return false;
+    throw error;
+  }
+}
