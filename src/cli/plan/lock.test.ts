@@ -63,21 +63,28 @@ test('the only cluster of a snapshot must have a name of fairway.yml if the clus
   assert.deepEqual([code, stderr.includes('[cluster-unknown]')], [2, true]);
 });
 
-test('an edit of two patterns has needless moves, which a new lock avoids', async () => {
-  const [old, cwd] = [mkdtempSync(join(top, 'old-')), mkdtempSync(join(top, 'new-'))];
-  const write = (folder: string, end: string, shares: string) =>
-    writeFileSync(join(folder, 'rollouts.yml'), `${rollouts}pay${end}: {${shares}}\nweb${end}: {${shares}}\n`);
-  const plan = (folder: string, from: string, ...flags: readonly string[]) =>
-    capture(['plan', '--from', from, '--namespaces', join(old, 'ns.txt'), ...flags], { cwd: folder });
-  writeFileSync(join(old, 'ns.txt'), Array.from({ length: 30 }, (_, i) => `pay-${i}\nweb-${i}\n`).join(''));
-  write(old, '-.*', '1-24-0: 50, 1-25-0: 50');
-  await plan(old, 'none', '--write-lock');
-  cpSync(old, cwd, { recursive: true });
-  const shares = '1-24-0: 20, 1-25-0: 50, 1-26-0: 30';
-  write(cwd, '-.*', shares);
-  await plan(cwd, join(old, 'rollouts.yml'), '--write-lock');
-  cpSync(cwd, old, { recursive: true });
-  write(cwd, '.*', shares);
-  assert.match((await plan(cwd, join(old, 'rollouts.yml'))).stderr, /\[needless-moves\]/);
-  assert.match((await plan(cwd, join(old, 'rollouts.yml'), '--write-lock')).stdout, /^Nothing moves/);
-});
+for (const [what, ends] of [
+  ['two changed patterns have', ['.*']],
+  ['patterns that are split off others have', ['-.*', '-1.*']],
+] as const)
+  test(`${what} needless moves, which a new lock avoids`, async () => {
+    const [old, cwd] = [mkdtempSync(join(top, 'old-')), mkdtempSync(join(top, 'new-'))];
+    const write = (folder: string, shares: string, all: readonly string[] = ['-.*']) =>
+      writeFileSync(
+        join(folder, 'rollouts.yml'),
+        rollouts + all.map((end) => `pay${end}: {${shares}}\nweb${end}: {${shares}}\n`).join(''),
+      );
+    const plan = (folder: string, from: string, ...flags: readonly string[]) =>
+      capture(['plan', '--from', from, '--namespaces', join(old, 'ns.txt'), ...flags], { cwd: folder });
+    writeFileSync(join(old, 'ns.txt'), Array.from({ length: 30 }, (_, i) => `pay-${i}\nweb-${i}\n`).join(''));
+    write(old, '1-24-0: 50, 1-25-0: 50');
+    await plan(old, 'none', '--write-lock');
+    cpSync(old, cwd, { recursive: true });
+    const shares = '1-24-0: 20, 1-25-0: 50, 1-26-0: 30';
+    write(cwd, shares);
+    await plan(cwd, join(old, 'rollouts.yml'), '--write-lock');
+    cpSync(cwd, old, { recursive: true });
+    write(cwd, shares, ends);
+    assert.match((await plan(cwd, join(old, 'rollouts.yml'))).stderr, /\[needless-moves\]/);
+    assert.match((await plan(cwd, join(old, 'rollouts.yml'), '--write-lock')).stdout, /^Nothing moves/);
+  });

@@ -1,4 +1,5 @@
 // Finds the bucket that a new one replaces, so that its namespaces can keep their revisions when a pattern changes.
+import { compareCodePoints } from '../../std/order.ts';
 import type { Assignment, Bucket, Resolver } from '../spec/index.ts';
 import { bucketsOf, type Side } from './side.ts';
 
@@ -10,8 +11,8 @@ interface Edit {
 }
 
 /**
- * The former bucket of each new one, by the new name. That is the removed bucket that had most of its namespaces. If none are known,
- * it is the only removed bucket with the same shares.
+ * The former bucket of each new one, by the new name. That is the bucket that had most of its namespaces, if it is removed or has the
+ * same shares. If no namespaces are known, it is the only removed bucket with the same shares.
  * @param assignments those of the inventory after the edit
  */
 export function renamedBuckets(
@@ -19,16 +20,22 @@ export function renamedBuckets(
   assignments: Iterable<Assignment>,
 ): ReadonlyMap<string, Bucket> {
   if (from === undefined || before === undefined) return new Map();
-  const removed = onlyIn(from, to);
-  if (removed.length === 0) return new Map();
+  const [removed, added] = [onlyIn(from, to), onlyIn(to, from)];
+  if (added.length === 0) return new Map();
   const members = Map.groupBy(assignments, bucketOf);
-  return new Map(
-    onlyIn(to, from).flatMap((bucket) => {
-      const sources = members.get(bucket.name)?.map(({ namespace }) => bucketOf(before.resolve(namespace)));
-      const former = sources === undefined ? withSameShares(bucket, removed, to) : mostFrequent(removed, sources);
-      return former === undefined ? [] : [[bucket.name, former] as const];
-    }),
-  );
+  const [old, gone] = [new Map(bucketsOf(from).map((each) => [each.name, each])), new Set(removed)];
+  const formerOf = (bucket: Bucket): Bucket | undefined => {
+    const sources = members
+      .get(bucket.name)
+      ?.map(({ namespace }) => old.get(bucketOf(before.resolve(namespace)) ?? ''));
+    if (sources === undefined) return withSameShares(bucket, removed, to);
+    return mostFrequent(sources.flatMap((each) => (each && (gone.has(each) || isSplitOff(bucket, each)) ? each : [])));
+  };
+  return new Map(added.flatMap((bucket) => [formerOf(bucket) ?? []].flat().map((former) => [bucket.name, former])));
+}
+
+function isSplitOff(bucket: Bucket, source: Bucket): boolean {
+  return bucket.mode === 'slots' && source.mode === 'slots' && !haveOtherShares(source, bucket);
 }
 
 export function haveOtherShares(a: Bucket, b: Bucket): boolean {
@@ -49,8 +56,7 @@ function withSameShares(bucket: Bucket, removed: readonly Bucket[], { lock }: Si
   return other === undefined && lock?.has(bucket.name) !== true ? only : undefined;
 }
 
-function mostFrequent(buckets: readonly Bucket[], names: readonly (string | undefined)[]): Bucket | undefined {
-  const byName = Map.groupBy(names, (name) => name);
-  const countOf = ({ name }: Bucket): number => byName.get(name)?.length ?? 0;
-  return buckets.filter((each) => countOf(each) > 0).sort((a, b) => countOf(b) - countOf(a))[0];
+function mostFrequent(buckets: readonly Bucket[]): Bucket | undefined {
+  const groups = [...Map.groupBy(buckets, ({ name }) => name).values()];
+  return groups.sort((a, b) => b.length - a.length || compareCodePoints(a[0]?.name ?? '', b[0]?.name ?? ''))[0]?.[0];
 }
