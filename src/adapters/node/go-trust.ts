@@ -9,11 +9,13 @@ import type { ConnectionOptions } from 'node:tls';
  * @param name the server's name or IP address
  */
 export function goTrust(name: string): ConnectionOptions {
+  // A name in the handshake has no dot at its end (RFC 6066).
+  const whole = name.replace(/\.$/, '');
   return {
     allowPartialTrustChain: true,
-    ...(isIP(name) === 0 ? { servername: name } : {}),
+    ...(isIP(name) === 0 ? { servername: whole } : {}),
     checkServerIdentity: (_, { raw }) =>
-      isNamed(new X509Certificate(raw), name)
+      isNamed(new X509Certificate(raw), whole)
         ? undefined
         : new Error(`${name} is not among its subject alternative names`),
   };
@@ -22,8 +24,7 @@ export function goTrust(name: string): ConnectionOptions {
 function isNamed(certificate: X509Certificate, name: string): boolean {
   if (isIP(name) !== 0) return certificate.checkIP(name) !== undefined;
   // OpenSSL's wildcard does not match `_`, so this looks for two literal names: `a.b.c` and `*.b.c`.
-  const whole = name.replace(/\.$/, '');
-  return [whole, whole.replace(/^[^.]+/, '*')].some(
+  return [name, name.replace(/^[^.]+/, '*')].some(
     (each) => certificate.checkHost(each, { subject: 'never', wildcards: false }) !== undefined,
   );
 }

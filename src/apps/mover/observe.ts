@@ -12,6 +12,7 @@ import {
   type HandoverFacts,
   imageFacts,
   isDrained,
+  isMixedProxy,
   type Pod,
   type ProxyFacts,
   proxyName,
@@ -59,7 +60,8 @@ export class Observer {
     const image = imageFacts(pod);
     const isNew = own.isNew && !isDrained(pod) && image.isOutdated !== true;
     const readyMs = this.#readyMs(ownStatus, isReady);
-    return { own: { ...own, ...image, isReady, readyMs, isNew }, bridges: await Promise.all(bridges) };
+    const isMixed = isMixedProxy(pod, this.#destination, this.#answers.get(ownStatus?.containerID ?? '')?.controlPlane);
+    return { own: { ...own, ...image, isReady, readyMs, isNew, isMixed }, bridges: await Promise.all(bridges) };
   }
 
   /** Counts from the last time when it was not ready. */

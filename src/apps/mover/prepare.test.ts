@@ -367,7 +367,8 @@ test('it is known before the move that the kubelet would delay the restart of th
   assert.equal(await warningsAt(600_000), '');
 });
 
-for (const [what, status, heapMib, expected] of [
+for (const [what, status, heapMib, expected, wasmMachines = 0] of [
+  ['a small proxy with Wasm modules', 200, 100, /"refused".*Wasm modules/, 3],
   ['a large proxy', 200, 250, /"refused".*limit of 512 MiB; with a second proxy it needs 776 MiB/],
   ['a small proxy', 200, 100, /"moves"/],
   ['a proxy that does not answer', 503, 250, /"moves"/],
@@ -375,6 +376,8 @@ for (const [what, status, heapMib, expected] of [
   test(`without the cluster's metrics, Envoy's memory decides: ${what}`, async () => {
     const pod = { ...old, spec: { ...old.spec, resources: { limits: { memory: '512Mi' } } } };
     const podHttp: PodHttp = ({ port, path }) => {
+      if (path.includes('v8'))
+        return Promise.resolve({ status, body: `wasm.envoy.wasm.runtime.v8.active: ${wasmMachines}\n` });
       assert.equal(`${port}${path}`, '15000/memory');
       return Promise.resolve({ status, body: JSON.stringify({ total_physical_bytes: `${heapMib * 2 ** 20}` }) });
     };

@@ -10,7 +10,7 @@ import { isForbidden, list, noneIfForbidden } from './list-objects.ts';
 export interface DeployedRules {
   /** `NAMESPACE/ConfigMap/NAME` */
   readonly path: string;
-  /** The ConfigMap does not name its cluster, so it is read without a name, and for each cluster of its fairway.yml. Empty if it is missing. */
+  /** The rules for the server's `--cluster`. If that is unknown, those for every cluster, and without one. Empty if the ConfigMap is missing. */
   readonly readings: readonly Parsed<ReadRules>[];
 }
 
@@ -22,7 +22,9 @@ export async function readDeployedRules(
   const krispr = configurations.find(({ metadata }) => metadata.name === krisprConfigurationName);
   const namespace = krispr?.webhooks?.[0]?.clientConfig?.service?.namespace;
   if (namespace === undefined) return undefined;
-  const used = await configMapOfServer(cluster, namespace);
+  const flagOf = await readServerFlags(cluster, namespace);
+  // The chart's `existingConfigMap` gives the server another one.
+  const used = flagOf('config-map');
   const name = used ?? configName;
   const request = `/api/v1/namespaces/${namespace}/configmaps?fieldSelector=metadata.name%3D${encodeURIComponent(name)}`;
   const found = await list(cluster, request).catch((error: unknown) => {
@@ -32,16 +34,17 @@ export async function readDeployedRules(
   const [configMap, path] = [found[0], `${namespace}/ConfigMap/${name}`];
   if (configMap === undefined) return used === undefined ? undefined : { path, readings: [] };
   const files = textsAt(asObject(configMap), 'data');
-  const readings = [undefined, ...(noRules(files).fleet.clusters?.keys() ?? [])].map((each) => readRules(files, each));
-  return { path, readings };
+  const clusters =
+    used === undefined ? [undefined, ...(noRules(files).fleet.clusters?.keys() ?? [])] : [flagOf('cluster')];
+  return { path, readings: clusters.map((each) => readRules(files, each)) };
 }
 
-/** The chart's `existingConfigMap` gives the server another one. */
-async function configMapOfServer(cluster: ApiServer, namespace: string): Promise<string | undefined> {
+/** The function returns the value of a flag. */
+async function readServerFlags(cluster: ApiServer, namespace: string): Promise<(flag: string) => string | undefined> {
   const path = `/apis/apps/v1/namespaces/${namespace}/deployments?fieldSelector=metadata.name%3D${appName}`;
   const [server] = await list(cluster, path).catch(noneIfForbidden);
   const args = asList(valueAt(asObject(server), ['spec', 'template', 'spec', 'containers'])).flatMap((each) =>
     asList(asObject(each)['args']),
   );
-  return args.map((each) => /^--config-map=(.+)/.exec(String(each))?.[1]).find(Boolean);
+  return (flag) => args.map((each) => new RegExp(`^--${flag}=(.+)`).exec(String(each))?.[1]).find(Boolean);
 }

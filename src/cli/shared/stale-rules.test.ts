@@ -4,7 +4,7 @@ import { krisprConfigurationName } from '../../core/admission/install/index.ts';
 import { type RuleFiles, readRules } from '../../core/admission/review/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readDeployedRules } from './deployed-rules.ts';
-import { staleRules } from './stale-rules.ts';
+import { readStaleRules, staleRules } from './stale-rules.ts';
 
 const old = 'production: {a-1: 100}\n';
 const edited = `${old}"pay|shop": {b-2: 100}\n`;
@@ -62,3 +62,18 @@ for (const [what, args, status, expected] of [
     const [problem] = deployed === undefined ? [] : staleRules(deployed, undefined, []);
     assert.equal(problem && `${problem.path}: ${problem.message}`, expected);
   });
+
+test("the valid file of another cluster does not hide that the server's own is missing", async () => {
+  const args = ['--config-map=mine', '--cluster=eu'];
+  const server = { metadata: { name: 'server' }, spec: { template: { spec: { containers: [{ args }] } } } };
+  const data = { 'rollouts.yml': old, 'fairway.yml': 'clusters: {eu: {rollouts: eu.yml}, us: {}}' };
+  const send: ApiServer['send'] = ({ path }) =>
+    Promise.resolve({
+      status: 200,
+      body: { items: [path.includes('/deployments') ? server : { metadata: { name: 'mine' }, data }] },
+    });
+  const webhooks = [{ name: 'a', clientConfig: { service: { namespace: 'mesh', name: 'a' } } }];
+  const configurations = [{ metadata: { name: krisprConfigurationName }, webhooks }];
+  const [problem] = await readStaleRules({ send }, { configurations, namespaces: [] }, undefined);
+  assert.match(problem?.message ?? '', /its rules are invalid.*eu\.yml/);
+});

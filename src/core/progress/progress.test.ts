@@ -206,6 +206,7 @@ test('virtual machines that the mover reports need help until they have moved', 
     return progress({ inventory, state }).stragglers.map((each) => `${each.because}: ${each.message}: ${each.remedy}`);
   };
   assert.deepEqual(shown('1-25-2'), ['machine-stuck: i-1 is pinned: unpin it']);
+  assert.deepEqual(shown('1-25-2', 'WorkloadEntry/by-hand'), shown('1-25-2'));
   assert.deepEqual([shown(to), shown('1-25-2', 'WorkloadGroup/other')], [[], []]);
 });
 

@@ -76,10 +76,15 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
   };
 }
 
-function stuckGroupFinder({ mover }: ClusterState): (workload: Counted) => Reason | undefined {
+/** Entries that istiod did not create do not name their group. They count for a stuck group of their namespace that has no other entries. */
+function stuckGroupFinder({ mover, inventory }: ClusterState): (workload: Counted) => Reason | undefined {
   const groups = new Map(mover?.stuckGroups?.map(({ group, ...reason }) => [group, reason]));
-  return ({ kind, remaining: { namespace, name } }) => {
-    const reason = kind === 'WorkloadGroup' ? groups.get(`${namespace}/${name}`) : undefined;
+  const registered = new Set(inventory.machines?.map((each) => each.workload.replace('WorkloadGroup', each.namespace)));
+  const others = [...groups.keys()].filter((group) => !registered.has(group));
+  return ({ kind, isMachines, remaining: { namespace, name } }) => {
+    const group =
+      kind === 'WorkloadGroup' ? `${namespace}/${name}` : others.find((each) => each.startsWith(`${namespace}/`));
+    const reason = isMachines ? groups.get(group ?? '') : undefined;
     return reason && { because: 'machine-stuck', ...reason };
   };
 }

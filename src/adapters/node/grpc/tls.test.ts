@@ -64,6 +64,11 @@ test('uses the configured root, and the server name also as the authority', { ti
   assert.equal(await ask({ roots: authority.root }), 'OK', 'an address in the certificate');
 });
 
+test('the dot at the end of a name is not sent in the handshake', { timeout: 60_000 }, async () => {
+  assert.equal(await ask({ roots: authority.root, serverName: 'istiod.test.' }), 'OK');
+  assert.equal(seen.servername, 'istiod.test');
+});
+
 test('a trusted certificate need not be self-signed', { timeout: 60_000 }, async () => {
   assert.equal(await ask({ roots: served }), 'OK');
 });

@@ -14,14 +14,21 @@ type FetchedModule =
 
 type IsStored = (sha256: string) => boolean;
 
-export function fetchModule(downloads: Downloads, module: RemoteModule, isStored: IsStored): Promise<FetchedModule> {
+export function fetchModule(given: Downloads, module: RemoteModule, isStored: IsStored): Promise<FetchedModule> {
   const { url, timeoutMs, pullSecret } = module;
+  const downloads = forModule(given, url);
   const untilMs = downloads.host.clock.nowMs() + timeoutMs;
   if (pullSecret === '') return Promise.resolve(failed(`the pull secret for ${url} is missing`));
   if (!url.startsWith('oci://')) return fetchFile(downloads, url, untilMs);
   // As in Istio's agent, a request to a registry may take the whole time.
   const patient = { ...downloads, requestTimeoutMs: timeoutMs };
   return fetchImage(patient, { image: url.slice('oci://'.length), pullSecret, untilMs }, isStored);
+}
+
+/** As in Istio's agent, an insecure host also covers its service for tokens and the targets of its redirects. */
+function forModule(downloads: Downloads, url: string): Downloads {
+  const { host = '', hostname = '' } = URL.parse(url) ?? {};
+  return [host, hostname].some(downloads.isInsecure) ? { ...downloads, isInsecure: () => true } : downloads;
 }
 
 async function fetchFile(downloads: Downloads, url: string, untilMs: number): Promise<FetchedModule> {

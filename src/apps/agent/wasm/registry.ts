@@ -126,7 +126,9 @@ async function authorize(
 
 function basicHeader(credential: Credential | undefined): string | undefined {
   if (credential === undefined) return undefined;
-  return `Basic ${credential.kind === 'encoded' ? credential.text : base64(encodeUtf8(`${credential.user}:${credential.password}`))}`;
+  // The command base64 breaks long lines.
+  if (credential.kind === 'encoded') return `Basic ${credential.text.replaceAll(/[\r\n]/g, '')}`;
+  return `Basic ${base64(encodeUtf8(`${credential.user}:${credential.password}`))}`;
 }
 
 function tokenUrl({ realm, service, scope }: Challenge, repository: string): string {

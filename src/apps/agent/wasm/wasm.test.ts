@@ -195,7 +195,7 @@ test(
     ]);
     assert.deepEqual(
       it.requests.map(({ verify }) => verify),
-      [false, true, false, false],
+      [false, false, false, false],
     );
     await getModule(it, remoteModule(url, { pullSecret }));
     assert.equal(it.requests.length, 4, 'the same version of the extension');
@@ -260,6 +260,21 @@ test("the login in a module's URL is sent", timeLimit, async () => {
   );
   assert.equal(problemOf(await getModule(it, remoteModule('https://ci:a%40b@m.test/a.wasm'))), 'none');
 });
+
+for (const [host, verify] of [
+  ['self-signed.test', false],
+  ['other.test', true],
+] as const)
+  test(`the service for the tokens of ${host} is ${verify ? '' : 'not '}verified`, async () => {
+    const it = scene(() => answer(401, '', { 'www-authenticate': 'Bearer realm="https://auth.test/token"' }));
+    const wrapped = JSON.stringify({ auths: { [host]: { auth: 'YTpi\nYw==' } } });
+    await getModule(it, remoteModule(`oci://${host}/a`, { pullSecret: wrapped }));
+    assert.partialDeepStrictEqual(it.requests[1], {
+      host: 'auth.test',
+      verify,
+      headers: { authorization: 'Basic YTpiYw==' },
+    });
+  });
 
 test('all requests name a user agent, and a token is requested for the repository if the registry names no scope', async () => {
   const it = scene((request) => {

@@ -120,9 +120,9 @@ test('mxrc keeps the limit in 10,000 roll-outs with faults, and finishes each of
 
 for (const [name, machines] of [
   ['TimeoutError', 1],
-  ['AccessDenied', 2],
+  ['AccessDenied', 5],
 ] as const)
-  test(`after a write that failed with ${name}, two passes have tried ${machines} of 5 machines`, async () => {
+  test(`after a write that failed with ${name}, six passes have tried ${machines} of 5 machines`, async () => {
     const tried = new Set<string>();
     const context = new Simulation(4).context(async (perform) => perform());
     const setTags = (id: string, tags: Tags): Promise<void> => {
@@ -133,8 +133,10 @@ for (const [name, machines] of [
     const mover = { ...rules.mover, machines: { ...rules.mover.machines, spreadMs: 0 } };
     const failing = { ...context, cloud: { ...context.cloud, setTags }, readRules: async () => ({ ...rules, mover }) };
     const { signal } = new AbortController();
-    await runPass(failing, signal, await runPass(failing, signal));
-    assert.equal(tried.size, machines);
+    const rejected = new Set<string>();
+    for (let i = 0; i < 5; i++) await runPass(failing, signal, rejected);
+    const problems = await runPass(failing, signal, rejected);
+    assert.deepEqual([tried.size, problems.some(({ stuckGroup }) => stuckGroup)], [machines, name === 'AccessDenied']);
   });
 
 for (const [what, report, message] of [

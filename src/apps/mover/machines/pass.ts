@@ -1,11 +1,11 @@
 // One pass of mxrc: observes all machines, and changes the tags that core has chosen.
 import { connectedRevision } from '../../../core/rollout/inventory/index.ts';
-import type { Problem } from '../../../core/std/errors.ts';
 import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
   type CloudMachine,
   decideUpdates,
   entryFinder,
+  groupOf,
   healthTest,
   isUpdating,
   type Machine,
@@ -36,7 +36,7 @@ export interface PassContext extends Sources {
 
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
 const hints = {
-  rejected: 'the next pass tries again',
+  rejected: 'remove the cause; the mover tries again',
   unconfirmed: 'the cloud may still set them, so the next pass tries the same machine',
 } as const;
 
@@ -48,28 +48,23 @@ const writingMs = 30_000;
 
 /**
  * @param leadership aborts when this replica is no longer the leader
- * @param last the problems of the last pass, if they are known
+ * @param rejected the machines whose last change the cloud has rejected, the oldest rejection first. The pass updates it
  * @throws if something cannot be read; then nothing was changed
  */
 export async function runPass(
   context: PassContext,
   leadership: AbortSignal,
-  last: readonly Problem[] = [],
+  rejected = new Set<string>(),
 ): Promise<readonly UpdateProblem[]> {
   const rules = await context.readRules();
-  const rejected = new Set(
-    last.filter(({ code, hint }) => code === 'machine-tags' && hint === hints.rejected).map(({ path }) => path),
-  );
-  const machines = (await observeMachines(context, rules)).map((each) => ({
-    ...each,
-    wasRejected: rejected.has(each.id),
-  }));
+  const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
+  const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   const { changes, problems } = decideUpdates(machines, rules, observedMs);
-  const writes: Promise<Problem | undefined>[] = [];
+  const writes: Promise<UpdateProblem | undefined>[] = [];
   for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;
-    writes.push(write(change, context, leadership));
+    writes.push(write(change, context, leadership, rejected));
     await context.sleep(writePauseMs);
   }
   return [...problems, ...(await Promise.all(writes)).flatMap((problem) => problem ?? [])];
@@ -77,7 +72,7 @@ export async function runPass(
 
 /** A pass may not have time for all changes. */
 function rankOf({ kind, machine }: TagChange): number {
-  if (machine.wasRejected === true) return 3;
+  if (machine.rejection !== undefined) return 3;
   if (kind !== 'begin') return 2;
   return machine.isHealthy ? 1 : 0;
 }
@@ -132,14 +127,19 @@ async function write(
   { kind, machine, tags }: TagChange,
   { cloud, log }: PassContext,
   signal: AbortSignal,
-): Promise<Problem | undefined> {
+  rejected: Set<string>,
+): Promise<UpdateProblem | undefined> {
+  const wasRejected = rejected.delete(machine.id);
   try {
     await cloud.setTags(machine.id, tags, signal);
     log.info({ machine: machine.id, tags }, messages[kind]);
     return undefined;
   } catch (error) {
-    const message = `cannot set the tags: ${error instanceof Error ? error.message : String(error)}`;
-    const hint = error instanceof Error && error.name === 'TimeoutError' ? hints.unconfirmed : hints.rejected;
-    return { code: 'machine-tags', severity: 'error', path: machine.id, message, hint };
+    const message = `cannot set the tags of ${machine.id}: ${error instanceof Error ? error.message : String(error)}`;
+    const problem = { code: 'machine-tags', severity: 'error', path: machine.id, message } as const;
+    if (error instanceof Error && error.name === 'TimeoutError') return { ...problem, hint: hints.unconfirmed };
+    rejected.add(machine.id);
+    const isStuck = wasRejected && kind === 'begin';
+    return { ...problem, hint: hints.rejected, ...(isStuck ? { stuckGroup: groupOf(machine) } : {}) };
   }
 }

@@ -16,10 +16,11 @@ export interface ServeContext extends PassContext {
 export async function leadMachines(context: ServeContext, leadership: AbortSignal): Promise<void> {
   const { log, metrics, sleep, intervalMs } = context;
   let problems: readonly UpdateProblem[] = [];
+  const rejected = new Set<string>();
   for (await sleep(intervalMs); !leadership.aborted; await sleep(intervalMs)) {
     try {
       const logged = new Set(problems.map(keyOf));
-      problems = await runPass(context, leadership, problems);
+      problems = await runPass(context, leadership, rejected);
       metrics.observeMachines(problems);
       context.onProblems?.(problems);
       for (const { severity, message, ...fields } of problems.filter((each) => !logged.has(keyOf(each))))

@@ -7,6 +7,8 @@ export interface ProxyFacts extends ImageFacts {
   readonly name: string;
   /** Whether it has the destination's image and control plane, and was not drained before. */
   readonly isNew: boolean;
+  /** Whether the pod's own proxy has restarted by itself during the move, with its old image and the new control plane. */
+  readonly isMixed?: boolean;
   /** Whether Envoy has started and had its configuration since. */
   readonly isReady: boolean;
   /** Whether Envoy gets connections, also if it is not reported as ready. Default: `isReady`. */

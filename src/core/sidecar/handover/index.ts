@@ -40,6 +40,7 @@ export {
   claimedMetadata,
   drainedMetadata,
   finishedMetadata,
+  isMixedProxy,
   type Metadata,
   movedMetadata,
   presentMetadata,

@@ -86,6 +86,14 @@ export function unchangedProxy(pod: Pod): Destination | undefined {
   return from !== undefined && from.image !== image && from.image === own ? { address: '', ...from } : undefined;
 }
 
+/** Whether the pod's own proxy, which uses this control plane, has the destination's address with its old image. It reads the address at each start. */
+export function isMixedProxy(pod: Pod, destination: Destination, controlPlane: string | undefined): boolean {
+  const old = unchangedProxy(pod);
+  if (old === undefined || controlPlane !== destination.address || (proxyStatusOf(pod)?.restartCount ?? 0) === 0)
+    return false;
+  return (['revision', 'image', 'address'] as const).every((key) => old[key] !== destination[key]);
+}
+
 /** The metadata of the move that the pod records, with this call. Undefined if it records none. */
 export function recordedMetadata(pod: Pod, call: string): Metadata | undefined {
   const record = recordOf(pod);

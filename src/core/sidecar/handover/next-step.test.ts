@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { nextStep } from './next-step.ts';
 import { usualPolicy } from './policy.ts';
+import { stepKey } from './step.ts';
 import { type Pod, podWithOldProxy, simulateHandover, startMs } from './testing/simulate-handover.ts';
 
 const complete = [
@@ -187,3 +188,37 @@ test('the bridge stays open if the new image gets ready just after the move has 
   const stepWith = (mayBeOutdated: boolean) => nextStep({ own: { ...old, mayBeOutdated }, bridges }, clock).kind;
   assert.deepEqual([stepWith(true), stepWith(false)], ['wait', 'close']);
 });
+
+test('a move back closes the bad bridge at once, although the old proxy still has a connection', () => {
+  const pod = podWithOldProxy();
+  simulateHandover(pod, usualPolicy, { active: 1, callEndsAtMs: 60_000 });
+  pod.bridges = pod.bridges.map((each) => ({ ...each, isNew: false }));
+  const { last } = simulateHandover(pod, usualPolicy, { active: 1, callEndsAtMs: 20_000 });
+  assert.deepEqual(last, { kind: 'wait', until: 'the last connections have ended (1)', isLong: true });
+  assert.deepEqual(
+    pod.bridges.map(({ name }) => name),
+    ['fairway-proxy-2'],
+  );
+});
+
+test('the new bridge stays open while the own proxy starts, also if an earlier bridge is closing', () => {
+  const old = podWithOldProxy().own;
+  const bridges = [
+    { ...old, name: 'a', isOpen: false, active: 1 },
+    { ...old, name: 'b', isNew: true },
+  ];
+  const clock = { began: new Map(['close a', 'drain a'].map((step) => [step, 0])), policy: usualPolicy, nowMs: 1000 };
+  assert.equal(nextStep({ own: { ...old, isNew: true, isReady: false }, bridges }, clock).kind, 'wait');
+});
+
+for (const [began, readyMs, expected] of [
+  [[], 9000, 'recover'],
+  [['recover'], 9000, 'wait'],
+  [['recover'], 1000, 'recover istio-proxy'],
+  [['recover', 'recover istio-proxy'], 1000, 'wait'],
+] as const)
+  test(`after a failure and [${began}], an old proxy with the new control plane since ${readyMs} ms: ${expected}`, () => {
+    const facts = { own: { ...podWithOldProxy().own, isMixed: true, readyMs }, bridges: [], failure: 'it ended' };
+    const clock = { began: new Map(began.map((step) => [step, 0])), policy: usualPolicy, nowMs: 5000 };
+    assert.equal(stepKey(nextStep(facts, clock)), expected);
+  });

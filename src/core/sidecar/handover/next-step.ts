@@ -7,7 +7,7 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
-import { closeAgain, closeOutdated, endServing, isClosedAgain, retire, retireAll } from './retire.ts';
+import { closeAgain, closeOutdated, endServing, isClosedAgain, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 import { awaitSecondTrial, awaitTrial } from './trial.ts';
 
@@ -16,8 +16,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (clock.began.has('recover')) return recovered(facts, clock);
   if (own.defect !== undefined && bridges.some(({ isOpen, isReady }) => isOpen && isReady))
     return keepBridge(own, clock);
-  // A bridge that closes shows that the new proxy was ready. It must not restart because its readiness changes for a moment.
-  const isRetiring = bridges.some(({ name }) => ['drain', 'close'].some((step) => clock.began.has(`${step} ${name}`)));
+  const isRetiring = areRetiring(bridges, clock);
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const waiting = isRetiring ? undefined : awaitSettling(facts, clock);
     return (
@@ -32,6 +31,15 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (!bridge.isReady) return awaitBridge(facts, bridge, clock);
   if (clock.began.has('restart')) return closeOutdated(own, clock) ?? awaitRestart(own, clock) ?? { kind: 'recover' };
   return handOver(facts, bridge, clock);
+}
+
+/**
+ * Bridges that close show that the pod's new proxy was ready. It must not restart because its readiness changes for a moment. While a new
+ * bridge stays open, those of earlier moves close without that.
+ */
+function areRetiring(bridges: readonly ProxyFacts[], { began }: Clock): boolean {
+  const closes = ({ name }: ProxyFacts): boolean => began.has(`drain ${name}`) || began.has(`close ${name}`);
+  return bridges.some(closes) && !bridges.some((each) => each.isNew && each.isOpen && !closes(each));
 }
 
 /**
@@ -84,7 +92,7 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   const { own, bridges } = facts;
   const others = bridges.filter((each) => each !== bridge);
   const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
-  const retiring = waiting ?? retire(own, clock) ?? retireAll(others, clock);
+  const retiring = waiting ?? retireAll(others, clock, own);
   return retiring ?? awaitTrial(own, clock) ?? awaitKubelet(own, clock) ?? { kind: 'restart' };
 }
 
@@ -106,7 +114,8 @@ function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { policy }: Clock): Ste
 function giveUp(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges } = facts;
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
-  if (!own.isOpen || !own.isReady) return keepEarlierBridge(facts, clock) ?? { kind: 'recover' };
+  if (!own.isOpen || !own.isReady || own.isMixed === true)
+    return keepEarlierBridge(facts, clock) ?? { kind: 'recover' };
   return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
 }
 
@@ -128,7 +137,11 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
   if (own.isOutdated === true && own.isReady) return { kind: 'stopped', because: restartFailure(own) };
   // The new image can get ready just after its time was over. The kubelet then ends that container.
   const isEnding = hasTime && own.mayBeOutdated === true && clock.began.has('restart');
-  if (own.isOpen && own.isReady && !isEnding)
+  const isMixed = hasTime && own.isMixed === true && !clock.began.has('restart');
+  // It was starting already, and had read the new address.
+  if (isMixed && own.isReady && !isWithin('recover', own.readyMs, clock) && !clock.began.has(`recover ${own.name}`))
+    return { kind: 'recover', proxy: own.name };
+  if (own.isOpen && own.isReady && !isEnding && !isMixed)
     return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
   if (hasTime) return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;

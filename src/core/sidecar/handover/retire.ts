@@ -10,14 +10,20 @@ export function endServing(bridges: readonly ProxyFacts[], clock: Clock): Step |
   );
 }
 
-/** Ends bridges one after the other; undefined when none is left. A bridge that was asked to end has nothing more to do. */
-export function retireAll(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
-  const next = bridges.find(({ name }) => !clock.began.has(`end ${name}`));
-  return next && (retire(next, clock) ?? { kind: 'end', proxy: next.name });
+/**
+ * Ends bridges, and closes the pod's own proxy if it is given. Undefined when nothing is left. All are closed before the connections of one
+ * are awaited, because an open one may have a bad revision.
+ */
+export function retireAll(bridges: readonly ProxyFacts[], clock: Clock, own?: ProxyFacts): Step | undefined {
+  const ending = bridges
+    .filter(({ name }) => !clock.began.has(`end ${name}`))
+    .map((each): Step => retire(each, clock) ?? { kind: 'end', proxy: each.name });
+  const steps = [own && retire(own, clock), ...ending].filter((step) => step !== undefined);
+  return steps.find(({ kind }) => kind !== 'wait') ?? steps.find((step) => !('isLong' in step)) ?? steps[0];
 }
 
 /** Drains and closes a proxy; undefined when it serves nothing more or its time is over. */
-export function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
+function retire(proxy: ProxyFacts, clock: Clock): Step | undefined {
   const { name, isReady, isServing = isReady, isOpen, active, quietMs, isSending = false } = proxy;
   const { began, policy } = clock;
   if (!isServing) return undefined;

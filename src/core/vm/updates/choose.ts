@@ -1,5 +1,5 @@
 // Chooses the machines of one workload group whose updates begin now.
-import { chooseFirstRevisions, isNew, isStarting } from './first-revision.ts';
+import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
 import {
@@ -27,7 +27,7 @@ export function chooseMachines(group: Group): Choice {
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
   const back = isPaused ? [] : returning;
   const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
-  const due = isWaiting ? [] : pending.filter((each) => mayUpgrade(each, group));
+  const due = isWaiting ? [] : pending.filter(upgradeTest(group));
   return {
     chosen: [
       ...chooseFirstRevisions(group, isStopped || lost.length > 0),
@@ -53,10 +53,14 @@ function needsUpdate(machine: Machine, target: string): boolean {
   return revisionOf(machine) !== target && !isNew(machine) && !awaitsRetryTag(machine, target);
 }
 
-/** A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn. */
-function mayUpgrade(machine: Machine, { isDue, isInstalled, nowMs }: Group): boolean {
-  if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;
-  return isDue(machine) && !isStarting(machine, nowMs);
+function upgradeTest(group: Group): (machine: Machine) => boolean {
+  const { machines, isDue, isInstalled, nowMs } = group;
+  const awaitsProof = machines.some(({ isHealthy }) => isHealthy) && !isTargetProven(group);
+  return (machine) => {
+    // A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn.
+    if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;
+    return isDue(machine) && !isStarting(machine, nowMs) && !(awaitsProof && mayBeLaunching(machine));
+  };
 }
 
 /** The limit of a rollback counts running updates, and machines that the rollback has made unhealthy. Updates that hang or cannot download do not count. */
@@ -107,7 +111,10 @@ function withinLimit(
   };
   for (const machine of unavailable) count(machine);
   return candidates
-    .map((machine) => ({ machine, rank: machine.wasRejected === true ? group.machines.length : count(machine) }))
+    .map((machine) => ({
+      machine,
+      rank: machine.rejection === undefined ? count(machine) : group.machines.length + machine.rejection,
+    }))
     .sort((a, b) => a.rank - b.rank)
     .slice(0, Math.max(0, limitOf(group) - unavailable.length))
     .map(({ machine }) => machine);

@@ -62,7 +62,7 @@ const states = {
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
-  rejected: { wasRejected: true },
+  rejected: { rejection: 1 },
   ahead: { tags: tagged('1-3') },
   aheadDown: { isHealthy: false, tags: tagged('1-3') },
 } satisfies Record<string, Partial<Machine>>;
@@ -409,4 +409,18 @@ test('a healthy machine is not stuck if it has failed with a revision that is no
   const rules = { ...usual, targetOf: () => '1-3', mover: { ...defaultMover, ...frozen } };
   const codesOf = (name: State) => decideUpdates(machinesOf([name]), rules, nowMs).problems.map(({ code }) => code);
   assert.deepEqual([codesOf('failed'), codesOf('firstFailed')], [[], ['machine-stuck']]);
+});
+
+test('a machine that was launched with the old revision does not try the new one first, and returns if that fails', () => {
+  const rules = { ...usual, mover: { ...defaultMover, machines: { ...defaultMover.machines, spreadMs: 0 } } };
+  const given = (machine: Partial<Machine>, other: State = 'old') => {
+    const machines = machinesOf(['down', other]).map((each, i) => (i === 0 ? { ...each, ...machine } : each));
+    return decideUpdates(machines, rules, nowMs).changes.find((each) => each.machine.id === '0')?.tags[
+      tagKeys.revision
+    ];
+  };
+  const { [tagKeys.updating]: _, ...tags } = tagged('1-1');
+  assert.deepEqual([given({ tags }), given({ tags }, 'arrived')], [undefined, '1-2']);
+  const upgraded = { ...tagged('1-2', 1), [tagKeys.previous]: '1-1' };
+  assert.equal(given({ tags: upgraded, report: { isIdle: false, failed } }), '1-1');
 });

@@ -85,8 +85,8 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
     chooseMachines({ name, machines: some, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
-  const mayRecord = (each: Machine): boolean => revisionOf(each) !== target && each.wasRejected !== true;
-  const first = recordedMs === undefined && !isPaused ? machines.find(mayRecord) : undefined;
+  const recording = recordedMs === undefined && !isPaused ? machines.filter((each) => revisionOf(each) !== target) : [];
+  const [first] = recording.sort((a, b) => (a.rejection ?? 0) - (b.rejection ?? 0));
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
   const rollout = rolloutTag(target, startMs);
   const changes = machines.flatMap((machine): TagChange | [] => {

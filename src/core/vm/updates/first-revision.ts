@@ -20,9 +20,7 @@ export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly
   );
   if (waiting.length === 0) return [];
   const working = workingRevision(group) ?? target;
-  const hasWorked = machines.some(
-    (each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target,
-  );
+  const hasWorked = isTargetProven(group);
   // The old revision may fail on new machines. So a machine whose first proxy fails tries both in turn.
   const mayTry = (each: Machine): boolean => (isNew(each) ? hasWorked : revisionOf(each) !== target && !group.isPaused);
   return waiting
@@ -30,12 +28,24 @@ export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly
     .filter(([machine, revision]) => revisionOf(machine) !== revision);
 }
 
+export function isTargetProven({ machines, target }: Group): boolean {
+  return machines.some((each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target);
+}
+
+/** Whether it may be starting its first proxy, with a tag that is not from the mover but, for example, from a launch template. */
+export function mayBeLaunching({ isHealthy, tags, report }: Machine): boolean {
+  return !isHealthy && tags[tagKeys.updating] === undefined && (report?.serving ?? report?.failed) === undefined;
+}
+
 export const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
 
 /** Whether it has a revision, but no proxy yet. Its upgrade waits until it has one. */
 export function isStarting(machine: Machine, nowMs: number): boolean {
-  if (machine.isHealthy || !isUpdating(machine) || (machine.tags[tagKeys.previous] ?? '') !== '') return false;
-  return machine.report === undefined ? !isOverdue(machine, nowMs) : machine.report.serving === undefined;
+  if (machine.isHealthy || !isUpdating(machine)) return false;
+  const hadNone = (machine.tags[tagKeys.previous] ?? '') === '';
+  if (machine.report === undefined) return hadNone && !isOverdue(machine, nowMs);
+  // A machine that did not answer at its upgrade has a previous revision in its tags, but may never have run it.
+  return machine.report.serving === undefined && (hadNone || updateOf(machine) === 'failed');
 }
 
 function hasFailedFirst(machine: Machine, nowMs: number): boolean {
