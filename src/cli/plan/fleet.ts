@@ -151,7 +151,7 @@ async function writeLocks(
 ): Promise<ReadonlyMap<string, Target>> {
   const result = new Map(targets);
   for (const some of Map.groupBy(targets, ([, { sides }]) => sides.to.paths.lock).values()) {
-    const first = some.find(([name, { sides }]) => !joinsOthers(sides, name)) ?? some[0];
+    const first = some.find(([name, { sides }]) => sides.from !== undefined && !joinsOthers(sides, name)) ?? some[0];
     if (first === undefined) continue;
     const inventory = joinInventories(some.map(([, target]) => target.inventory));
     // The namespaces of a missing cluster may still exist.

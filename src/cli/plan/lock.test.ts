@@ -63,8 +63,9 @@ test('the only cluster of a snapshot must have a name of fairway.yml if the clus
   assert.deepEqual([code, stderr.includes('[cluster-unknown]')], [2, true]);
 });
 
-for (const [what, ends] of [
+for (const [what, ends, added = ''] of [
   ['two changed patterns have', ['.*']],
+  ['changed patterns and a new first cluster have', ['.*'], 'ap: {}, '],
   ['patterns that are split off others have', ['-.*', '-1.*']],
 ] as const)
   test(`${what} needless moves, which a new lock avoids`, async () => {
@@ -78,6 +79,7 @@ for (const [what, ends] of [
       capture(['plan', '--from', from, '--namespaces', join(old, 'ns.txt'), ...flags], { cwd: folder });
     writeFileSync(join(old, 'ns.txt'), Array.from({ length: 30 }, (_, i) => `pay-${i}\nweb-${i}\n`).join(''));
     write(old, '1-24-0: 50, 1-25-0: 50');
+    writeFileSync(join(old, 'fairway.yml'), 'clusters: {eu: {exclude: [a]}, us: {}}');
     await plan(old, 'none', '--write-lock');
     cpSync(old, cwd, { recursive: true });
     const shares = '1-24-0: 20, 1-25-0: 50, 1-26-0: 30';
@@ -85,6 +87,7 @@ for (const [what, ends] of [
     await plan(cwd, join(old, 'rollouts.yml'), '--write-lock');
     cpSync(cwd, old, { recursive: true });
     write(cwd, shares, ends);
+    writeFileSync(join(cwd, 'fairway.yml'), `clusters: {${added}eu: {exclude: [a]}, us: {}}`);
     assert.match((await plan(cwd, join(old, 'rollouts.yml'))).stderr, /\[needless-moves\]/);
-    assert.match((await plan(cwd, join(old, 'rollouts.yml'), '--write-lock')).stdout, /^Nothing moves/);
+    assert.doesNotMatch((await plan(cwd, join(old, 'rollouts.yml'), '--write-lock')).stderr, /needless-moves/);
   });

@@ -63,8 +63,10 @@ export async function readClusterStates(flags: StatesFlags, io: Io, extras: Extr
 
 /** In the wrong cluster, every upgrade would be finished and every revision unused. */
 function requireMesh(clusters: readonly ClusterState[]): void {
-  const hasMesh = ({ inventory: { revisions, workloads } }: ClusterState): boolean =>
-    revisions.size > 0 || workloads.some(({ running, revision }) => (running ?? revision) !== undefined);
+  const hasMesh = ({ inventory: { revisions, workloads, machines = [] } }: ClusterState): boolean =>
+    revisions.size > 0 ||
+    machines.length > 0 ||
+    workloads.some(({ running, revision }) => (running ?? revision) !== undefined);
   if (!clusters.some(hasMesh))
     throw new UsageError('the cluster has no injector, and no workload with a proxy', {
       hint: 'choose another cluster with --context',

@@ -89,7 +89,9 @@ function moverForecast(cluster: ClusterState, moving: readonly Counted[], times:
   }
   return (workload) => {
     if (!workload.isMachines) return ends.get(workload) ?? never;
-    return machinesWait(cluster, workload) ? never : machinesMovedByMs(mover, workLeft([workload]), times);
+    return machinesWait(cluster, workload)
+      ? never
+      : machinesMovedByMs(mover, workLeft([workload]), times, [workload.size]);
   };
 }
 

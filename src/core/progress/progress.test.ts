@@ -406,3 +406,15 @@ test('a workload that should leave a revision whose istiod is down gets a warnin
   const [alone] = planWarnings(clusterOf({ workload, cluster: { ...cluster, fleet, lacksKrispr: true } }));
   assert.equal(alone?.hint, 'before you restart them, deploy them again');
 });
+
+test('the last machines of a large group go back as fast as the first ones', () => {
+  const expectedWith = (left: number) => {
+    const group = { namespace: 'shop', workload: 'WorkloadGroup/vm' };
+    const machines = [
+      { ...group, revision: '1-27-0', count: left },
+      { ...group, revision: to, count: 100 - left },
+    ];
+    return progress({ inventory: { workloads: [], machines } }).expectedBy ?? '';
+  };
+  assert.ok(expectedWith(19) < expectedWith(99));
+});

@@ -135,7 +135,7 @@ async function write(
     log.info({ machine: machine.id, tags }, messages[kind]);
     return undefined;
   } catch (error) {
-    const message = `cannot set the tags of ${machine.id}: ${error instanceof Error ? error.message : String(error)}`;
+    const message = `cannot set the tags: ${error instanceof Error ? error.message : String(error)}`;
     const problem = { code: 'machine-tags', severity: 'error', path: machine.id, message } as const;
     if (error instanceof Error && error.name === 'TimeoutError') return { ...problem, hint: hints.unconfirmed };
     rejected.add(machine.id);

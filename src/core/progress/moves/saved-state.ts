@@ -32,8 +32,10 @@ const [mostGroups, longestMessage] = [100, 400];
 /** The first problem of each group of virtual machines. A message can have text from a machine. */
 export function stuckGroups(problems: readonly (Problem & { readonly stuckGroup?: string })[]): readonly StuckGroup[] {
   const found = new Map<string, StuckGroup>();
-  for (const { stuckGroup: group, message, hint = "see the mover's log" } of problems)
-    if (group !== undefined && !found.has(group))
-      found.set(group, { group, message: message.slice(0, longestMessage).toWellFormed(), remedy: hint });
+  for (const { stuckGroup: group, path = group, message, hint = "see the mover's log" } of problems) {
+    if (group === undefined || found.has(group)) continue;
+    const text = path === group ? message : `${path}: ${message}`;
+    found.set(group, { group, message: text.slice(0, longestMessage).toWellFormed(), remedy: hint });
+  }
   return [...found.values()].slice(0, mostGroups);
 }

@@ -506,3 +506,10 @@ test('the Mesh gets the first problem of 100 groups of machines, with a limited 
   const groups = stuckGroups([problem('shop/a', 'x'.repeat(999)), problem('shop/a', 'y'), ...others]);
   assert.deepEqual([groups.length, groups[0]?.message], [100, 'x'.repeat(400)]);
 });
+
+test('a stuck group names the object that blocks it', () => {
+  const problem = { code: 'c', severity: 'warning', stuckGroup: 'shop/web', message: 'its label limits it' } as const;
+  const messageWith = (path: string) => stuckGroups([{ ...problem, path }])[0]?.message;
+  assert.equal(messageWith('shop/AuthorizationPolicy/deny'), 'shop/AuthorizationPolicy/deny: its label limits it');
+  assert.equal(messageWith('shop/web'), 'its label limits it');
+});

@@ -72,9 +72,17 @@ export function podsBusyMs(mover: FleetMover, { sizes }: Pick<Work, 'sizes'>): n
   return sizes.reduce((most, size) => Math.max(most, size * podMoveMs), atRateMs);
 }
 
-/** When the mover has updated the machines. A rollback ignores the spread, windows and freezes. */
-export function machinesMovedByMs(mover: FleetMover, { sizes, isBack }: Work, { sinceMs, nowMs }: Times): number {
-  const rounds = sizes.map((size) => Math.ceil(size / unavailableLimit(mover.machines, size)));
+/**
+ * When the mover has updated the machines. A rollback ignores the spread, windows and freezes.
+ * @param totals the sizes of the groups with their updated machines, which count for a percentage in `maxUnavailable`
+ */
+export function machinesMovedByMs(
+  mover: FleetMover,
+  { sizes, isBack }: Work,
+  { sinceMs, nowMs }: Times,
+  totals = sizes,
+): number {
+  const rounds = sizes.map((size, i) => Math.ceil(size / unavailableLimit(mover.machines, totals[i] ?? size)));
   const busyMs = machineUpdateMs * rounds.reduce((most, each) => Math.max(most, each), 0);
   if (isBack) return nowMs + busyMs;
   return afterOpenMs(mover, Math.max(nowMs, sinceMs + mover.machines.spreadMs * spreadShare), busyMs);
