@@ -401,10 +401,10 @@ for (const [patch, lines, problem] of [
     const cwd = folderWith({ 'own.yaml': `name: own\npatch: [${patch}]\n` });
     const stdin =
       'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n  namespace: shop\nspec:\n  containers:\n  - name: logs\n    image: a\n    volumeMounts:\n    - {name: v, mountPath: /a}\n';
-    const labelled = await capture(revision, { stdin, cwd });
+    const plain = await capture(revision, { stdin, cwd });
     const first = await capture([...revision, '--mutator', 'own.yaml'], { stdin, cwd });
     const second = await capture([...revision, '--mutator', 'own.yaml'], { stdin: first.stdout, cwd });
-    const added = second.stdout.split('\n').length - labelled.stdout.split('\n').length;
+    const added = second.stdout.split('\n').length - plain.stdout.split('\n').length;
     assert.deepEqual([added, /\[(patch-.*)\]/.exec(second.stderr)?.[1]], [lines, problem], second.stderr);
   });
 
