@@ -73,7 +73,6 @@ export function objectsIn(manifests: string): Readonly<Record<string, unknown>> 
 function withWebhooks(object: Manifest): Manifest {
   const { [declaredWebhooksKey]: declared, ...others } = object.metadata.annotations ?? {};
   if (declared === undefined) return object;
-  assert.deepEqual([object.webhooks, others], [undefined, {}]);
-  const { annotations: _, ...metadata } = object.metadata;
-  return { ...object, metadata, webhooks: parse(declared) };
+  assert.equal(object.webhooks, undefined);
+  return { ...object, metadata: { ...object.metadata, annotations: others }, webhooks: parse(declared) };
 }

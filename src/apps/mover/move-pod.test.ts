@@ -175,7 +175,7 @@ for (const [what, ports, expected] of [
       if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
       const isLacking = request.path.includes('ecds') && ports.some((port) => port === request.port);
       return isLacking
-        ? { status: 200, body: '"envoy.extensions.filters.http.rbac.v3.RBAC"' }
+        ? { status: 200, body: '{\n"envoy.extensions.filters.http.rbac.v3.RBAC"}' }
         : await context.podHttp(request);
     };
     const outcome = await movePod({ ...context, podHttp }, pod.move, () => {});
@@ -190,7 +190,7 @@ test('the bridge stays if the restarted proxy cannot download a Wasm module, and
   const podHttp: PodHttp = async (request) => {
     if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
     const isLacking = request.path.includes('ecds') && request.port === ownAdminPort && hasRestarted;
-    return isLacking ? { status: 200, body: '.rbac.v3.RBAC"' } : await context.podHttp(request);
+    return isLacking ? { status: 200, body: '{\n.rbac.v3.RBAC"' } : await context.podHttp(request);
   };
   const outcome = await movePod({ ...context, podHttp }, pod.move, ({ kind }) => {
     hasRestarted ||= kind === 'restart';
@@ -207,7 +207,7 @@ test('the way back keeps an earlier bridge that has a Wasm module which no new p
   const podHttp: PodHttp = async (request) => {
     if (request.path.includes('v8')) return { status: 200, body: 'wasm.envoy.wasm.runtime.v8.active: 3\n' };
     const isLacking = request.path.includes('ecds') && request.port !== bridgeAdminPort;
-    return isLacking ? { status: 200, body: '.rbac.v3.RBAC"' } : await context.podHttp(request);
+    return isLacking ? { status: 200, body: '{\n.rbac.v3.RBAC"' } : await context.podHttp(request);
   };
   const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
   const back = { ...pod.move, destination, injected: injectedPod('old'), isRescue: true };

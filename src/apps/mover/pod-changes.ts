@@ -61,6 +61,7 @@ export class PodChanges {
           metadata: this.#claim.guard(restartedMetadata(pod, this.#nowMs())),
         });
       case 'recover':
+      case 'recover-again':
         return await this.#recover(pod);
       case 'drain':
       case 'close':

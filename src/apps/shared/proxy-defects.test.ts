@@ -84,7 +84,7 @@ test('only the new proxy has to answer', async () => {
 });
 
 test('a network filter whose Wasm module is not loaded is a defect', async () => {
-  const ecds_filters = '"@type": "type.googleapis.com/envoy.extensions.filters.network.wasm.v3.Wasm",\n';
+  const ecds_filters = '{\n"@type": "type.googleapis.com/envoy.extensions.filters.network.wasm.v3.Wasm",\n';
   const old = envoy({ ecds_filters, v8: 'wasm.envoy.wasm.runtime.v8.active: 3\n', vm_reload: 'wasm.a.vm_reload: 0\n' });
   assert.match((await findDefect({ old, fresh: envoy({ ecds_filters }) })) ?? '', /Wasm module/);
   assert.equal(await findDefect({ old, fresh: old }), undefined);

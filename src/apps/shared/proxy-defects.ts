@@ -155,7 +155,9 @@ export function runsWasm(read: ReadAdmin): Promise<boolean> {
 async function countLostModules(read: ReadAdmin): Promise<number> {
   const counts = { RBAC: 0, Wasm: 0 };
   const types = /\.(?:rbac|(?:http|network)\.wasm)\.v3\.(RBAC|Wasm)"/g;
-  await scan(read, [`/config_dump?resource=ecds_filters${others}`, types], (type) => counts[type as 'RBAC' | 'Wasm']++);
+  // `resource` lists either the HTTP filters or the network filters. `mask` lists both, but is an error if there are none.
+  if (await has(read, [dumped('ecds_filters', 'ecds_filter.name')[0], /^(\{)/gm]))
+    await scan(read, [`/config_dump?mask=ecds_filters${others}`, types], (type) => counts[type as 'RBAC' | 'Wasm']++);
   const { size } = await namesOf(read, ['/stats?filter=vm_reload$', /^wasm\.(.{1,256})\.vm_reload: /gm]);
   const loaded = size === 0 && (await runsWasm(read)) ? counts.Wasm : size;
   return counts.RBAC + Math.max(0, counts.Wasm - loaded);

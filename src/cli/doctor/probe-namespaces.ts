@@ -6,7 +6,7 @@ import {
   type Snapshot,
 } from '../../core/admission/injectors/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { membershipOf, overridingLabel } from '../../core/workload/index.ts';
+import { aksLabel, membershipOf, overridingLabel } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { enforcesPodSecurity } from '../shared/dry-run-pod.ts';
 import { tryPods, withUntested } from './probes.ts';
@@ -67,6 +67,7 @@ function namespacesForPods(
     ({ name, labels, isDeleted }) =>
       isDeleted !== true &&
       !/^kube-|^istio-|-system$/.test(name) &&
+      labels[aksLabel.key] !== aksLabel.value &&
       membershipOf({ namespace: { name, labels } }).kind !== 'out',
   );
   const assigned = ordinary.filter(({ name }) => usableIn(name) !== undefined);

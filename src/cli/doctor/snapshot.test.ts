@@ -164,8 +164,12 @@ test('doctor finds a pod that the mover has taken from its Deployment', async ()
   assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/web-h1-x']);
 });
 
-test('doctor tries no pod in a namespace that is terminating', async () => {
-  const namespaces = [named('ending', { deletionTimestamp: '2026-01-02T00:00:00Z' }), named('web')];
+test('doctor tries no pod in a namespace that is terminating, or that AKS manages', async () => {
+  const namespaces = [
+    named('ending', { deletionTimestamp: '2026-01-02T00:00:00Z' }),
+    named('azure', { labels: { 'kubernetes.azure.com/managedby': 'aks' } }),
+    named('web'),
+  ];
   const server = clusterWith({ ...cluster, '/api/v1/namespaces': namespaces });
   await readSnapshot({ cluster: server.cluster, namespace: undefined, read: undefined, nowMs: 0 });
   const tried = server.requests.flatMap(({ method, path }) => (method === 'POST' ? path.split('/')[4] : []));

@@ -379,6 +379,8 @@ test("a user's mutator that changes what a built-in mutator changes is the user'
 for (const [operation, warns] of [
   ['{op: add, path: /metadata/annotations, value: {b: c}}', true],
   ['{op: add, path: /spec/tolerations, value: [{key: b}]}', true],
+  ['{op: add, path: /spec/tolerations, value: []}, {op: add, path: /spec/tolerations/0, value: {key: b}}', true],
+  ['{op: add, path: /metadata/annotations, value: {}}, {op: add, path: /metadata/annotations/a, value: c}', false],
   ['{op: add, path: /metadata/annotations, value: {a: c, b: c}}', false],
   ['{op: add, path: /metadata/annotations/b~1c, value: c}', false],
   ['{op: replace, path: /metadata/annotations, value: {b: c}}', false],

@@ -63,6 +63,27 @@ test('the only cluster of a snapshot must have a name of fairway.yml if the clus
   assert.deepEqual([code, stderr.includes('[cluster-unknown]')], [2, true]);
 });
 
+test('a lock that merges two buckets has no needless moves in any of its clusters', async () => {
+  const [old, cwd] = [mkdtempSync(join(top, 'old-')), mkdtempSync(join(top, 'new-'))];
+  const names = (prefix: string, length: number) => Array.from({ length }, (_, i) => ({ name: `t-${prefix}-${i}` }));
+  const clusterOf = (pay: number, web: number) => ({ namespaces: [...names('pay', pay), ...names('web', web)] });
+  writeFileSync(
+    join(old, 's.json'),
+    JSON.stringify({ version: 1, clusters: { eu: clusterOf(60, 5), us: clusterOf(5, 30) } }),
+  );
+  const shares = '{1-24-0: 20, 1-25-0: 50, 1-26-0: 30}';
+  const edit = (folder: string, from: string, buckets: string) => {
+    writeFileSync(join(folder, 'rollouts.yml'), rollouts + buckets);
+    return capture(['plan', '--from', from, '--snapshot', 's.json', '--write-lock'], { cwd: folder });
+  };
+  await edit(old, 'none', `t-pay-.*: {1-24-0: 50, 1-25-0: 50}\nt-web-.*: ${shares}\n`);
+  cpSync(old, cwd, { recursive: true });
+  await edit(cwd, join(old, 'rollouts.yml'), `t-pay-.*: ${shares}\nt-web-.*: ${shares}\n`);
+  cpSync(cwd, old, { recursive: true });
+  const { code, stderr } = await edit(cwd, join(old, 'rollouts.yml'), `t-.*: ${shares}\n`);
+  assert.deepEqual([code, stderr.includes('needless-moves')], [1, false], stderr);
+});
+
 for (const [what, ends, added = ''] of [
   ['two changed patterns have', ['.*']],
   ['changed patterns and a new first cluster have', ['.*'], 'ap: {}, '],

@@ -39,7 +39,7 @@ export async function readDeployedRules(
   return { path, readings: clusters.map((each) => readRules(files, each)) };
 }
 
-/** The function returns the value of a flag. */
+/** Returns a function that looks up a flag of the server. */
 async function readServerFlags(cluster: ApiServer, namespace: string): Promise<(flag: string) => string | undefined> {
   const path = `/apis/apps/v1/namespaces/${namespace}/deployments?fieldSelector=metadata.name%3D${appName}`;
   const [server] = await list(cluster, path).catch(noneIfForbidden);

@@ -31,6 +31,7 @@ export {
   usualTemplate,
 } from './kinds.ts';
 export {
+  aksLabel,
   controlPlaneNamespace,
   dataplaneModeKey,
   defaultRevision,

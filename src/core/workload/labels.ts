@@ -59,3 +59,6 @@ export const systemNamespaces: ReadonlySet<string> = new Set([...uninjectedNames
 
 /** Annotation of a pod: the names of its injection templates, separated by commas. */
 export const templatesKey = 'inject.istio.io/templates';
+
+/** The label of the namespaces that AKS manages. Krispr leaves them out. */
+export const aksLabel = { key: 'kubernetes.azure.com/managedby', value: 'aks' } as const;

@@ -1,5 +1,4 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
-
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
 import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
 import { startsForwardingHooks, supports } from './agent-version.ts';

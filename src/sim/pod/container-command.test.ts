@@ -96,6 +96,7 @@ for (const [script, stays] of [
   ['exec app & wait', true],
   ['exec 2>&1; app | tee log', true],
   ['source /signals.sh; app & wait $!', false],
+  ['while ! nc -z db 1; do sleep 1; done; app | tee log', true],
   ['while pgrep java; do sleep 1; done', false],
 ] as const)
   test(`the shell ${stays ? 'stays' : 'does not stay'} PID 1 in: ${script}`, () =>

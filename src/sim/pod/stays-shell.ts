@@ -16,7 +16,7 @@ export function staysShell({ command, args = [], lifecycle }: Container): boolea
 /** A file that the shell reads can set a trap too. */
 const mayTrap = /(?:^|\s)trap\s|^(?:source|\.)\s/;
 /** A loop that ends with the process of another container. */
-const followsProcess = /^while\s.*\b(?:pgrep|pidof|kill)\s/;
+const followsProcess = /^while\s+(?:pgrep|pidof|kill|nc|curl|wget)\s/;
 
 function mayStopApplication(hook: NonNullable<Container['lifecycle']>['preStop']): boolean {
   if (hook === undefined || hook.sleep !== undefined) return false;

@@ -25,7 +25,7 @@ export function fetchModule(given: Downloads, module: RemoteModule, isStored: Is
   return fetchImage(patient, { image: url.slice('oci://'.length), pullSecret, untilMs }, isStored);
 }
 
-/** As in Istio's agent, an insecure host also covers its service for tokens and the targets of its redirects. */
+/** As in Istio's agent, an insecure host also covers its token service and the targets of its redirects. */
 function forModule(downloads: Downloads, url: string): Downloads {
   const { host = '', hostname = '' } = URL.parse(url) ?? {};
   return [host, hostname].some(downloads.isInsecure) ? { ...downloads, isInsecure: () => true } : downloads;

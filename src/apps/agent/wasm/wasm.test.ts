@@ -265,7 +265,7 @@ for (const [host, verify] of [
   ['self-signed.test', false],
   ['other.test', true],
 ] as const)
-  test(`the service for the tokens of ${host} is ${verify ? '' : 'not '}verified`, async () => {
+  test(`the token service of ${host} is ${verify ? '' : 'not '}verified`, async () => {
     const it = scene(() => answer(401, '', { 'www-authenticate': 'Bearer realm="https://auth.test/token"' }));
     const wrapped = JSON.stringify({ auths: { [host]: { auth: 'YTpi\nYw==' } } });
     await getModule(it, remoteModule(`oci://${host}/a`, { pullSecret: wrapped }));

@@ -1,5 +1,6 @@
 // Conditions that an administrator has added to an injector's webhooks. Fairway's injector does not have them.
 import {
+  aksLabel,
   injectionKey,
   injectKey,
   namespaceNameKey,
@@ -18,7 +19,7 @@ const usualConditions = [
   `pods with ${revisionKey} DoesNotExist`,
   `pods with ${injectKey} DoesNotExist`,
   `pods with ${injectKey} NotIn false`,
-  'namespaces with kubernetes.azure.com/managedby NotIn aks',
+  `namespaces with ${aksLabel.key} NotIn ${aksLabel.value}`,
   'namespaces with control-plane NotIn true',
   'namespaces with control-plane DoesNotExist',
 ];

@@ -2,6 +2,7 @@
 // webhooks select the same pods as the five webhooks of Istio's own configuration (chart istio-discovery,
 // templates/mutatingwebhook.yaml).
 import {
+  aksLabel,
   injectionKey,
   injectKey,
   movedProxyKey,
@@ -127,7 +128,7 @@ const noMovedPod = {
 
 /** AKS would edit the selectors, and each later server-side apply would fail with a conflict. `notOfAks` replaces that edit. */
 const withoutAksEnforcer = { 'admissions.enforcer/disabled': 'true' };
-const notOfAks = notIn('kubernetes.azure.com/managedby', ['aks']);
+const notOfAks = notIn(aksLabel.key, [aksLabel.value]);
 
 function configuration(
   name: string,

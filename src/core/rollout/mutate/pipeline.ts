@@ -12,6 +12,7 @@ import { InvariantError, UsageError } from '../../std/errors.ts';
 import { isObject } from '../../std/json.ts';
 import { pointerSegments } from '../../std/json-pointer.ts';
 import { findItem } from './find-item.ts';
+import { foldMembers } from './fold-members.ts';
 import { type Mutator, type PatchOperation, pointerOf, type Remark, type Verdict } from './mutator.ts';
 import type { State, Subject } from './subject.ts';
 
@@ -64,7 +65,7 @@ function checkedPatch(mutator: Mutator, subject: Subject): readonly PatchOperati
 function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remarks: Remark[]): readonly Failure[] {
   const failures: Failure[] = [];
   const base = mutator.target === 'template' ? pointerSegments(subject.template) : [];
-  const patch = checkedPatch(mutator, subject);
+  const patch = foldMembers(checkedPatch(mutator, subject));
   for (const operation of patch) {
     const path = pointerSegments(operation.path);
     const list = path.at(-1) === '-' ? path.slice(0, -1) : undefined;
@@ -75,7 +76,7 @@ function addPatch(tree: ChangeWithin, mutator: Mutator, subject: Subject, remark
     else if (operation.op === 'test') failures.push(...failedTest(mutator, present, operation));
     else if (list !== undefined)
       remarks.push(...addItem(tree, [...base, ...list], { mutator, operation, present }, patch));
-    else if (changes(operation, present) && !onlyMakesParent(operation, patch)) {
+    else if (changes(operation, present)) {
       addOperation(tree, [...base, ...path], { mutator, operation, present });
       if (mutator.origin !== undefined) remarks.push(...replacementWarnings({ mutator, operation, present }));
     }
@@ -105,12 +106,6 @@ function insertion({ name, target }: Mutator, path: readonly string[], subject: 
 function changes(operation: PatchOperation, present: Value | undefined): boolean {
   if (operation.op === 'remove') return present !== undefined;
   return operation.op !== 'test' && (present === undefined || !sameValue(present, operation.value));
-}
-
-/** JSON Patch needs an empty map or list before the first member. Here, missing parents are created. */
-function onlyMakesParent(operation: PatchOperation, patch: readonly PatchOperation[]): boolean {
-  const isEmpty = operation.op === 'add' && (sameValue(operation.value, {}) || sameValue(operation.value, []));
-  return isEmpty && patch.some(({ path }) => path.startsWith(`${operation.path}/`));
 }
 
 interface PlannedOperation {

@@ -3,7 +3,7 @@
 import type { Inventory } from '../inventory/index.ts';
 import { type Assignment, type Bucket, type Resolver } from '../spec/index.ts';
 import { isOlder } from './lower-version.ts';
-import { bucketOf, renamedBuckets } from './renamed.ts';
+import { avoidableRenames, bucketOf } from './renamed.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
 import { bucketsOf, type Side } from './side.ts';
 
@@ -37,7 +37,7 @@ interface MovesInput {
 export function movesOf({ before, resolved, from, to, inventory }: MovesInput): readonly Move[] {
   const workloads = meshedWorkloads(inventory);
   const machines = Map.groupBy(inventory.machines ?? [], ({ namespace }) => namespace);
-  const sides = sidesOf(from, to, renamedBuckets({ from, to, before }, resolved.values()));
+  const sides = sidesOf(from, to, avoidableRenames({ from, to, before }, resolved.values()));
   const formerBuckets = from && bucketsIfSamePatterns(from, to);
   const moves: Move[] = [];
   for (const [namespace, assignment] of resolved) {
@@ -78,7 +78,7 @@ function bucketsIfSamePatterns(from: Side, to: Side): ReadonlyMap<string | undef
 interface Sides {
   readonly from: ReadonlyMap<string, Bucket['shares']> | undefined;
   readonly to: ReadonlyMap<string, Bucket['shares']>;
-  readonly renamed: ReturnType<typeof renamedBuckets>;
+  readonly renamed: ReturnType<typeof avoidableRenames>;
   readonly fleet: Side['fleet'];
   readonly sameSalt: boolean;
 }

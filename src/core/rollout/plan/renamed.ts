@@ -31,7 +31,23 @@ export function renamedBuckets(
     if (sources === undefined) return withSameShares(bucket, removed, to);
     return mostFrequent(sources.flatMap((each) => (each && (gone.has(each) || isSplitOff(bucket, each)) ? each : [])));
   };
-  return new Map(added.flatMap((bucket) => [formerOf(bucket) ?? []].flat().map((former) => [bucket.name, former])));
+  const renamed = new Map<string, Bucket>();
+  for (const bucket of added) {
+    const former = formerOf(bucket);
+    if (former !== undefined) renamed.set(bucket.name, former);
+  }
+  return renamed;
+}
+
+/**
+ * Those whose moves writing the lock can still avoid. If a bucket has several sources, a lock that has it may have chosen another one,
+ * because it counts the namespaces of all its clusters.
+ */
+export function avoidableRenames(edit: Edit, assignments: Iterable<Assignment>): ReadonlyMap<string, Bucket> {
+  const [only, other] = edit.from === undefined ? [] : onlyIn(edit.from, edit.to);
+  const isCertain = ({ name }: Bucket): boolean => other === undefined && name === only?.name;
+  const all = [...renamedBuckets(edit, assignments)];
+  return new Map(all.filter(([name, former]) => edit.to.lock?.has(name) !== true || isCertain(former)));
 }
 
 function isSplitOff(bucket: Bucket, source: Bucket): boolean {

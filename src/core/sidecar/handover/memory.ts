@@ -27,7 +27,7 @@ const besideHeapMib = 60;
 /** The memory of a proxy in MiB, as Envoy reports it. Used if the cluster does not measure the pod. */
 interface ProxySize {
   readonly proxyMib: number;
-  /** The number lacks the memory of Wasm modules, which can be many times more. */
+  /** `proxyMib` does not include Wasm modules, which can need many times more. */
   readonly runsWasm?: boolean;
 }
 
@@ -56,7 +56,7 @@ export function memoryRefusal(pod: Pod, use: MemoryUse = { proxyMib: bridgeMib }
 
 const unknownSize: Refusal = {
   because: 'it has a memory limit, and without metrics the memory of its Wasm modules is unknown',
-  hint: 'install a metrics server, or restart the pod',
+  hint: 'check that `kubectl top pod` shows it, or restart the pod',
 };
 
 /** Both proxies have the same configuration, but the bridge loads all of it at once. That needed 15 % more in a test. */

@@ -86,7 +86,10 @@ export function unchangedProxy(pod: Pod): Destination | undefined {
   return from !== undefined && from.image !== image && from.image === own ? { address: '', ...from } : undefined;
 }
 
-/** Whether the pod's own proxy, which uses this control plane, has the destination's address with its old image. It reads the address at each start. */
+/**
+ * Whether the pod's own proxy has its old image and the destination's address. It reads the address at each start.
+ * @param controlPlane the address that its Envoy reports
+ */
 export function isMixedProxy(pod: Pod, destination: Destination, controlPlane: string | undefined): boolean {
   const old = unchangedProxy(pod);
   if (old === undefined || controlPlane !== destination.address || (proxyStatusOf(pod)?.restartCount ?? 0) === 0)

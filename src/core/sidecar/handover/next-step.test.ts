@@ -214,11 +214,31 @@ test('the new bridge stays open while the own proxy starts, also if an earlier b
 for (const [began, readyMs, expected] of [
   [[], 9000, 'recover'],
   [['recover'], 9000, 'wait'],
-  [['recover'], 1000, 'recover istio-proxy'],
-  [['recover', 'recover istio-proxy'], 1000, 'wait'],
+  [['recover'], 1000, 'recover-again'],
+  [['recover', 'recover-again'], 1000, 'wait'],
 ] as const)
   test(`after a failure and [${began}], an old proxy with the new control plane since ${readyMs} ms: ${expected}`, () => {
     const facts = { own: { ...podWithOldProxy().own, isMixed: true, readyMs }, bridges: [], failure: 'it ended' };
     const clock = { began: new Map(began.map((step) => [step, 0])), policy: usualPolicy, nowMs: 5000 };
     assert.equal(stepKey(nextStep(facts, clock)), expected);
   });
+
+test('a second recovery has its own time, and the move stops if the proxy keeps the new control plane', () => {
+  const facts = { own: { ...podWithOldProxy().own, isMixed: true }, bridges: [], failure: 'it ended' };
+  const began = new Map(Object.entries({ recover: 0, 'recover-again': 58_000 }));
+  const kindAt = (nowMs: number) => nextStep(facts, { began, policy: usualPolicy, nowMs }).kind;
+  assert.deepEqual([kindAt(61_000), kindAt(120_000)], ['wait', 'stopped']);
+});
+
+test('an earlier bridge stays open until the new one has proved that it works', () => {
+  const old = podWithOldProxy().own;
+  const kindWith = (readyMs: number) => {
+    const bridges = [
+      { ...old, name: 'a' },
+      { ...old, name: 'b', isNew: true, readyMs },
+    ];
+    const began = new Map([['drain istio-proxy', 0]]);
+    return nextStep({ own: { ...old, isOpen: false }, bridges }, { began, policy: usualPolicy, nowMs: 1000 }).kind;
+  };
+  assert.deepEqual([kindWith(0), kindWith(10_000)], ['wait', 'close']);
+});

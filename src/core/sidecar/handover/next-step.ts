@@ -34,8 +34,8 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
 }
 
 /**
- * Bridges that close show that the pod's new proxy was ready. It must not restart because its readiness changes for a moment. While a new
- * bridge stays open, those of earlier moves close without that.
+ * Bridges that close show that the pod's new proxy was ready. It must not restart because its readiness changes for a moment. Bridges of
+ * earlier moves also close before the restart, so they do not count while a new bridge is open.
  */
 function areRetiring(bridges: readonly ProxyFacts[], { began }: Clock): boolean {
   const closes = ({ name }: ProxyFacts): boolean => began.has(`drain ${name}`) || began.has(`close ${name}`);
@@ -91,7 +91,7 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
       : giveUp({ ...facts, failure: 'the new proxy does not answer' }, clock);
   const { own, bridges } = facts;
   const others = bridges.filter((each) => each !== bridge);
-  const waiting = awaitPod(facts, clock) ?? awaitProof(own, bridge, clock);
+  const waiting = awaitPod(facts, clock) ?? awaitProof([own, ...others], bridge, clock);
   const retiring = waiting ?? retireAll(others, clock, own);
   return retiring ?? awaitTrial(own, clock) ?? awaitKubelet(own, clock) ?? { kind: 'restart' };
 }
@@ -105,8 +105,8 @@ function awaitKubelet(own: ProxyFacts, clock: Clock): Step | undefined {
 }
 
 /** The old proxy is not changed until the bridge has run for some time, because only a restart ends Envoy's drain. */
-function awaitProof(own: ProxyFacts, bridge: ProxyFacts, { policy }: Clock): Step | undefined {
-  if (!own.isReady || !own.isOpen || bridge.readyMs >= policy.proofMs) return undefined;
+function awaitProof(old: readonly ProxyFacts[], bridge: ProxyFacts, { policy }: Clock): Step | undefined {
+  if (!old.some(({ isReady, isOpen }) => isReady && isOpen) || bridge.readyMs >= policy.proofMs) return undefined;
   return { kind: 'wait', until: `the new proxy has run for ${policy.proofMs / 1000} s` };
 }
 
@@ -132,16 +132,14 @@ function keepEarlierBridge(facts: HandoverFacts, clock: Clock): Step | undefined
 /** The pod's own proxy restarts as it was before the move, because the new one does not start, or the bridge has ended. */
 function recovered(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges } = facts;
-  const hasTime = isWithin('recover', clock.policy.startMs, clock);
+  const hasTime = isWithin(clock.began.has('recover-again') ? 'recover-again' : 'recover', clock.policy.startMs, clock);
   // An earlier call has set the image, so the kubelet still ends this container.
   if (own.isOutdated === true && own.isReady) return { kind: 'stopped', because: restartFailure(own) };
   // The new image can get ready just after its time was over. The kubelet then ends that container.
   const isEnding = hasTime && own.mayBeOutdated === true && clock.began.has('restart');
-  const isMixed = hasTime && own.isMixed === true && !clock.began.has('restart');
-  // It was starting already, and had read the new address.
-  if (isMixed && own.isReady && !isWithin('recover', own.readyMs, clock) && !clock.began.has(`recover ${own.name}`))
-    return { kind: 'recover', proxy: own.name };
-  if (own.isOpen && own.isReady && !isEnding && !isMixed)
+  if (own.isMixed === true && own.isOpen && own.isReady && !clock.began.has('restart'))
+    return stillMixed(facts, hasTime, clock);
+  if (own.isOpen && own.isReady && !isEnding)
     return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
   if (hasTime) return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;
@@ -150,6 +148,15 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
     because: `${because}${own.problem ? ` (${own.problem})` : ''}. If that lasts, replace the pod`,
     isFinal: true,
   };
+}
+
+/** A proxy that was already starting at the first `recover` has read the new address, and needs a second one. */
+function stillMixed(facts: HandoverFacts, hasTime: boolean, clock: Clock): Step {
+  if (!isWithin('recover', facts.own.readyMs, clock) && !clock.began.has('recover-again'))
+    return { kind: 'recover-again' };
+  if (hasTime) return { kind: 'wait', until: "the pod's own proxy is ready again" };
+  const because = `${reasonOf(facts, clock)}. Its own proxy has restarted with the new control plane, so replace the pod`;
+  return endServing(facts.bridges, clock) ?? { kind: 'stopped', because, isFinal: true };
 }
 
 function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): string {

@@ -11,8 +11,8 @@ export function endServing(bridges: readonly ProxyFacts[], clock: Clock): Step |
 }
 
 /**
- * Ends bridges, and closes the pod's own proxy if it is given. Undefined when nothing is left. All are closed before the connections of one
- * are awaited, because an open one may have a bad revision.
+ * Ends bridges, and closes the pod's own proxy if it is given. Undefined when nothing is left. It closes all of them before it waits
+ * for connections, because an open one may have a bad revision.
  */
 export function retireAll(bridges: readonly ProxyFacts[], clock: Clock, own?: ProxyFacts): Step | undefined {
   const ending = bridges

@@ -5,9 +5,9 @@ export type Step =
   | { readonly kind: 'start-bridge' }
   /** The pod's own proxy restarts with the destination's image. */
   | { readonly kind: 'restart' }
-  /** It restarts with the image and the control plane that it had before. With `proxy`, it is the second attempt. */
-  | { readonly kind: 'recover' }
-  | { readonly kind: 'drain' | 'close' | 'end' | 'recover'; readonly proxy: string }
+  /** It restarts with the image and the control plane that it had before. */
+  | { readonly kind: 'recover' | 'recover-again' }
+  | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
   /** `isLong`: that can take many minutes, in which new connections already reach the new proxy. */
   | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }
   /** The pod has one proxy, and it is new. */

@@ -1,6 +1,5 @@
 // OpenShift assigns a range of user and group ids to each namespace. The proxy uses the last ids, which applications do
 // not have.
-
 import type { JsonObject } from '../../std/json.ts';
 import { initName, proxyName, validationName } from './container.ts';
 

@@ -421,6 +421,9 @@ test('a machine that was launched with the old revision does not try the new one
   };
   const { [tagKeys.updating]: _, ...tags } = tagged('1-1');
   assert.deepEqual([given({ tags }), given({ tags }, 'arrived')], [undefined, '1-2']);
+  const offline = { isIdle: false, downloadError: 'HTTP 404' };
+  assert.equal(given({ tags, report: offline }), '1-2');
+  assert.equal(given({ tags: { ...tagged('1-2', 60), [tagKeys.previous]: '1-1' }, report: offline }), '1-1');
   const upgraded = { ...tagged('1-2', 1), [tagKeys.previous]: '1-1' };
   assert.equal(given({ tags: upgraded, report: { isIdle: false, failed } }), '1-1');
 });

@@ -32,9 +32,13 @@ export function isTargetProven({ machines, target }: Group): boolean {
   return machines.some((each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target);
 }
 
-/** Whether it may be starting its first proxy, with a tag that is not from the mover but, for example, from a launch template. */
-export function mayBeLaunching({ isHealthy, tags, report }: Machine): boolean {
-  return !isHealthy && tags[tagKeys.updating] === undefined && (report?.serving ?? report?.failed) === undefined;
+/** Whether it is unhealthy, and its tag is not from the mover but, for example, from a launch template. */
+const isAsLaunched = ({ isHealthy, tags }: Machine): boolean => !isHealthy && tags[tagKeys.updating] === undefined;
+
+/** Whether its first proxy may be starting, without a failure so far. */
+export function mayBeLaunching(machine: Machine): boolean {
+  const { serving, failed, downloadError } = machine.report ?? {};
+  return isAsLaunched(machine) && (serving ?? failed ?? downloadError) === undefined;
 }
 
 export const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
@@ -45,16 +49,16 @@ export function isStarting(machine: Machine, nowMs: number): boolean {
   const hadNone = (machine.tags[tagKeys.previous] ?? '') === '';
   if (machine.report === undefined) return hadNone && !isOverdue(machine, nowMs);
   // A machine that did not answer at its upgrade has a previous revision in its tags, but may never have run it.
-  return machine.report.serving === undefined && (hadNone || updateOf(machine) === 'failed');
+  const { serving, downloadError } = machine.report;
+  return serving === undefined && (hadNone || downloadError !== undefined || updateOf(machine) === 'failed');
 }
 
 function hasFailedFirst(machine: Machine, nowMs: number): boolean {
   return isStarting(machine, nowMs) && (updateOf(machine) === 'failed' || isOverdue(machine, nowMs));
 }
 
-/** Whether it has no proxy, and its tag is not from the mover but, for example, from a launch template. */
 function hasFailedAtLaunch(machine: Machine, target: string): boolean {
-  if (machine.isHealthy || machine.tags[tagKeys.updating] !== undefined || revisionOf(machine) !== target) return false;
+  if (!isAsLaunched(machine) || revisionOf(machine) !== target) return false;
   return updateOf(machine) === 'failed' && machine.report?.serving === undefined;
 }
 

@@ -1,7 +1,6 @@
 // The shutdown guard. An application that exits at SIGTERM loses the requests that still arrive until all clients have removed its endpoint.
 // Therefore containers without a preStop hook get a `sleep`, and the grace period grows by the same time. Existing hooks and pods without a
 // proxy are not changed.
-
 import type { Value } from '../../../formats/manifest/index.ts';
 import type { Problem } from '../../../std/errors.ts';
 import { asObject, objectAt } from '../../../std/json.ts';

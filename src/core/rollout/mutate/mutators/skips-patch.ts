@@ -1,5 +1,4 @@
 // Recognizes patches of workloads, which the shutdown guard must not change: it would replace the hooks and the grace period of the base.
-
 import { asList, asObject } from '../../../std/json.ts';
 import { proxyName } from '../../../workload/index.ts';
 import type { Verdict } from '../mutator.ts';
