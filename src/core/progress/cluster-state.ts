@@ -68,8 +68,12 @@ export interface ClusterState extends InjectedKinds {
 /** Undefined if fairway.yml lets no mover move pods. A pause also stops machines, which need no pace. */
 export function moverCondition({ fleet, mover }: ClusterState, nowMs: number): Progress['movers'][string] | undefined {
   if (fleet.mover.pace === 'off') return mover?.isPaused === true ? 'paused' : undefined;
-  if (mover === undefined || nowMs - (parseRfc3339(mover.seenAt) ?? 0) > clockSkewMs) return 'not-running';
+  if (mover === undefined || !isSeen(mover, nowMs)) return 'not-running';
   return mover.isPaused ? 'paused' : 'running';
+}
+
+export function isSeen({ seenAt }: MoverState, nowMs: number): boolean {
+  return nowMs - (parseRfc3339(seenAt) ?? 0) <= clockSkewMs;
 }
 
 /** What the cluster's rules say about a namespace. */

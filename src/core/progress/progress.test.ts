@@ -206,8 +206,18 @@ test('virtual machines that the mover reports need help until they have moved', 
     return progress({ inventory, state }).stragglers.map((each) => `${each.because}: ${each.message}: ${each.remedy}`);
   };
   assert.deepEqual(shown('1-25-2'), ['machine-stuck: i-1 is pinned: unpin it']);
-  assert.deepEqual(shown('1-25-2', 'WorkloadEntry/by-hand'), shown('1-25-2'));
-  assert.deepEqual([shown(to), shown('1-25-2', 'WorkloadGroup/other')], [[], []]);
+  assert.deepEqual(shown(to), []);
+});
+
+test('a stuck group that no entry names has its own row, as long as the mover reports it', () => {
+  const stuckGroups = [{ group: 'shop/vm', message: 'i-1 has failed', remedy: 'go back' }];
+  const machines = [{ namespace: 'shop', workload: 'WorkloadEntry/by-hand', revision: '1-25-2', count: 1 }];
+  const rowsWith = (seenMs: number) =>
+    progress({
+      inventory: { workloads: [], machines },
+      state: { stuckGroups, seenAt: formatRfc3339(seenMs) },
+    }).stragglers.map(({ kind, name, because }) => `${kind}/${name} ${because}`);
+  assert.deepEqual([rowsWith(dayMs), rowsWith(0)], [['WorkloadGroup/vm machine-stuck'], []]);
 });
 
 test('virtual machines that cannot reach the revision of a hold show the reason', () => {

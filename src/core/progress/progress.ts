@@ -8,6 +8,7 @@ import { type ClusterState, moverCondition } from './cluster-state.ts';
 import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
 import { reasonFinder } from './stragglers.ts';
+import { uncountedGroups } from './stuck-groups.ts';
 import { type Counted, countWorkloads, isBehind } from './workloads.ts';
 
 export interface ProgressInput {
@@ -67,6 +68,7 @@ export function shownRevisions({ revisions, stragglers, remaining }: Progress): 
 function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
   const workloads = countWorkloads(cluster);
   const reasons = workloads.map(reasonFinder(cluster, nowMs));
+  const stragglers = workloads.flatMap(({ remaining }, i) => (reasons[i] ? { ...remaining, ...reasons[i] } : []));
   const moving = workloads.filter((each, index) => isBehind(each) && reasons[index] === undefined);
   const behind = workloads.filter(isBehind);
   const sinceMs = cluster.editedMs ?? editedMs ?? latest(behind.map(waveFinder(cluster)));
@@ -80,9 +82,7 @@ function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
     workloads,
     deadlineMs,
     expectedMs: latest(expected.map(({ atMs }) => atMs)),
-    stragglers: workloads.flatMap(({ remaining }, index) =>
-      reasons[index] ? { ...remaining, ...reasons[index] } : [],
-    ),
+    stragglers: [...stragglers, ...uncountedGroups(cluster, workloads, nowMs)],
     remaining: expected.map(({ workload: { remaining }, cause, atMs }) =>
       atMs <= latestDateMs ? { ...remaining, movesWith: cause, expectedBy: formatRfc3339(atMs) } : remaining,
     ),

@@ -24,6 +24,7 @@ import { keptBackReason } from './kept-back.ts';
 import { isLabelCommand, labelRemedyFinder } from './label-remedy.ts';
 import { failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
+import { stuckGroupFinder } from './stuck-groups.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
 
 type Reason = Pick<Straggler, 'because' | 'message' | 'remedy'>;
@@ -73,19 +74,6 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
     const isUrgent = hold !== undefined || (mover.pace === 0 && isBack(workload));
     if (!isUrgent && failures.isStopped(remaining)) return revisionStopped;
     return isRunning ? undefined : ownReason(workload);
-  };
-}
-
-/** Entries that istiod did not create do not name their group. They count for a stuck group of their namespace that has no other entries. */
-function stuckGroupFinder({ mover, inventory }: ClusterState): (workload: Counted) => Reason | undefined {
-  const groups = new Map(mover?.stuckGroups?.map(({ group, ...reason }) => [group, reason]));
-  const registered = new Set(inventory.machines?.map((each) => each.workload.replace('WorkloadGroup', each.namespace)));
-  const others = [...groups.keys()].filter((group) => !registered.has(group));
-  return ({ kind, isMachines, remaining: { namespace, name } }) => {
-    const group =
-      kind === 'WorkloadGroup' ? `${namespace}/${name}` : others.find((each) => each.startsWith(`${namespace}/`));
-    const reason = isMachines ? groups.get(group ?? '') : undefined;
-    return reason && { because: 'machine-stuck', ...reason };
   };
 }
 
