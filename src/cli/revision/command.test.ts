@@ -402,7 +402,9 @@ test('revision check: outdated rules in the ConfigMap of Krispr use a revision',
       data,
     };
     assert.equal((await check('1-25-2', ...objects, config)).code, code);
-    const spec = { template: { spec: { containers: [{ name: 'server', args: ['--config-map=own'] }] } } };
+    const spec = {
+      template: { spec: { containers: [{ name: 'server', args: ['--config-map=own', '--cluster=eu'] }] } },
+    };
     const own = [
       { ...deployment('mesh/fairway-admission'), spec },
       { ...config, metadata: { name: 'own', namespace: 'mesh' } },
