@@ -10,7 +10,7 @@ import { isForbidden, list, noneIfForbidden } from './list-objects.ts';
 export interface DeployedRules {
   /** `NAMESPACE/ConfigMap/NAME` */
   readonly path: string;
-  /** The rules for the server's `--cluster`. If that is unknown, those for every cluster, and without one. Empty if the ConfigMap is missing. */
+  /** The rules for the server's `--cluster`. If its flags are unknown, the shared rules and those of every cluster. Empty if the ConfigMap is missing. */
   readonly readings: readonly Parsed<ReadRules>[];
 }
 

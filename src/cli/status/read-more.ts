@@ -20,7 +20,7 @@ import { readSidecars, readTemplates, untriedSidecars } from './read-templates.t
 export async function readMore(cluster: ApiServer, state: ClusterState, flags: StatesFlags, io: Io) {
   const known = { namespaces: await namespacesOf(cluster), configurations: await configurationsOf(cluster) };
   const more = await readSelections(cluster, { ...state, ...known }, flags);
-  // The exit code describes only the progress.
+  // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
   writeProblems(inCluster(state, stale), io);
   if (flags.manifests !== undefined) {

@@ -72,6 +72,7 @@ export function moverCondition({ fleet, mover }: ClusterState, nowMs: number): P
   return mover.isPaused ? 'paused' : 'running';
 }
 
+/** Whether the mover has written its state recently. */
 export function isSeen({ seenAt }: MoverState, nowMs: number): boolean {
   return nowMs - (parseRfc3339(seenAt) ?? 0) <= clockSkewMs;
 }

@@ -10,14 +10,14 @@ export function stuckGroupFinder({ mover }: ClusterState) {
   return (workload: Counted) => groups.get(groupOf(workload) ?? '');
 }
 
-/** The groups that no WorkloadEntry names: their machines have no entries, or entries that istiod did not create. */
+/** Rows for the stuck groups that are not among the workloads. Their machines have no WorkloadEntries, or hand-written ones. */
 export function uncountedGroups(
   cluster: ClusterState,
   workloads: readonly Counted[],
   nowMs: number,
 ): readonly Straggler[] {
   const { mover } = cluster;
-  // Nothing but the mover ends such a report.
+  // The rows of a mover that no longer runs would never go away.
   if (mover?.stuckGroups === undefined || !isSeen(mover, nowMs)) return [];
   const [counted, resolve] = [new Set(workloads.map(groupOf)), resolverOf(cluster)];
   const place = cluster.name === '' ? {} : { cluster: cluster.name };

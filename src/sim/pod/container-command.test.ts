@@ -109,7 +109,7 @@ for (const [what, fields, stays] of [
   ['a hook that stops the application', hooked('pkill', 'app'), false],
   ['a hook that sleeps', hooked('/bin/sh', '-c', 'sleep 5'), true],
 ] as const)
-  test(`a pipe ${stays ? 'ignores' : 'may not ignore'} its termination with ${what}`, () =>
+  test(`a pipe ${stays ? 'ignores' : 'may not ignore'} the stop signal with ${what}`, () =>
     assert.equal(staysShell({ name: 'c', ...fields }), stays));
 
 test('trap accepts the name of a signal in lower case', () => {

@@ -126,7 +126,7 @@ async function authorize(
 
 function basicHeader(credential: Credential | undefined): string | undefined {
   if (credential === undefined) return undefined;
-  // The command base64 breaks long lines.
+  // Secrets that were written with the command `base64` can have line breaks.
   if (credential.kind === 'encoded') return `Basic ${credential.text.replaceAll(/[\r\n]/g, '')}`;
   return `Basic ${base64(encodeUtf8(`${credential.user}:${credential.password}`))}`;
 }

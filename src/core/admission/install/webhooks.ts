@@ -126,7 +126,7 @@ const noMovedPod = {
   expression: `!request.dryRun || !has(object.metadata.annotations) || !('${movedProxyKey}' in object.metadata.annotations)`,
 } as const;
 
-/** AKS would edit the selectors, and each later server-side apply would fail with a conflict. `notOfAks` replaces that edit. */
+/** AKS would edit the selectors, and each later server-side apply would fail with a conflict. `notOfAks` excludes its namespaces instead. */
 const withoutAksEnforcer = { 'admissions.enforcer/disabled': 'true' };
 const notOfAks = notIn(aksLabel.key, [aksLabel.value]);
 

@@ -74,7 +74,7 @@ export function podsBusyMs(mover: FleetMover, { sizes }: Pick<Work, 'sizes'>): n
 
 /**
  * When the mover has updated the machines. A rollback ignores the spread, windows and freezes.
- * @param totals the sizes of the groups with their updated machines, which count for a percentage in `maxUnavailable`
+ * @param totals the whole size of each group, to which a percentage in `maxUnavailable` applies
  */
 export function machinesMovedByMs(
   mover: FleetMover,

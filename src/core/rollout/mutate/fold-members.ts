@@ -1,4 +1,4 @@
-// JSON Patch needs an empty map or list before its first member. Every operation here reads the original, so these become one.
+// Supports patches that add an empty map or list and then fill it. Each operation reads the original manifest, so these must become one.
 import { sameValue, type Value } from '../../formats/manifest/index.ts';
 import { pointerSegments } from '../../std/json-pointer.ts';
 import type { PatchOperation } from './mutator.ts';

@@ -11,8 +11,8 @@ interface Edit {
 }
 
 /**
- * The former bucket of each new one, by the new name. That is the bucket that had most of its namespaces, if it is removed or has the
- * same shares. If no namespaces are known, it is the only removed bucket with the same shares.
+ * Maps the name of each new bucket to its former bucket. The candidates are the removed buckets and those with the same shares, and the one
+ * that had most of its namespaces wins. If no namespaces are known, it is the only removed bucket with the same shares.
  * @param assignments those of the inventory after the edit
  */
 export function renamedBuckets(
@@ -40,8 +40,8 @@ export function renamedBuckets(
 }
 
 /**
- * Those whose moves writing the lock can still avoid. If a bucket has several sources, a lock that has it may have chosen another one,
- * because it counts the namespaces of all its clusters.
+ * The renamed buckets for which a new lock would avoid moves. A bucket that the lock has already counts only if it replaces the only removed
+ * one. Otherwise the lock may have chosen another former bucket, because it counts the namespaces of all its clusters.
  */
 export function avoidableRenames(edit: Edit, assignments: Iterable<Assignment>): ReadonlyMap<string, Bucket> {
   const [only, other] = edit.from === undefined ? [] : onlyIn(edit.from, edit.to);

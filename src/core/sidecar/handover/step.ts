@@ -5,7 +5,7 @@ export type Step =
   | { readonly kind: 'start-bridge' }
   /** The pod's own proxy restarts with the destination's image. */
   | { readonly kind: 'restart' }
-  /** It restarts with the image and the control plane that it had before. */
+  /** It restarts with the image and the control plane that it had before. `recover-again` is the second attempt. */
   | { readonly kind: 'recover' | 'recover-again' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
   /** `isLong`: that can take many minutes, in which new connections already reach the new proxy. */

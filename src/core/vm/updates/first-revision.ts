@@ -28,11 +28,12 @@ export function chooseFirstRevisions(group: Group, isStopped: boolean): readonly
     .filter(([machine, revision]) => revisionOf(machine) !== revision);
 }
 
+/** Whether a healthy machine of the group runs the target. */
 export function isTargetProven({ machines, target }: Group): boolean {
   return machines.some((each) => each.isHealthy && updateOf(each) !== 'silent' && servedRevision(each) === target);
 }
 
-/** Whether it is unhealthy, and its tag is not from the mover but, for example, from a launch template. */
+/** Whether it is unhealthy and the mover has never updated it. Its tag is then usually from a launch template. */
 const isAsLaunched = ({ isHealthy, tags }: Machine): boolean => !isHealthy && tags[tagKeys.updating] === undefined;
 
 /** Whether its first proxy may be starting, without a failure so far. */
