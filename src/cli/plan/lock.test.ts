@@ -84,10 +84,11 @@ test('a lock that merges two buckets has no needless moves in any of its cluster
   assert.deepEqual([code, stderr.includes('needless-moves')], [1, false], stderr);
 });
 
-for (const [what, ends, added = ''] of [
+for (const [what, ends, added = '', edited] of [
   ['two changed patterns have', ['.*']],
   ['changed patterns and a new first cluster have', ['.*'], 'ap: {}, '],
   ['patterns that are split off others have', ['-.*', '-1.*']],
+  ['patterns that are split off with other shares have', ['-.*', '-1.*'], '', '1-24-0: 10, 1-25-0: 50, 1-26-0: 40'],
 ] as const)
   test(`${what} needless moves, which a new lock avoids`, async () => {
     const [old, cwd] = [mkdtempSync(join(top, 'old-')), mkdtempSync(join(top, 'new-'))];
@@ -107,8 +108,9 @@ for (const [what, ends, added = ''] of [
     write(cwd, shares);
     await plan(cwd, join(old, 'rollouts.yml'), '--write-lock');
     cpSync(cwd, old, { recursive: true });
-    write(cwd, shares, ends);
+    write(cwd, edited ?? shares, ends);
     writeFileSync(join(cwd, 'fairway.yml'), `clusters: {${added}eu: {exclude: [a]}, us: {}}`);
     assert.match((await plan(cwd, join(old, 'rollouts.yml'))).stderr, /\[needless-moves\]/);
-    assert.doesNotMatch((await plan(cwd, join(old, 'rollouts.yml'), '--write-lock')).stderr, /needless-moves/);
+    const { stdout, stderr } = await plan(cwd, join(old, 'rollouts.yml'), '--write-lock', '-o', 'json');
+    assert.doesNotMatch(stdout + stderr, /needless-moves|"direction": "backward"/);
   });

@@ -11,7 +11,7 @@ interface Edit {
 }
 
 /**
- * Maps the name of each new bucket to its former bucket. The candidates are the removed buckets and those with the same shares, and the one
+ * Maps the name of each new bucket to its former bucket. The candidates are the removed buckets and those that it was split off, and the one
  * that had most of its namespaces wins. If no namespaces are known, it is the only removed bucket with the same shares.
  * @param assignments those of the inventory after the edit
  */
@@ -51,7 +51,7 @@ export function avoidableRenames(edit: Edit, assignments: Iterable<Assignment>):
 }
 
 function isSplitOff(bucket: Bucket, source: Bucket): boolean {
-  return bucket.mode === 'slots' && source.mode === 'slots' && !haveOtherShares(source, bucket);
+  return bucket.mode === 'slots' && source.mode === 'slots';
 }
 
 export function haveOtherShares(a: Bucket, b: Bucket): boolean {
