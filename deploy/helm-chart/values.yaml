@@ -7,7 +7,7 @@ rollouts: "" # content of rollouts.yml: --set-file rollouts=rollouts.yml
 fairway: "" # content of fairway.yml, if you have one
 lock: "" # content of rollouts.lock, if you have one
 existingConfigMap: "" # a ConfigMap with these files, which you update yourself. Set `fairway`, too, if it has `kinds` or `mover`
-cluster: "" # the name of this cluster in fairway.yml; required if a cluster there has its own `rollouts` or `exclude`
+cluster: "" # the name of this cluster in fairway.yml; required if a cluster there has its own `rollouts`, `exclude` or `proxiesPerMinute`
 
 inject: [] # revisions whose pods Fairway injects, for example [1-26-0]
 defaultRevision: "" # the one of them that also serves istio-injection=enabled and sidecar.istio.io/inject=true

@@ -226,6 +226,7 @@ const invalid: readonly (readonly [values: string, message: RegExp])[] = [
   [`${required} --namespace istio-system`, /istio-system is used by others/],
   [`${required} --set 'cluster=a,fairway=clusters: {a: {rollouts: b/a.yml}}'`, /cannot be a key of a ConfigMap/],
   [`${required} --set 'fairway=clusters: {a: {rollouts: a.yml}}'`, /name this cluster/],
+  [`${required} --set mover.enabled=true --set 'fairway=clusters: {a: {proxiesPerMinute: 9}}'`, /name this cluster/],
   [`${required} --set 'cluster=no,fairway=clusters: {no: {}}'`, /has no cluster no, only false/],
   [`${required} --set 'fairway=exclude: [legacy(-.*)?]'`, /Helm cannot read fairway\.yml/],
   [`${required} --set 'mover.enabled=true,mover.machines={ec2:a}'`, /tag mesh-cluster/],

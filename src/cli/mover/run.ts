@@ -9,7 +9,7 @@ import { leadMachines } from '../../apps/mover/machines/serve.ts';
 import { createMoverMetrics, type MoverMetrics, serveMetrics } from '../../apps/mover/metrics.ts';
 import { startCaches } from '../../apps/mover/pods/caches.ts';
 import { leadPods } from '../../apps/mover/pods/lead.ts';
-import type { StuckGroup } from '../../core/progress/index.ts';
+import type { MachineState } from '../../core/progress/index.ts';
 import { stuckGroups } from '../../core/progress/moves/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
 import type { UpdateProblem } from '../../core/vm/updates/index.ts';
@@ -124,21 +124,32 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
     const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});
     const [send, podHttp] = [fenced(cluster.send, signal), fenced(cluster.podHttp, signal)];
     const leader = { ...server, sleep, cluster: { ...cluster, send } };
-    let stuck: readonly StuckGroup[] | undefined;
-    const onProblems = (problems: readonly UpdateProblem[]): void => {
-      stuck = stuckGroups(problems);
-    };
+    const { machineState, ...listeners } = machineRecorder();
     metrics.setLeader(true);
     await Promise.all([
       leadPods(
-        { ...leader, ...podSources(leader), podHttp, instance: hostname(), stuckGroups: cloud && (() => stuck) },
+        { ...leader, ...podSources(leader), podHttp, instance: hostname(), machineState: cloud && machineState },
         signal,
       ),
-      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onProblems }, signal),
+      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, ...listeners }, signal),
     ]);
     metrics.setLeader(false);
   });
   await elector.release();
+}
+
+/** Keeps what the last pass over the machines has found, for the Mesh. */
+function machineRecorder() {
+  let state: MachineState = {};
+  return {
+    machineState: () => state,
+    onProblems(problems: readonly UpdateProblem[]): void {
+      state = { ...state, stuckGroups: stuckGroups(problems) };
+    },
+    onWaves(machineWaves: MachineState['machineWaves']): void {
+      state = { ...state, machineWaves };
+    },
+  };
 }
 
 /** The elector ignores failed requests, so this logs them. Usual causes are a missing namespace and missing rights. */

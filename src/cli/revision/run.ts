@@ -57,7 +57,7 @@ export async function reportUses(
   rejectTag(revision, clusters);
   // A check of some clusters says nothing about the rules of the others.
   const shared = unasked.length === 0 ? await readShared(config, io) : [];
-  const uses = usesOf(revision, clusters, shared).map((use) => useWithAccess(use, kubeconfig));
+  const uses = usesOf(revision, clusters, io.nowMs(), shared).map((use) => useWithAccess(use, kubeconfig));
   if (uses.length === 0 && unreachable.length === 0 && !clusters.some((each) => hasRevision(each, revision)))
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
   if (output !== 'table') await printData(io, output, { revision, uses, unreachable });

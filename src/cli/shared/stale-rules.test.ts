@@ -77,3 +77,10 @@ test("the valid file of another cluster does not hide that the server's own is m
   const [problem] = await readStaleRules({ send }, { configurations, namespaces: [] }, undefined);
   assert.match(problem?.message ?? '', /its rules are invalid.*eu\.yml/);
 });
+
+test('a server without the name of its cluster is not stale because that cluster has its own rate', () => {
+  const files = { 'rollouts.yml': old, 'fairway.yml': 'clusters: {eu: {proxiesPerMinute: 10}}' };
+  const wanted = readRules(files, 'eu');
+  assert.ok(wanted.kind === 'valid');
+  assert.deepEqual(staleRules({ path: '', readings: [readRules(files)] }, wanted.value, []), []);
+});

@@ -7,6 +7,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { type DeployedRules, readDeployedRules } from './deployed-rules.ts';
+import { ownRates } from './unnamed-cluster.ts';
 
 /** Finds nothing if the rules of the cluster cannot be read. */
 export async function readStaleRules(
@@ -63,6 +64,7 @@ function differences(deployed: ReadRules, wanted: ReadRules, namespaces: readonl
 /** What Krispr, the injector and the mover read besides the revisions of namespaces, by the keys of fairway.yml. */
 function settingsOf(fleet: Fleet): Readonly<Record<string, unknown>> {
   const { revisions, buckets, kinds, mover, lifecycle } = fleet;
+  const rates = ownRates(fleet);
   return {
     'admission.unlabelled': new Map(fleet.unlabelled.map(({ pattern, action }) => [pattern.text, action])),
     remutateAfter: fleet.remutateAfterMs,
@@ -71,7 +73,8 @@ function settingsOf(fleet: Fleet): Readonly<Record<string, unknown>> {
     revisions,
     buckets,
     kinds,
-    mover,
+    // Krispr needs no name of its cluster for these rates.
+    mover: rates.size === 0 ? mover : { ...mover, proxiesPerMinute: rates },
     lifecycle,
   };
 }

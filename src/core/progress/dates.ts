@@ -7,17 +7,22 @@ import { isMovable, movableSizes } from '../rollout/reach/index.ts';
 import { dayMs } from '../std/duration.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import { type ClusterState, moverCondition } from './cluster-state.ts';
+import type { Wave } from './mover-state.ts';
 import type { Remaining } from './schema.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
 
 /** The function returns since when the mover has known that a workload must move. */
 export function waveFinder({ mover }: ClusterState): (workload: Counted) => number | undefined {
-  const starts = new Map(
-    mover?.waves.flatMap(({ to, since, namespaces }) =>
+  const [pods, machines] = [startsOf(mover?.waves), startsOf(mover?.machineWaves)];
+  return ({ isMachines, remaining: { namespace, to } }) => (isMachines ? machines : pods).get(`${namespace} ${to}`);
+}
+
+function startsOf(waves: readonly Wave[] = []): ReadonlyMap<string, number | undefined> {
+  return new Map(
+    waves.flatMap(({ to, since, namespaces }) =>
       namespaces.map((name) => [`${name} ${to}`, parseRfc3339(since)] as const),
     ),
   );
-  return ({ remaining: { namespace, to } }) => starts.get(`${namespace} ${to}`);
 }
 
 /** The mover's work includes what has moved already, so that the date does not come closer with each pod. */
@@ -89,9 +94,9 @@ function moverForecast(cluster: ClusterState, moving: readonly Counted[], times:
   }
   return (workload) => {
     if (!workload.isMachines) return ends.get(workload) ?? never;
-    return machinesWait(cluster, workload)
-      ? never
-      : machinesMovedByMs(mover, workLeft([workload]), times, [workload.size]);
+    if (machinesWait(cluster, workload)) return never;
+    const sinceMs = waveOf(workload) ?? times.sinceMs;
+    return machinesMovedByMs(mover, workLeft([workload]), { ...times, sinceMs }, [workload.size]);
   };
 }
 

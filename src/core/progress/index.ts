@@ -15,6 +15,7 @@ export {
   failureCounter,
   failureRemedy,
   isFailure,
+  type MachineState,
   type MoverState,
   mostFailures,
   type Stop,

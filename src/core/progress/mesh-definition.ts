@@ -86,6 +86,7 @@ const mover = z.object({
   stops: z.array(stop).readonly().describe('Workloads that the mover does not move.'),
   omittedStops: count.optional().describe('How many more there are than fit into the status.'),
   stuckGroups: z.array(stuckGroup).readonly().optional().describe('Groups of virtual machines that need help.'),
+  machineWaves: z.array(wave).readonly().optional().describe('When the spread of their updates began.'),
 } satisfies Shape<MoverState>);
 
 const condition = z.object({

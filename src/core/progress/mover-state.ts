@@ -9,7 +9,12 @@ export interface MoverState {
   /** How many more stops there are. */
   readonly omittedStops?: number | undefined;
   readonly stuckGroups?: readonly StuckGroup[] | undefined;
+  /** When the spread of the updates of virtual machines began. */
+  readonly machineWaves?: readonly Wave[] | undefined;
 }
+
+/** The part of the state that the passes over virtual machines find. */
+export type MachineState = Pick<MoverState, 'stuckGroups' | 'machineWaves'>;
 
 /** A group of virtual machines that cannot finish its update without help. */
 export interface StuckGroup {

@@ -9,11 +9,14 @@ import { formatRfc3339 } from '../std/rfc3339.ts';
 import {
   type ClusterState,
   initContainerWarnings,
+  missesDate,
   type Progress,
   planWarnings,
   progressOf,
   type Stop,
   uncountedProblems,
+  usesOf,
+  type Wave,
 } from './index.ts';
 
 interface Case {
@@ -199,14 +202,32 @@ test('virtual machines are late in a pause, and if the cluster lacks their revis
   assert.equal(progress({ inventory, assigned: '1-27-0' }).state, 'late');
 });
 
-test('virtual machines that the mover reports need help until they have moved', () => {
+test('virtual machines that the mover reports need help, also if all that have an entry have moved', () => {
   const state = { stuckGroups: [{ group: 'shop/vm', message: 'i-1 is pinned', remedy: 'unpin it' }] };
   const shown = (revision: string, workload = 'WorkloadGroup/vm') => {
     const inventory = { workloads: [], machines: [{ namespace: 'shop', workload, revision, count: 2 }] };
     return progress({ inventory, state }).stragglers.map((each) => `${each.because}: ${each.message}: ${each.remedy}`);
   };
   assert.deepEqual(shown('1-25-2'), ['machine-stuck: i-1 is pinned: unpin it']);
-  assert.deepEqual(shown(to), []);
+  assert.deepEqual(shown(to), ['machine-stuck: i-1 is pinned: unpin it']);
+  const uses = (nowMs: number) => usesOf('1-24-5', [clusterOf({ state })], nowMs).map(({ by }) => by);
+  assert.deepEqual([uses(dayMs), uses(2 * dayMs)], [['shop/WorkloadGroup/vm'], []]);
+});
+
+test('virtual machines are expected by the time at which the mover began their spread', () => {
+  const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: '1-25-2', count: 2 }];
+  const expectedMs = (machineWaves: readonly Wave[]) =>
+    Date.parse(progress({ inventory: { workloads: [], machines }, state: { machineWaves } }).expectedBy ?? '');
+  assert.equal(expectedMs([{ to, since: formatRfc3339(dayMs), namespaces: ['shop'] }]) - expectedMs([]), dayMs);
+});
+
+test('a workload is measured against the promised date of its own rollouts file', () => {
+  const of = (name: string, editedMs: number): Case => ({ settings: { pace: 7 * dayMs }, cluster: { name, editedMs } });
+  const { remaining, doneBy } = progress(of('eu', dayMs), of('test', -30 * dayMs));
+  assert.deepEqual(
+    remaining.map((each) => `${each.cluster} ${missesDate(each, doneBy)}`),
+    ['eu false', 'test true'],
+  );
 });
 
 test('a stuck group that no entry names has its own row, as long as the mover reports it', () => {

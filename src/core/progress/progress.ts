@@ -24,8 +24,8 @@ export function progressOf(input: ProgressInput): Progress {
   const { unreachable } = input;
   const found = input.clusters.map((cluster) => examine(cluster, input));
   const all = found.flatMap(({ workloads }) => workloads);
-  const [stragglers, remaining] = [found.flatMap((each) => each.stragglers), found.flatMap((each) => each.remaining)];
-  const doneBy = promisedDate(found);
+  const stragglers = found.flatMap((each) => each.stragglers);
+  const { doneBy, remaining } = withPromisedDates(found);
   const expectedBy = dateOf(latest(found.map(({ expectedMs }) => expectedMs)));
   const isLate = stragglers.length > 0 || remaining.some((each) => missesDate(each, doneBy));
   const known = remaining.length === 0 ? 'finished' : 'on-time';
@@ -44,18 +44,28 @@ export function progressOf(input: ProgressInput): Progress {
   };
 }
 
-/** Each rollouts file has its own promised date. Returns the latest missed date, or else the latest date, so that no file hides a delay. */
-function promisedDate(found: readonly ReturnType<typeof examine>[]): string | undefined {
-  const edits = Array.from(Map.groupBy(found, ({ editedMs }) => editedMs).values(), (clusters) => {
-    const ms = latest(clusters.map(({ deadlineMs }) => deadlineMs));
-    return { ms, isMissed: clusters.some(({ remaining }) => remaining.some((each) => missesDate(each, dateOf(ms)))) };
+/**
+ * Each rollouts file has its own promised date. `doneBy` is the latest missed date, or else the latest date, so that no file hides a delay.
+ * A workload with another date has its own `doneBy`.
+ */
+function withPromisedDates(found: readonly ReturnType<typeof examine>[]) {
+  const byEdit = Map.groupBy(found, ({ editedMs }) => editedMs);
+  const dated = found.map(({ editedMs, remaining }) => ({
+    remaining,
+    ms: latest(byEdit.get(editedMs)?.map(({ deadlineMs }) => deadlineMs) ?? []),
+  }));
+  const missed = dated.filter(({ remaining, ms }) => remaining.some((each) => missesDate(each, dateOf(ms))));
+  const doneBy = dateOf(latest((missed.length > 0 ? missed : dated).map(({ ms }) => ms)));
+  const remaining = dated.flatMap(({ remaining, ms }): readonly Remaining[] => {
+    const own = dateOf(ms) ?? doneBy;
+    return own === doneBy ? remaining : remaining.map((each) => ({ ...each, doneBy: own }));
   });
-  const missed = edits.filter(({ isMissed }) => isMissed);
-  return dateOf(latest((missed.length > 0 ? missed : edits).map(({ ms }) => ms)));
+  return { doneBy, remaining };
 }
 
 /** Whether a workload is expected after the promised date, or not at any known time. */
-export function missesDate({ expectedBy }: Remaining, doneBy: string | undefined): boolean {
+export function missesDate(workload: Remaining, common: string | undefined): boolean {
+  const { expectedBy, doneBy = common } = workload;
   return doneBy !== undefined && (expectedBy === undefined || Date.parse(expectedBy) > Date.parse(doneBy));
 }
 
@@ -82,7 +92,7 @@ function examine(cluster: ClusterState, { editedMs, nowMs }: ProgressInput) {
     workloads,
     deadlineMs,
     expectedMs: latest(expected.map(({ atMs }) => atMs)),
-    stragglers: [...stragglers, ...uncountedGroups(cluster, workloads, nowMs)],
+    stragglers: [...stragglers, ...uncountedGroups(cluster, stragglers, nowMs)],
     remaining: expected.map(({ workload: { remaining }, cause, atMs }) =>
       atMs <= latestDateMs ? { ...remaining, movesWith: cause, expectedBy: formatRfc3339(atMs) } : remaining,
     ),

@@ -27,6 +27,7 @@ const remainingShape = {
 const remaining = z.strictObject({
   ...remainingShape,
   expectedBy: name.optional().describe('When it is expected to have moved, in RFC 3339. Absent: unknown.'),
+  doneBy: name.optional().describe('The promised date of its own rollouts file, if it is not the common one.'),
   movesWith: z.enum(['mover', 'deploy', 'nodes']).optional().describe('What is expected to move it first.'),
 });
 

@@ -1,34 +1,49 @@
 // The groups of virtual machines that the mover reports as stuck.
 import { type ClusterState, isSeen, resolverOf } from './cluster-state.ts';
-import type { Straggler } from './schema.ts';
+import type { StuckGroup } from './mover-state.ts';
+import type { Remaining, Straggler } from './schema.ts';
+import type { Use } from './uses.ts';
 import type { Counted } from './workloads.ts';
 
 const [kind, because] = ['WorkloadGroup', 'machine-stuck'] as const;
 
 export function stuckGroupFinder({ mover }: ClusterState) {
   const groups = new Map(mover?.stuckGroups?.map(({ group, ...reason }) => [group, { because, ...reason }]));
-  return (workload: Counted) => groups.get(groupOf(workload) ?? '');
+  return (workload: Counted) => groups.get(groupOf(workload.remaining) ?? '');
 }
 
-/** Rows for the stuck groups that are not among the workloads. Their machines have no WorkloadEntries, or hand-written ones. */
+/** Rows for the stuck groups that have none yet. Their machines that are behind have no WorkloadEntries, or hand-written ones. */
 export function uncountedGroups(
   cluster: ClusterState,
-  workloads: readonly Counted[],
+  rows: readonly Straggler[],
   nowMs: number,
 ): readonly Straggler[] {
-  const { mover } = cluster;
-  // The rows of a mover that no longer runs would never go away.
-  if (mover?.stuckGroups === undefined || !isSeen(mover, nowMs)) return [];
-  const [counted, resolve] = [new Set(workloads.map(groupOf)), resolverOf(cluster)];
-  const place = cluster.name === '' ? {} : { cluster: cluster.name };
-  return mover.stuckGroups.flatMap(({ group, ...reason }) => {
+  const groups = reportedGroups(cluster, nowMs);
+  if (groups.length === 0) return [];
+  const listed = new Set(rows.filter((each) => each.because !== 'held').map(groupOf));
+  const [place, resolve] = [cluster.name === '' ? {} : { cluster: cluster.name }, resolverOf(cluster)];
+  return groups.flatMap(({ group, ...reason }) => {
     const [namespace = '', name = ''] = group.split('/');
     const assignment = resolve(namespace);
-    if (counted.has(group) || assignment.kind !== 'assigned') return [];
+    if (listed.has(group) || assignment.kind !== 'assigned') return [];
     return { ...place, namespace, kind, name, from: [], to: assignment.revision, pods: 0, because, ...reason };
   });
 }
 
-function groupOf({ remaining }: Counted): string | undefined {
-  return remaining.kind === kind ? `${remaining.namespace}/${remaining.name}` : undefined;
+/** A machine without a WorkloadEntry can have any revision. */
+export function stuckGroupUses(cluster: ClusterState, nowMs: number): readonly Use[] {
+  return reportedGroups(cluster, nowMs).map(({ group, message, remedy }) => ({
+    by: group.replace('/', `/${kind}/`),
+    how: `may still use it: ${message}`,
+    remedy,
+  }));
+}
+
+/** The reports of a mover that no longer runs would never go away. */
+function reportedGroups({ mover }: ClusterState, nowMs: number): readonly StuckGroup[] {
+  return mover !== undefined && isSeen(mover, nowMs) ? (mover.stuckGroups ?? []) : [];
+}
+
+function groupOf(row: Pick<Remaining, 'kind' | 'namespace' | 'name'>): string | undefined {
+  return row.kind === kind ? `${row.namespace}/${row.name}` : undefined;
 }

@@ -15,7 +15,7 @@ function remedy(given: Partial<InventoryWorkload>, holds: ClusterState['holds'] 
     namespaces: [],
     workloads: [{ namespace: 'shop', kind: 'Deployment', name: 'a', pods: 1, outsideMesh: false, ...given }],
   };
-  return usesOf(older, [{ name: '', inventory, rollouts: rollouts.value, fleet, holds }]).at(-1)?.remedy ?? '';
+  return usesOf(older, [{ name: '', inventory, rollouts: rollouts.value, fleet, holds }], 0).at(-1)?.remedy ?? '';
 }
 
 for (const [workload, expected] of [

@@ -9,6 +9,7 @@ import { admissionUses } from './admission-uses.ts';
 import { type ClusterState, effectiveHolds } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
+import { stuckGroupUses } from './stuck-groups.ts';
 import { workloadUses } from './workload-uses.ts';
 
 export interface Use {
@@ -26,11 +27,12 @@ export interface Use {
 export function usesOf(
   revision: string,
   clusters: readonly ClusterState[],
+  nowMs: number,
   shared: readonly Pick<ClusterState, 'rollouts'>[] = [],
 ): readonly Use[] {
   const shares = [...shared, ...clusters].flatMap(({ rollouts }) => sharesOf(revision, rollouts));
   const unique = new Map(shares.map((use) => [use.by, use]));
-  return [...unique.values(), ...clusters.flatMap((cluster) => usesIn(revision, cluster))];
+  return [...unique.values(), ...clusters.flatMap((cluster) => usesIn(revision, cluster, nowMs))];
 }
 
 function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['rollouts']): readonly Use[] {
@@ -42,7 +44,7 @@ function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['ro
   });
 }
 
-function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
+function usesIn(revision: string, cluster: ClusterState, nowMs: number): readonly Use[] {
   const { name, inventory } = cluster;
   const place = name === '' ? {} : { cluster: name };
   const uses = [
@@ -53,8 +55,10 @@ function usesIn(revision: string, cluster: ClusterState): readonly Use[] {
     ...labelsOf(revision, inventory),
     ...workloadUses(revision, cluster),
     ...prunedUses(revision, cluster),
+    ...machineUses(revision, inventory),
+    ...stuckGroupUses(cluster, nowMs),
   ];
-  return [...uses, ...machineUses(revision, inventory)].map((use) => ({ ...place, ...use }));
+  return uses.map((use) => ({ ...place, ...use }));
 }
 
 /** A virtual machine may use the revision unless it is connected to another one that is installed. */

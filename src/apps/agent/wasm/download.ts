@@ -76,7 +76,7 @@ async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: D
     // Web application firewalls reject requests without a user agent.
     headers: { host: parsed.host, 'user-agent': 'fairway-agent', ...loginOf(parsed), ...headers },
     tls,
-    verify: !isInsecure(parsed.host) && !isInsecure(parsed.hostname),
+    verify: !isInsecure(parsed.host),
     timeoutMs: Math.min(requestTimeoutMs, remainingMs),
     maxBytes,
     proxyEnv: downloads.env,

@@ -27,8 +27,9 @@ export function fetchModule(given: Downloads, module: RemoteModule, isStored: Is
 
 /** As in Istio's agent, an insecure host also covers its token service and the targets of its redirects. */
 function forModule(downloads: Downloads, url: string): Downloads {
-  const { host = '', hostname = '' } = URL.parse(url) ?? {};
-  return [host, hostname].some(downloads.isInsecure) ? { ...downloads, isInsecure: () => true } : downloads;
+  // `URL` would drop a default port, which counts here.
+  const host = /\/\/(?:[^/]*@)?([^/?#]*)/.exec(url)?.[1] ?? '';
+  return downloads.isInsecure(host) ? { ...downloads, isInsecure: () => true } : downloads;
 }
 
 async function fetchFile(downloads: Downloads, url: string, untilMs: number): Promise<FetchedModule> {

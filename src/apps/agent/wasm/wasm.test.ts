@@ -207,6 +207,12 @@ test(
   },
 );
 
+test('a host that is listed as insecure without a port is verified on other ports', timeLimit, async () => {
+  const it = scene(() => answer(404));
+  await getModule(it, remoteModule('https://self-signed.test:8443/a.wasm'));
+  assert.deepEqual(new Set(it.requests.map(({ verify }) => verify)), new Set([true]));
+});
+
 test('a password may have characters outside of ASCII', timeLimit, async () => {
   const it = scene(({ headers }) => {
     if (headers?.['authorization'] === undefined) return answer(401, '', { 'www-authenticate': 'Basic realm="r"' });

@@ -9,6 +9,8 @@ import {
   healthTest,
   isUpdating,
   type Machine,
+  type MachineWave,
+  machineWaves,
   revisionOf,
   type TagChange,
   type UpdateProblem,
@@ -32,6 +34,7 @@ export interface PassContext extends Sources {
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
   readonly log: Log;
+  readonly onWaves?: (waves: readonly MachineWave[]) => void;
 }
 
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
@@ -61,6 +64,7 @@ export async function runPass(
   const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   const { changes, problems } = decideUpdates(machines, rules, observedMs);
+  context.onWaves?.(machineWaves(machines, rules, observedMs));
   const writes: Promise<UpdateProblem | undefined>[] = [];
   for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;

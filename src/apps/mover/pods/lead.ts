@@ -1,5 +1,6 @@
 // The work of the leader: passes that begin moves, and the status of the Mesh.
-import type { MoverState, Progress, StuckGroup } from '../../../core/progress/index.ts';
+
+import type { MachineState, MoverState, Progress } from '../../../core/progress/index.ts';
 import {
   endMove,
   firstSchedule,
@@ -15,6 +16,7 @@ import {
   recalledMoves,
   type Schedule,
 } from '../../../core/progress/moves/index.ts';
+import { withoutUndefined } from '../../../core/std/json.ts';
 import { fenced } from '../leadership.ts';
 import { isMeshPaused, type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
@@ -24,8 +26,8 @@ export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'clust
   readonly readPending: (rules: MoveRules) => Promise<readonly Pending[]>;
   readonly readRules: () => Omit<MoveRules, 'isPaused'>;
   readonly readProgress: (mover: MoverState & { readonly isPaused: boolean }) => Promise<Progress>;
-  /** From the last pass over the virtual machines. Before the first one it returns undefined, and those of the Mesh stay. */
-  readonly stuckGroups?: (() => readonly StuckGroup[] | undefined) | undefined;
+  /** From the last pass over the virtual machines. Before the first one it is empty, and the fields of the Mesh stay. */
+  readonly machineState?: (() => MachineState) | undefined;
   /** Finishes interrupted moves whose pods have ended, which the watch does not show. */
   readonly cleanUp: (context: PodMoverContext) => Promise<void>;
 }
@@ -116,9 +118,9 @@ class Leader {
   }
 
   #saved(schedule: Schedule, nowMs: number): MoverState {
-    const read = this.#context.stuckGroups;
-    const stuckGroups = read && (read() ?? this.#state?.mesh.status?.mover?.stuckGroups);
-    return { ...moverState(schedule, nowMs), ...(stuckGroups && { stuckGroups }) };
+    const found = this.#context.machineState?.();
+    const { stuckGroups, machineWaves } = found ? { ...this.#state?.mesh.status?.mover, ...found } : {};
+    return { ...moverState(schedule, nowMs), ...withoutUndefined({ stuckGroups, machineWaves }) };
   }
 
   async publish(): Promise<void> {

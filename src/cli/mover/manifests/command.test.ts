@@ -30,6 +30,10 @@ test('mover manifests warns if clusters have their own rules and none is named',
   const clusters = 'clusters: {eu: {exclude: [shop]}}\n';
   assert.match((await run('', '', clusters)).stderr, /cluster-unknown/);
   assert.equal((await run('', '--cluster eu', clusters)).stderr, '');
+  assert.match(
+    (await run('', '', 'clusters: {eu: {proxiesPerMinute: 10}}\n')).stderr,
+    /proxiesPerMinute.*cluster-unknown/,
+  );
 });
 
 test('the way replace may list what a new pod could lose', async () => {

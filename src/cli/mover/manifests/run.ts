@@ -6,7 +6,7 @@ import { SpecError, UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeProblems } from '../../shared/print.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
-import { unnamedCluster } from '../../shared/unnamed-cluster.ts';
+import { unnamedMover } from '../../shared/unnamed-cluster.ts';
 import { yamlText } from '../../shared/yaml-text.ts';
 import { requireCluster } from '../require-cluster.ts';
 import { type MoverOptions, moverObjects } from './objects.ts';
@@ -22,7 +22,7 @@ export async function printManifests(flags: ManifestFlags, io: Io): Promise<void
   if (flags.machines !== undefined) requireCluster(cluster);
   const rules = readRules(await requireRuleFiles(config, cluster, io), cluster);
   if (rules.kind === 'invalid') throw new SpecError(rules.problems);
-  writeProblems([...rules.problems, ...unnamedCluster(cluster, rules.value.fleet)], io);
+  writeProblems([...rules.problems, ...unnamedMover(cluster, rules.value.fleet)], io);
   const { mover, kinds } = rules.value.fleet;
   const ways = grantedWays(mover, flags);
   const objects = moverObjects({ ...flags, proxyImages, accountAnnotations, ways, kinds: kinds.map(groupResourceOf) });

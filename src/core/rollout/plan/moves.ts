@@ -3,6 +3,7 @@
 import type { Inventory } from '../inventory/index.ts';
 import { type Assignment, type Bucket, type Resolver } from '../spec/index.ts';
 import { isOlder } from './lower-version.ts';
+import { withFormerRevisions } from './removed-version.ts';
 import { avoidableRenames, bucketOf } from './renamed.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
 import { bucketsOf, type Side } from './side.ts';
@@ -85,7 +86,8 @@ interface Sides {
 
 function sidesOf(old: Side | undefined, present: Side, renamed: Sides['renamed']): Sides {
   const [from, to] = [old && sharesByBucket(old), sharesByBucket(present)];
-  return { from, to, renamed, fleet: present.fleet, sameSalt: old?.fleet.salt === present.fleet.salt };
+  const fleet = withFormerRevisions(old?.fleet, present.fleet);
+  return { from, to, renamed, fleet, sameSalt: old?.fleet.salt === present.fleet.salt };
 }
 
 function sharesByBucket(side: Side): ReadonlyMap<string, Bucket['shares']> {

@@ -452,6 +452,21 @@ test('plan: an upgrade to Istio 1.27 changes the kind of sidecar', () => {
   assert.deepEqual([excluded.moves.length, excluded.classicSidecars], [1, false]);
 });
 
+test('plan: a revert that removes the version of a revision is still a rollback, but not for the mover', () => {
+  const stable = 'revisions:\n  stable: {proxyImage: r/proxyv2:1.26.3}\n';
+  const both = `${stable}  canary: {proxyImage: r/proxyv2:1.27.1}\n`;
+  const revert = (fleet: string) => {
+    const [from, to] = [
+      side('production: {canary: 100}\n', undefined, both),
+      side('production: {stable: 100}\n', undefined, fleet),
+    ];
+    const { totals, classicSidecars, problems } = plan({ from, to, inventory: ofShop(web), nowMs: 0 });
+    return [totals.backward, classicSidecars, problems.map(({ code }) => code)];
+  };
+  assert.deepEqual(revert(stable), [1, true, ['version-removed']]);
+  assert.deepEqual(revert(both), [1, true, []]);
+});
+
 const frozen = 'freezes: [{from: 1970-01-01, to: 1970-01-20}]';
 const group = { namespace: 'shop', workload: 'WorkloadGroup/db', count: 4 };
 const moved = {

@@ -26,6 +26,7 @@ import {
   withOtherProxy,
 } from './obstacles.ts';
 import { regroupsNamespaces } from './regrouping.ts';
+import { removedVersions, withFormerRevisions } from './removed-version.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import type { Side } from './side.ts';
@@ -100,7 +101,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   const stuck = stuckAmong(due, { ...movementOf(after.resolve, to.fleet, inventory, isTag), mover: to.fleet.mover });
   const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const sides = from && before && { from: { ...from, ...before }, to: { ...to, ...after } };
-  const slotsMovedNeedlessly = buckets.reduce((sum, change) => sum + change.needless, 0);
+  const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
+  const versions = withFormerRevisions(from?.fleet, to.fleet);
   const needless = moves.filter((move) => move.needless).length;
   return {
     moves,
@@ -120,8 +122,8 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
     ...withoutUndefined({ movingSettings: movingSettings(from?.fleet, to.fleet) }),
     bound,
     doneByMs: Math.min(nowMs + bound.totalMs, latestDateMs),
-    nativeSidecars: changesToSidecars('native', { moves, buckets }, to.fleet),
-    classicSidecars: changesToSidecars('classic', { moves, buckets }, to.fleet),
+    nativeSidecars: changesToSidecars('native', changes, versions),
+    classicSidecars: changesToSidecars('classic', changes, versions),
     problems: warningsOf({
       to,
       resolved,
@@ -137,13 +139,18 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       unassigned: unassignedIn(inventory, after),
       unlabelled: sides && unlabelledWarnings(inventory, sides),
       wayBack: sides && wayBackWarnings(buckets, sides.from, sides.to),
-      needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : { count: slotsMovedNeedlessly, of: 'slot' },
+      removedVersions: removedVersions(changes, versions, to.fleet),
+      needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : needlessSlots(buckets),
     }),
     somethingMoves:
       inventory.namespaces.length > 0
         ? moves.length > 0
         : buckets.some(({ moved }) => moved.length > 0) || regroupsNamespaces(from, to, buckets),
   };
+}
+
+function needlessSlots(buckets: readonly BucketChange[]) {
+  return { count: buckets.reduce((sum, change) => sum + change.needless, 0), of: 'slot' } as const;
 }
 
 /** What follows rollouts.yml. The labels of a namespace can keep its pods from that, but not its virtual machines. */

@@ -34,6 +34,7 @@ interface Findings {
   /** From `unlabelledWarnings`; undefined without earlier files. */
   readonly unlabelled: readonly Problem[] | undefined;
   readonly wayBack: readonly Problem[] | undefined;
+  readonly removedVersions: readonly Problem[];
   /** Moves that the shares did not require. Without an inventory they are counted in slots. */
   readonly needless: { readonly count: number; readonly of: 'namespace' | 'slot' };
 }
@@ -44,6 +45,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...ties(findings.resolved),
     ...needlessMoves(findings.needless),
     ...(findings.wayBack ?? []),
+    ...findings.removedVersions,
     ...findings.shares.flatMap(emptyShare),
   ];
   return [

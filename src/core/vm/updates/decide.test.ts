@@ -9,6 +9,7 @@ import {
   forecastUpdates,
   healthTest,
   type Machine,
+  machineWaves,
   parseReport,
   tagKeys,
   type UpdateRules,
@@ -426,4 +427,16 @@ test('a machine that was launched with the old revision does not try the new one
   assert.equal(given({ tags: { ...tagged('1-2', 60), [tagKeys.previous]: '1-1' }, report: offline }), '1-1');
   const upgraded = { ...tagged('1-2', 1), [tagKeys.previous]: '1-1' };
   assert.equal(given({ tags: upgraded, report: { isIdle: false, failed } }), '1-1');
+});
+
+test('namespaces whose spread began at the same time are one wave', () => {
+  const of = (namespace: string, revision: string) =>
+    machinesOf(['old']).map((each) => ({
+      ...each,
+      tags: { ...each.tags, [tagKeys.group]: `${namespace}/web`, ...rolloutTag(revision, nowMs) },
+    }));
+  assert.deepEqual(
+    machineWaves([...of('a', '1-2'), ...of('b', '1-2'), ...of('c', '1-0')], { targetOf: () => '1-2' }, nowMs),
+    [{ to: '1-2', since: '2026-01-05T00:00:00Z', namespaces: ['a', 'b'] }],
+  );
 });
