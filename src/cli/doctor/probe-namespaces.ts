@@ -6,9 +6,10 @@ import {
   type Snapshot,
 } from '../../core/admission/injectors/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { aksLabel, membershipOf, overridingLabel } from '../../core/workload/index.ts';
+import { overridingLabel } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { enforcesPodSecurity } from '../shared/dry-run-pod.ts';
+import { namespacesForPods } from '../shared/trial-namespaces.ts';
 import { tryPods, withUntested } from './probes.ts';
 
 export async function probesOf(
@@ -53,24 +54,4 @@ function namedIn(namespaces: Snapshot['namespaces'], requested: string): Snapsho
   throw new UsageError(`there is no namespace ${requested} in the cluster`, {
     hint: 'name one of the cluster with -n',
   });
-}
-
-/**
- * Those that are neither terminating nor system namespaces; first those whose labels do not decide about their pods.
- * Only a namespace with a usable revision shows whether Krispr works.
- */
-function namespacesForPods(
-  namespaces: Snapshot['namespaces'],
-  usableIn: (name: string) => string | undefined,
-): Snapshot['namespaces'] {
-  const ordinary = namespaces.filter(
-    ({ name, labels, isDeleted }) =>
-      isDeleted !== true &&
-      !/^kube-|^istio-|-system$/.test(name) &&
-      labels[aksLabel.key] !== aksLabel.value &&
-      membershipOf({ namespace: { name, labels } }).kind !== 'out',
-  );
-  const assigned = ordinary.filter(({ name }) => usableIn(name) !== undefined);
-  const plain = [...assigned, ...ordinary].filter(({ labels }) => overridingLabel(labels) === undefined);
-  return [...plain, ...assigned, ...ordinary];
 }

@@ -527,6 +527,22 @@ for (const [maxUnavailable, isStuck] of [
     assert.equal(stdout.includes('undisrupted'), isStuck);
   });
 
+test('plan: the summary of several clusters names moves back and classic sidecars', async () => {
+  const [old, cwd] = [mkdtempSync(join(top, 'native-')), mkdtempSync(join(top, 'classic-'))];
+  for (const [folder, revision] of [
+    [old, '1-27-0'],
+    [cwd, '1-25-2'],
+  ] as const) {
+    writeFileSync(join(folder, 'fairway.yml'), 'clusters: {eu: {exclude: [a]}, us: {}}\n');
+    writeFileSync(join(folder, 'rollouts.yml'), `production: {${revision}: 100}\n`);
+  }
+  for (const output of ['table', 'markdown']) {
+    const args = ['plan', '--from', join(old, 'rollouts.yml'), '--namespaces', '-', '-o', output];
+    const { stdout } = await capture(args, { cwd, stdin: 'shop\n' });
+    assert.match(stdout.split('<details>')[0] ?? '', /2 to an older revision.*classic\s+sidecar/s);
+  }
+});
+
 test('plan: one cluster with its own rules', async () => {
   const cwd = mkdtempSync(join(top, 'one-cluster-'));
   writeFileSync(join(cwd, 'fairway.yml'), 'clusters: {eu: {rollouts: eu.yml}}\n');

@@ -40,9 +40,7 @@ export function planMarkdown(plan: Plan): string {
     folded(`Workloads that do not move by themselves (${plan.stuck.length})`, stuckTable(plan), plan.stuck.length),
     folded('Buckets', buckets, plan.buckets.length),
     folded('Shares', shareTable(plan), plan.shares.length),
-    sidecarSentences(plan)
-      .map((sentence) => `${escape(sentence)}.`)
-      .join(' '),
+    sidecarParagraph(plan),
     hasDate(plan) ? `Done by ${boundSentences(plan).map(escape).join('. ')}.` : '',
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
@@ -116,4 +114,10 @@ function rows(head: readonly string[], body: readonly (readonly string[])[]): st
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const more = body.length > maximumRows ? `\n\n… and ${body.length - maximumRows} more` : '';
   return [line(head), line(head.map(() => '---')), ...body.slice(0, maximumRows).map(line)].join('\n') + more;
+}
+
+export function sidecarParagraph(...plans: readonly Plan[]): string {
+  return sidecarSentences(...plans)
+    .map((sentence) => `${escape(sentence)}.`)
+    .join(' ');
 }

@@ -39,10 +39,14 @@ export function planText(plan: Plan, columns?: number): string {
     rows('Shares', [shareHead, ...plan.shares.map(shareCells)], columns, Number.POSITIVE_INFINITY),
     section(lateTitle, plan.late.map(lateLine), columns),
     rows('Do not move by themselves', [stuckHead, ...plan.stuck.map(stuckCells)], columns),
-    section('Other sidecars', sidecarSentences(plan), columns),
+    sidecarSection([plan], columns),
     hasDate(plan) ? section('Done by', boundSentences(plan), columns) : '',
   ];
   return [`${headline(plan)}\n`, ...sections.filter((text) => text !== '')].join('\n');
+}
+
+export function sidecarSection(plans: readonly Plan[], columns: number | undefined): string {
+  return section('Other sidecars', sidecarSentences(...plans), columns);
 }
 
 function pairLine({ totals }: Plan): (pair: ReturnType<typeof revisionPairs>[number]) => string {

@@ -6,7 +6,8 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table } from '../shared/print.ts';
 import { relabelSentence, settingsSentence, withRelabels } from './headline.ts';
-import { marker, planMarkdown, problemList } from './plan-markdown.ts';
+import { marker, planMarkdown, problemList, sidecarParagraph } from './plan-markdown.ts';
+import { sidecarSection } from './plan-text.ts';
 import { planData } from './print.ts';
 import { hasDate, podsText, revisionPairs, scaleCell } from './sentences.ts';
 
@@ -22,9 +23,9 @@ export async function printClusters(
   if (format === 'markdown') io.stdout.write(markdown(plans));
   else if (format === 'table') {
     const rows = table([header, ...Array.from(plans, row)], io.columns);
-    io.stdout.write(
-      `${headline(plans)}\n\n${rows}\n\`fairway plan --cluster NAME\` shows the namespaces of a cluster.\n`,
-    );
+    const footer = '`fairway plan --cluster NAME` shows the namespaces of a cluster.\n';
+    const parts = [`${headline(plans)}\n`, rows, sidecarSection([...plans.values()], io.columns), footer];
+    io.stdout.write(parts.filter((part) => part !== '').join('\n'));
   } else {
     const clusters = Object.fromEntries(Array.from(plans, ([name, plan]) => [name, planData(plan)]));
     await printData(io, format, { clusters });
@@ -51,7 +52,9 @@ function headline(plans: Plans): string {
     sum(({ totals }) => totals.namespaces),
     'namespace',
   )}`;
-  return withRelabels(`${namespaces} move in ${moving} of ${pluralize(plans.size, 'cluster')}${scale}.`, relabelled);
+  const backward = sum(({ totals }) => totals.backward);
+  const end = backward === 0 ? scale : `${scale}; ${backward} to an older revision`;
+  return withRelabels(`${namespaces} move in ${moving} of ${pluralize(plans.size, 'cluster')}${end}.`, relabelled);
 }
 
 const hasMovedSlots = ({ buckets }: Plan): boolean => buckets.some(({ moved }) => moved.length > 0);
@@ -79,7 +82,7 @@ function markdown(plans: Plans): string {
   const head = header.map((title) => title.toLowerCase());
   const rows = [line(head), `|${head.map(() => ' --- |').join('')}`, ...Array.from(plans, row).map(line)].join('\n');
   const details = Map.groupBy(plans, ([, plan]) =>
-    planMarkdown({ ...plan, problems: [] })
+    planMarkdown({ ...plan, problems: [], nativeSidecars: false, classicSidecars: false })
       .split('\n')
       .slice(titleLines)
       .join('\n'),
@@ -92,6 +95,7 @@ function markdown(plans: Plans): string {
     marker,
     `### Fairway plan\n\n**${escape(headline(plans).replace('\n', ' '))}**`,
     rows,
+    sidecarParagraph(...plans.values()),
     problemList(problemsOf(plans)),
   ];
   return `${[...parts.filter((part) => part !== ''), ...folded].join('\n\n')}\n`;

@@ -135,8 +135,11 @@ function podSentences(bound: Plan['bound'], { workloads }: Plan['totals']): read
 }
 
 /** What changes for pods besides their revision. */
-export function sidecarSentences({ nativeSidecars, classicSidecars }: Plan): readonly string[] {
-  const sentences = [...(nativeSidecars ? toNative : []), ...(classicSidecars ? toClassic : [])];
+export function sidecarSentences(...plans: readonly Plan[]): readonly string[] {
+  const sentences = [
+    ...(plans.some(({ nativeSidecars }) => nativeSidecars) ? toNative : []),
+    ...(plans.some(({ classicSidecars }) => classicSidecars) ? toClassic : []),
+  ];
   return sentences.length === 0
     ? []
     : [...sentences, 'See docs/explanation/pod-lifecycle.md#classic-and-native-sidecars'];

@@ -89,7 +89,10 @@ function moverForecast(cluster: ClusterState, moving: readonly Counted[], times:
   const ends = new Map<Counted, number>();
   // All waves share the rate.
   for (const [sinceMs = times.sinceMs, wave] of Map.groupBy(pods, waveOf)) {
-    const endMs = podsMovedByMs(mover, { sizes, isBack: wave.every(isBack) }, { ...times, sinceMs });
+    // The mover counts from the start of the wave, which can be long after the edit, and keeps one day in reserve.
+    const ownMs = sinceMs + completionBound(cluster.fleet, wave.flatMap(leavingOf), 0).totalMs - dayMs;
+    const deadlineMs = times.deadlineMs && Math.max(times.deadlineMs, ownMs);
+    const endMs = podsMovedByMs(mover, { sizes, isBack: wave.every(isBack) }, { ...times, sinceMs, deadlineMs });
     for (const each of wave) ends.set(each, endMs);
   }
   return (workload) => {

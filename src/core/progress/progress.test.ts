@@ -221,6 +221,15 @@ test('virtual machines are expected by the time at which the mover began their s
   assert.equal(expectedMs([{ to, since: formatRfc3339(dayMs), namespaces: ['shop'] }]) - expectedMs([]), dayMs);
 });
 
+test('with the pace deadline, a mover that has seen the edit late misses the promised date', () => {
+  const stateWith = (sinceMs: number) => {
+    const state = { waves: [{ to, since: formatRfc3339(sinceMs), namespaces: ['shop'] }] };
+    const workload = { stuck: 'on-delete' } as const;
+    return progress({ settings: { pace: 'deadline' }, workload, state, cluster: { editedMs: -9 * dayMs } }).state;
+  };
+  assert.deepEqual([stateWith(-8.9 * dayMs), stateWith(0)], ['on-time', 'late']);
+});
+
 test('a workload is measured against the promised date of its own rollouts file', () => {
   const of = (name: string, editedMs: number): Case => ({ settings: { pace: 7 * dayMs }, cluster: { name, editedMs } });
   const { remaining, doneBy } = progress(of('eu', dayMs), of('test', -30 * dayMs));
@@ -253,6 +262,13 @@ test('virtual machines that cannot reach the revision of a hold show the reason'
   };
   assert.equal(shown(to)?.message, 'held on 1-24-5, but not there yet: i-1 is pinned');
   assert.equal(shown('1-24-5')?.because, 'held');
+});
+
+test('a hold that the label of the namespace overrides says so', () => {
+  const namespaces = [{ name: 'shop', labels: new Map([['istio.io/rev', to]]) }];
+  const inventory = { namespaces, revisions: new Map([to, '1-25-2'].map((each) => [each, {}])) };
+  const [straggler] = progress({ inventory, cluster: heldOn('1-25-2') }).stragglers;
+  assert.equal(straggler?.message, `held on 1-25-2, but the label of the namespace gives new pods ${to}`);
 });
 
 test('a failed move to the revision of a hold names the hold', () => {

@@ -34,14 +34,19 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
   const holds = effectiveHolds(cluster);
   const stops = (cluster.mover?.stops ?? []).filter((stop) => cluster.fleet.mover.pace !== 'off' || isFailure(stop));
   const [stopOf, failureOf] = [stopFinder(cluster, stops), stopFinder(cluster, stops.filter(isFailure))];
-  const [labelReasonOf, stuckOf] = [labelReasonFinder(cluster), stuckGroupFinder(cluster)];
+  const [labelReasonOf, stuckOf, namedOf] = [
+    labelReasonFinder(cluster),
+    stuckGroupFinder(cluster),
+    namedFinder(cluster),
+  ];
   const obstacleOf = obstacleFinder(cluster, stops, moverCondition(cluster, nowMs) === 'running');
   return (workload) => {
     const { namespace, to } = workload.remaining;
     const hold = holds.get(namespace);
     if (hold !== undefined && hold.revision !== to) {
       const stuck = isAllOn(workload, hold.revision) ? undefined : stuckOf(workload);
-      return withHold(stopOf(workload, hold.revision) ?? stuck, hold) ?? held(hold, workload, cluster);
+      const overridden = workload.isMachines ? undefined : overriddenHold(hold, namedOf(namespace));
+      return withHold(stopOf(workload, hold.revision) ?? stuck, hold) ?? overridden ?? held(hold, workload, cluster);
     }
     if (workload.isMachines) return isBehind(workload) ? stuckOf(workload) : undefined;
     const reason = isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload);
@@ -120,14 +125,23 @@ function labelReasonFinder(cluster: ClusterState): (workload: Counted) => Reason
 }
 
 /** The function returns the revision of new pods, or undefined if the label of the namespace names none. */
-function labelledFinder({
-  inventory: { namespaces, revisions },
-}: ClusterState): (workload: Counted) => string | undefined {
-  const named = new Map(namespaces.map((each) => [each.name, labelledRevision(each, revisions)]));
+function labelledFinder(cluster: ClusterState): (workload: Counted) => string | undefined {
+  const namedOf = namedFinder(cluster);
   return ({ injected, remaining }) => {
-    const revision = named.get(remaining.namespace);
+    const revision = namedOf(remaining.namespace);
     return revision === undefined ? undefined : (injected ?? revision);
   };
+}
+
+function namedFinder({ inventory }: ClusterState): (namespace: string) => string | undefined {
+  const named = new Map(inventory.namespaces.map((each) => [each.name, labelledRevision(each, inventory.revisions)]));
+  return (namespace) => named.get(namespace);
+}
+
+function overriddenHold({ revision }: Hold, labelled: string | undefined): Reason | undefined {
+  if (labelled === undefined || labelled === revision) return undefined;
+  const message = `held on ${revision}, but the label of the namespace gives new pods ${labelled}`;
+  return { because: 'held', message, remedy: `give the namespace the label of ${revision} while the hold lasts` };
 }
 
 function ownReason({ stuck, activity: { failure } }: Counted): Reason | undefined {

@@ -2,7 +2,6 @@
 import { type ClusterState, isSeen, resolverOf } from './cluster-state.ts';
 import type { StuckGroup } from './mover-state.ts';
 import type { Remaining, Straggler } from './schema.ts';
-import type { Use } from './uses.ts';
 import type { Counted } from './workloads.ts';
 
 const [kind, because] = ['WorkloadGroup', 'machine-stuck'] as const;
@@ -31,7 +30,7 @@ export function uncountedGroups(
 }
 
 /** A machine without a WorkloadEntry can have any revision. */
-export function stuckGroupUses(cluster: ClusterState, nowMs: number): readonly Use[] {
+export function stuckGroupUses(cluster: ClusterState, nowMs: number) {
   return reportedGroups(cluster, nowMs).map(({ group, message, remedy }) => ({
     by: group.replace('/', `/${kind}/`),
     how: `may still use it: ${message}`,

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { krisprConfigurationName } from '../../../core/admission/install/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { requireAnswer } from './answer.ts';
+import { requireAnswer, requireReachable } from './answer.ts';
 
 const webhook = {
   name: 'object.inject.fairway.dev',
@@ -28,4 +29,25 @@ for (const [message, expected] of [
       );
     };
     assert.match(await requireAnswer({ send }, [own], 'a').then(() => 'passes', String), expected);
+  });
+
+for (const [what, rules, label, expected] of [
+  ['fails if Krispr does not change a pod', 'production: {a: 100}', 'fairway-doctor', /dry-run pod in shop/],
+  ['passes if Krispr answers', 'production: {a: 100}', 'a', /^passes$/],
+  ['passes if Krispr has no installed revision to give', 'production: {b: 100}', 'fairway-doctor', /^passes$/],
+] as const)
+  test(`take-over before the installation of the injector ${what}`, async () => {
+    const krispr = {
+      metadata: { name: krisprConfigurationName },
+      webhooks: [{ name: 'krispr', clientConfig: { service: { namespace: 'mesh', name: 'server' } } }],
+    };
+    const send: ApiServer['send'] = ({ method, path }) => {
+      if (method === 'POST')
+        return Promise.resolve({ status: 201, body: { metadata: { labels: { 'istio.io/rev': label } } } });
+      const found = path.includes('configmaps')
+        ? [{ metadata: { name: 'rules' }, data: { 'rollouts.yml': rules } }]
+        : items;
+      return Promise.resolve({ status: 200, body: { metadata: {}, items: found } });
+    };
+    assert.match(await requireReachable({ send }, [own, krispr]).then(() => 'passes', String), expected);
   });

@@ -22,7 +22,7 @@ import { connectCluster } from '../../shared/connect-cluster.ts';
 import type { Io } from '../../shared/io.ts';
 import { list } from '../../shared/list-objects.ts';
 import { writeLine } from '../../shared/print.ts';
-import { requireAnswer } from './answer.ts';
+import { requireAnswer, requireReachable } from './answer.ts';
 import { requireSameSidecars } from './same-sidecars.ts';
 import { requireTemplates } from './templates.ts';
 
@@ -43,12 +43,7 @@ export async function switchInjector(
     const all = await list<Configuration>(cluster, collection);
     const istiods = all.filter((each) => (what === 'give-back' ? isRestored : isIstiods)(each, revision));
     if (istiods.length === 0) throw noIstiod(revision);
-    if (what === 'take-over') {
-      await requireTemplates(cluster, revision);
-      if (!flags.force) await requireSameSidecars(cluster, revision, { istiods, own: ownOf(all, revision) });
-      requireOwn(all, istiods, revision);
-      await requireAnswer(cluster, all, revision);
-    }
+    if (what === 'take-over') await requireSafe(cluster, revision, { all, istiods }, flags.force === true);
     const switched = what === 'take-over' ? takeOver : giveBack;
     for (const configuration of istiods) await change(cluster, configuration, switched(configuration), io);
     if (what === 'give-back') warnOfOwn(all, revision, flags, io);
@@ -56,6 +51,20 @@ export async function switchInjector(
   } finally {
     cluster.close();
   }
+}
+
+async function requireSafe(
+  cluster: Cluster,
+  revision: string,
+  { all, istiods }: Readonly<Record<'all' | 'istiods', readonly Configuration[]>>,
+  isForced: boolean,
+): Promise<void> {
+  const own = ownOf(all, revision);
+  await requireTemplates(cluster, revision);
+  if (!isForced) await requireSameSidecars(cluster, revision, { istiods, own });
+  if (!isForced && (own?.webhooks ?? []).length === 0) await requireReachable(cluster, all);
+  requireOwn(all, istiods, revision);
+  await requireAnswer(cluster, all, revision);
 }
 
 /** The configurations of revision tags are left out: they select pods by other labels. */

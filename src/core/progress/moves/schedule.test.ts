@@ -242,6 +242,16 @@ test('the back-off of a refused pod ends when the label of its namespace changes
   assert.deepEqual(cluster.pass(), ['shop/a/0']);
 });
 
+test('a hold does not wait for the back-off of an upgrade, but has its own', () => {
+  const cluster = new Cluster({}, ['shop/a/0']);
+  cluster.pass();
+  cluster.end(refused);
+  cluster.rules = { ...cluster.rules, targetOf: () => ({ revision: newer, bucket: '', isHeld: true }) };
+  assert.deepEqual(cluster.pass(), ['shop/a/0']);
+  cluster.end(refused);
+  assert.deepEqual(cluster.pass(), []);
+});
+
 test('a refusal is forgotten when the move of the workload has begun', () => {
   const cluster = new Cluster({}, ['shop/a/0']);
   cluster.pass();

@@ -27,6 +27,12 @@ export type MoveResult =
   /** Nothing is wrong with the pod. For example, it is starting or has gone. */
   | { readonly kind: 'later'; readonly because: string };
 
+interface Try {
+  readonly count: number;
+  readonly againMs: number;
+  readonly wasUrgent: boolean;
+}
+
 export interface Schedule {
   readonly waves: readonly Wave[];
   readonly stops: readonly Stop[];
@@ -34,7 +40,7 @@ export interface Schedule {
   /** The uids of the running pods that wait for connections to end, or for another pod. New connections already reach their new proxy. */
   readonly draining: ReadonlySet<string>;
   /** Pods that were tried and are still pending, by `triedKey`. */
-  readonly tried: ReadonlyMap<string, { readonly count: number; readonly againMs: number }>;
+  readonly tried: ReadonlyMap<string, Try>;
   /** The revisions to which a pod has moved. */
   readonly proven: ReadonlySet<string>;
   /** The moves so far have used up `proxiesPerMinute` until then. */
@@ -79,6 +85,12 @@ export function nextMoves(
 const triedKey = (uid: string, of: Pending, hasCrashed = of.hasCrashed === true): string =>
   `${uid} ${of.to} ${of.labelled ?? ''} ${hasCrashed}`;
 
+/** Holds and rollbacks accept more than upgrades, so the back-off of an upgrade does not delay them. */
+function lastTry({ tried }: Schedule, uid: string, of: Pending): Try | undefined {
+  const last = tried.get(triedKey(uid, of));
+  return last?.wasUrgent === false && (of.reason === 'held' || of.reason === 'rollback') ? undefined : last;
+}
+
 /** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
   if (schedule.stops.length + schedule.tried.size === 0) return schedule;
@@ -102,7 +114,7 @@ function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[
   const mayBegin = (uid: string): boolean => !schedule.draining.has(uid);
   const pending = all.filter(({ pods }) => pods.keys().some(mayBegin));
   const beginMs = beginTimes(rules, schedule, pending, nowMs);
-  const triedOf = (uid: string, of: Pending) => schedule.tried.get(triedKey(uid, of));
+  const triedOf = (uid: string, of: Pending) => lastTry(schedule, uid, of);
   const ranked = pending.flatMap((each) => {
     if (beginMs(each) > nowMs) return [];
     const [uid, name] =
@@ -140,10 +152,11 @@ export function markDraining(schedule: Schedule, { pod }: Move): Schedule {
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */
 export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
   const key = triedKey(move.pod.uid, move);
-  const count = schedule.tried.get(key)?.count ?? 0;
+  const count = lastTry(schedule, move.pod.uid, move)?.count ?? 0;
   const pauseMs = result.kind === 'refused' ? result.pauseMs : undefined;
   const next = {
     count: count + 1,
+    wasUrgent: isUrgent(move),
     againMs: nowMs + (pauseMs ?? Math.min(backOff.firstMs * 2 ** count, backOff.longestMs)),
   };
   const keys = pauseMs === undefined ? [key] : Array.from(move.pods.keys(), (uid) => triedKey(uid, move));

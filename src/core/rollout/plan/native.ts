@@ -3,7 +3,7 @@ import { isNativeByDefault } from '../../workload/index.ts';
 import { commonKubernetesMinor, type Fleet, proxyVersions } from '../fleet/index.ts';
 import type { Move } from './moves.ts';
 
-/** Whether some pods get the other kind. A target with an unknown version may be classic. False if the nodes of the fleet are too old. */
+/** Whether some pods get the other kind. A revision with an unknown version may be classic. False if the nodes of the fleet are too old. */
 export function changesToSidecars(
   kind: 'native' | 'classic',
   moves: readonly Pick<Move, 'from' | 'to'>[],
@@ -19,6 +19,8 @@ export function changesToSidecars(
   return [...Map.groupBy(changes, ({ to }) => to)].some(
     ([to, some]) =>
       (isNative(to) ?? false) === wanted &&
-      [...new Set(some.map(({ from }) => from))].some((from) => isNative(from) === !wanted),
+      [...new Set(some.map(({ from }) => from))].some(
+        (from) => from !== undefined && (isNative(from) ?? false) !== wanted,
+      ),
   );
 }

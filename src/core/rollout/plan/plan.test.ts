@@ -436,7 +436,7 @@ test('plan: an upgrade to Istio 1.27 changes the kind of sidecar', () => {
     planOf(side(`production: {${from}: 100}\n`), side(`production: {${to}: 100}\n`, undefined, fleet)).nativeSidecars;
   assert.deepEqual(
     [changes('1-26-0', '1-27-0'), changes('1-27-0', '1-28-0'), changes('1-25-2', '1-26-0'), changes('old', '1-27-0')],
-    [true, false, false, false],
+    [true, false, false, true],
   );
   assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\n'), false);
   assert.equal(changes('1-26-0', '1-27-0', 'kubernetes: "1.32"\nclusters: {eu: {}, us: {}}\n'), true);

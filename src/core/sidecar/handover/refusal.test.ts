@@ -30,7 +30,8 @@ for (const [title, pod, minutes, isUrgent, waits] of [
   ['that is starting', unready, 5, false, true],
   ['that does not get ready during a rollback', unready, 5, true, false],
   ['whose proxy has crashed', crashed, 0, false, false],
-  ['with a new bridge of `fairway move`', bridged, 5, true, true],
+  ['with a new bridge of `fairway move`', bridged, 5, false, true],
+  ['with such a bridge during a hold', bridged, 5, true, false],
   ['with an old bridge', bridged, 31, false, false],
   ['with its own bridge', annotated(bridged, moverKey, 'bridged'), 5, false, false],
 ] as const)

@@ -147,8 +147,9 @@ export function busyBecause(pod: Pod, nowMs: number, isUrgent: boolean): string 
   const { creationTimestamp, annotations = {} } = pod.metadata;
   const ageMs = (time: string | undefined): number => nowMs - (parseTimestamp(time) ?? 0);
   if (annotations[moverKey] !== undefined) return undefined;
-  if (bridgesOf(pod).some(({ name }) => ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < longestMoveMs))
-    return '`fairway move` may still be moving it';
+  const isYoung = (name: string) => ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < longestMoveMs;
+  // A hold or a rollback takes the pod over, and the command then leaves it.
+  if (!isUrgent && bridgesOf(pod).some(({ name }) => isYoung(name))) return '`fairway move` may still be moving it';
   if ((proxyStatusOf(pod)?.restartCount ?? 0) > 0) return undefined;
   const startingMs = isUrgent ? 60_000 : 600_000;
   return !isPodReady(pod) && ageMs(creationTimestamp) < startingMs ? 'it is starting' : undefined;

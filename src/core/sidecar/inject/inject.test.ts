@@ -729,6 +729,15 @@ test("another revision replaces a template's own container, also if the pod over
   assert.deepEqual([container?.['image'], container?.['args']], ['registry.example/app:1', ['b']]);
 });
 
+test('another revision warns that the traffic rules of the CNI plugin stay', () => {
+  const warnings = (container: string, revision: string) => {
+    const status = JSON.stringify({ initContainers: [container], revision: 'a' });
+    return run(podOf({ annotations: { 'sidecar.istio.io/status': status } }), { revision }).warnings.join();
+  };
+  assert.match(warnings('istio-validation', 'b'), /stay from the injection by a;/);
+  assert.doesNotMatch(warnings('istio-validation', 'a') + warnings('istio-init', 'b'), /stay from/);
+});
+
 test('the given pod is not changed', () => {
   const pod = podOf({ proxy: { env: [{ name: 'MINE', value: '1' }] } });
   const before = structuredClone(pod);

@@ -17,7 +17,7 @@ import { chosenTemplates, isNative, render } from './render.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
 import { checkSize } from './size.ts';
-import { keepSavedApplications, undoInjection } from './undo-injection.ts';
+import { keepSavedApplications, keptRulesWarning, undoInjection } from './undo-injection.ts';
 
 /**
  * Returns the injected pod. The request's pod is not changed, but the result shares parts with it.
@@ -32,7 +32,11 @@ export function inject(request: InjectRequest): Injected {
   const { mesh, overrides } = context;
   const pod = editable(applyOverrides(merged, { original, template, saved: overrides }));
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
-  const warnings = [...dnsWarning(original), ...finish(context, { pod, original, template })];
+  const warnings = [
+    ...dnsWarning(original),
+    ...(original === before ? [] : keptRulesWarning(before, request.revision)),
+    ...finish(context, { pod, original, template }),
+  ];
   normalizeProxy(pod);
   if (original !== before) keepSavedApplications(before, pod);
   return { before, pod, warnings };

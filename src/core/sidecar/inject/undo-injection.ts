@@ -77,6 +77,16 @@ export function keepSavedApplications(before: JsonObject, pod: JsonObject): void
     annotationsOf(pod)[overridesKey] = annotationsOf(before)[overridesKey] ?? '';
 }
 
+/** With Istio's CNI plugin, the template writes the traffic rules of its revision as annotations. These look like the owner's. */
+export function keptRulesWarning(pod: JsonObject, revision: string): readonly string[] {
+  const status = previousStatus(pod);
+  if (status?.initContainers.includes(validationName) !== true || status.revision === (revision || 'default'))
+    return [];
+  return [
+    `the annotations traffic.sidecar.istio.io/* stay from the injection by ${status.revision}; if the revisions have other traffic rules, inject the original manifest`,
+  ];
+}
+
 function mayBeApplication(saved: JsonObject): boolean {
   const image = textAt(saved, 'image') ?? '';
   return (

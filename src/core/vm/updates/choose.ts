@@ -54,8 +54,8 @@ function needsUpdate(machine: Machine, target: string): boolean {
 }
 
 function upgradeTest(group: Group): (machine: Machine) => boolean {
-  const { machines, isDue, isInstalled, nowMs } = group;
-  const awaitsProof = machines.some(({ isHealthy }) => isHealthy) && !isTargetProven(group);
+  const { isDue, isInstalled, nowMs } = group;
+  const awaitsProof = !isTargetProven(group);
   return (machine) => {
     // A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn.
     if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;

@@ -422,6 +422,7 @@ test('a machine that was launched with the old revision does not try the new one
   };
   const { [tagKeys.updating]: _, ...tags } = tagged('1-1');
   assert.deepEqual([given({ tags }), given({ tags }, 'arrived')], [undefined, '1-2']);
+  assert.equal(given({ tags }, 'otherGroup'), undefined, 'also as the only machine of its group');
   const offline = { isIdle: false, downloadError: 'HTTP 404' };
   assert.equal(given({ tags, report: offline }), '1-2');
   assert.equal(given({ tags: { ...tagged('1-2', 60), [tagKeys.previous]: '1-1' }, report: offline }), '1-1');
