@@ -56,11 +56,11 @@ function withPromisedDates(found: readonly ReturnType<typeof examine>[]) {
   }));
   const missed = dated.filter(({ remaining, ms }) => remaining.some((each) => missesDate(each, dateOf(ms))));
   const doneBy = dateOf(latest((missed.length > 0 ? missed : dated).map(({ ms }) => ms)));
-  const remaining = dated.flatMap(({ remaining, ms }): readonly Remaining[] => {
+  const all = dated.flatMap(({ remaining, ms }): readonly Remaining[] => {
     const own = dateOf(ms) ?? doneBy;
     return own === doneBy ? remaining : remaining.map((each) => ({ ...each, doneBy: own }));
   });
-  return { doneBy, remaining };
+  return { doneBy, remaining: all };
 }
 
 /** Whether a workload is expected after the promised date, or not at any known time. */
