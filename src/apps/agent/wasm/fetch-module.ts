@@ -28,7 +28,7 @@ export function fetchModule(given: Downloads, module: RemoteModule, isStored: Is
 /** As in Istio's agent, an insecure host also covers its token service and the targets of its redirects. */
 function forModule(downloads: Downloads, url: string): Downloads {
   // `URL` would drop a default port, which counts here.
-  const host = /\/\/(?:[^/]*@)?([^/?#]*)/.exec(url)?.[1] ?? '';
+  const host = /\/\/(?:[^/\\?#]*@)?([^/\\?#]*)/.exec(url)?.[1] ?? '';
   return downloads.isInsecure(host) ? { ...downloads, isInsecure: () => true } : downloads;
 }
 

@@ -213,6 +213,12 @@ test('a host that is listed as insecure without a port is verified on other port
   assert.deepEqual(new Set(it.requests.map(({ verify }) => verify)), new Set([true]));
 });
 
+test('an insecure host in the query does not switch verification off', timeLimit, async () => {
+  const it = scene(() => answer(404));
+  await getModule(it, remoteModule('https://m.test?a@self-signed.test'));
+  assert.deepEqual(new Set(it.requests.map(({ verify }) => verify)), new Set([true]));
+});
+
 test('a password may have characters outside of ASCII', timeLimit, async () => {
   const it = scene(({ headers }) => {
     if (headers?.['authorization'] === undefined) return answer(401, '', { 'www-authenticate': 'Basic realm="r"' });
