@@ -2,10 +2,13 @@
 import {
   asNewPod,
   destinationOf,
+  isGoingBack,
   keepsOldTemplate,
   noInjector,
   type Pod,
+  proxyOf,
   type Refusal,
+  recordOf,
 } from '../../core/sidecar/handover/index.ts';
 import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { objectAt, textsAt } from '../../core/std/json.ts';
@@ -38,6 +41,18 @@ export async function newPod(cluster: Cluster, pod: Pod, { namespace, revision }
   return await dryRun(cluster, namespace, body);
 }
 
+/**
+ * A new pod of the revision that this one returns to, if that revision has another image by now, for example with a security fix.
+ * Undefined also if its injector does not answer, or if the pod has its first image or has begun to return to it.
+ */
+export async function withNewerImage(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Pod | undefined> {
+  const first = recordOf(pod)?.from.image;
+  if (proxyOf(pod)?.image === first || isGoingBack(pod)) return undefined;
+  const injected = await newPod(cluster, pod, wanted).catch(ignoreRefusal);
+  const destination = injected && destinationOf(injected);
+  return destination?.revision === wanted.revision && destination?.image !== first ? injected : undefined;
+}
+
 async function dryRun(cluster: Cluster, namespace: string, body: object): Promise<Pod | undefined> {
   return await sendTo<Pod>(cluster, { method: 'POST', path: `/api/v1/namespaces/${namespace}/pods?dryRun=All`, body });
 }
@@ -68,7 +83,7 @@ export async function undoneByRestart(
 }
 
 /** For example, a quota may forbid a new pod, or its injector may be down. That must not stop the way back. */
-function ignoreRefusal(error: unknown): undefined {
+export function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof UsageError || error instanceof TransientError)) throw error;
 }
 

@@ -32,6 +32,7 @@ interface Wanted {
   readonly hold?: Hold;
   readonly isBack: boolean;
   readonly isUrgent?: boolean;
+  readonly isMover?: true;
   readonly nowMs?: number;
   readonly selecting?: readonly Selecting[];
   readonly podHttp?: PodHttp;
@@ -394,3 +395,15 @@ for (const [listener, isUrgent, expected] of [
     const podHttp = () => Promise.resolve({ status: 200, body: `a::0.0.0.0:15090\n${listener}::0.0.0.0:443\n` });
     assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent, podHttp })), expected);
   });
+
+test('the mover gives a returning pod the present image of its first revision, or else its first image', async () => {
+  const pod: Pod = JSON.parse(JSON.stringify(moved).replaceAll('proxyv2:a-1', 'proxyv2:unfixed'));
+  const imageWith = async (answer: string, wanted: Partial<Wanted>) => {
+    const prepared = await prepare(pod, answer, { isBack: true, ...wanted });
+    return prepared.kind === 'moves' ? prepared.move.destination.image : JSON.stringify(prepared);
+  };
+  assert.equal(await imageWith('a-1', { isMover: true }), 'proxyv2:a-1');
+  assert.equal(await imageWith('down', { isMover: true }), 'proxyv2:unfixed');
+  assert.equal(await imageWith('b-2', { isMover: true }), 'proxyv2:unfixed');
+  assert.equal(await imageWith('a-1', {}), 'proxyv2:unfixed');
+});

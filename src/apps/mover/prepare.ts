@@ -1,7 +1,7 @@
 // Finds out where a pod moves to, and whether it can. It changes nothing: all writes are server-side dry runs.
 
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { unpinHint, unreachedHint } from '../../core/rollout/reach/index.ts';
+import { unpinHint } from '../../core/rollout/reach/index.ts';
 import {
   asCreated,
   bridgeRefusal,
@@ -26,8 +26,6 @@ import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import {
   breaksAgent,
-  injectedRevision,
-  managedGatewayKey,
   proxyRevision,
   type Selecting,
   versionOfRevision,
@@ -40,11 +38,12 @@ import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { readWarnings } from './move-warnings.ts';
-import { isTag, newPod, overridden, readTaggedRevision, withoutProxy } from './new-pod.ts';
+import { ignoreRefusal, isTag, newPod, overridden, withNewerImage, withoutProxy } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
-import { held, ofGateway, retired, withWayOut } from './refusals.ts';
+import { held, retired, withWayOut } from './refusals.ts';
 import { readRollOutRefusal } from './restart-obstacles.ts';
 import { tryPatches } from './try-patches.ts';
+import { hasRevision, uninjectedRefusal } from './uninjected.ts';
 
 export type Prepared =
   | {
@@ -102,29 +101,23 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   }
 }
 
-/** No injector adds the proxies of these pods, so a dry run does not show their revision. */
-function uninjectedRefusal({ metadata }: Pod): Refusal | undefined {
-  if (metadata.labels?.[managedGatewayKey] !== undefined) return ofGateway;
-  if (injectedRevision(metadata) !== undefined || proxyRevision(metadata) === undefined) return undefined;
-  return { because: 'its template contains the proxy, and switches injection off', hint: unreachedHint('own-proxy') };
-}
-
-async function hasRevision(cluster: Cluster, pod: Pod, revision: string | undefined): Promise<boolean> {
-  const own = proxyRevision(pod.metadata);
-  if (revision === undefined || revision === own) return true;
-  return own !== undefined && (await readTaggedRevision(cluster, revision)) === own;
-}
-
 /** The mover also returns pods to their first revision when a hold ends, and that revision may be the broken one. */
 function isRescue({ isBack, isMover, isUrgent, hold }: Wanted): boolean {
   return (isBack && isMover !== true) || isUrgent === true || hold !== undefined;
 }
 
 async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
-  const { namespace, revision, isBack } = wanted;
+  if (!wanted.isBack || !isFromSameRepository(pod))
+    return await tryInjected(cluster, pod, await newPod(cluster, pod, wanted), wanted);
+  const renewed = wanted.isMover === true ? await withNewerImage(cluster, pod, wanted) : undefined;
+  const prepared = renewed && (await tryInjected(cluster, pod, renewed, wanted).catch(ignoreRefusal));
+  if (prepared !== undefined && prepared.kind !== 'refused') return prepared;
   // The pod itself has what its first injector said. So going back needs no injector, and works against rollouts.yml and labels.
-  const isKnown = isBack && isFromSameRepository(pod);
-  const injected = isKnown ? asCreated(pod) : await newPod(cluster, pod, { namespace, revision });
+  return await tryInjected(cluster, pod, asCreated(pod), wanted);
+}
+
+async function tryInjected(cluster: Cluster, pod: Pod, injected: Pod | undefined, wanted: Wanted): Promise<Prepared> {
+  const { namespace, revision } = wanted;
   const destination = injected && destinationOf(injected);
   if (injected === undefined || destination === undefined) return refused(await withoutProxy(cluster, wanted));
   const isOther = revision !== undefined && destination.revision !== revision;
