@@ -10,9 +10,7 @@ import { createMoverMetrics, type MoverMetrics, serveMetrics } from '../../apps/
 import { startCaches } from '../../apps/mover/pods/caches.ts';
 import { leadPods } from '../../apps/mover/pods/lead.ts';
 import type { MachineState } from '../../core/progress/index.ts';
-import { stuckGroups } from '../../core/progress/moves/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
-import type { UpdateProblem } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
@@ -124,14 +122,14 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
     const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});
     const [send, podHttp] = [fenced(cluster.send, signal), fenced(cluster.podHttp, signal)];
     const leader = { ...server, sleep, cluster: { ...cluster, send } };
-    const { machineState, ...listeners } = machineRecorder();
+    const { machineState, onFound } = machineRecorder();
     metrics.setLeader(true);
     await Promise.all([
       leadPods(
         { ...leader, ...podSources(leader), podHttp, instance: hostname(), machineState: cloud && machineState },
         signal,
       ),
-      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, ...listeners }, signal),
+      cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onFound }, signal),
     ]);
     metrics.setLeader(false);
   });
@@ -143,11 +141,8 @@ function machineRecorder() {
   let state: MachineState = {};
   return {
     machineState: () => state,
-    onProblems(problems: readonly UpdateProblem[]): void {
-      state = { ...state, stuckGroups: stuckGroups(problems) };
-    },
-    onWaves(machineWaves: MachineState['machineWaves']): void {
-      state = { ...state, machineWaves };
+    onFound(found: MachineState): void {
+      state = { ...state, ...found };
     },
   };
 }

@@ -1,13 +1,20 @@
 // The two dates of a cluster. The promised one follows from fairway.yml, the expected one from what the cluster does.
 
-import { completionBound, machinesMovedByMs, podsMovedByMs, promisedBound, type Work } from '../rollout/fleet/index.ts';
+import {
+  completionBound,
+  deadlineReserveMs,
+  machinesMovedByMs,
+  podsMovedByMs,
+  promisedBound,
+  type Wave,
+  type Work,
+} from '../rollout/fleet/index.ts';
 import { servedLabels } from '../rollout/inventory/index.ts';
 import { latestDateMs, longestDrainMs } from '../rollout/plan/index.ts';
 import { isMovable, movableSizes } from '../rollout/reach/index.ts';
 import { dayMs } from '../std/duration.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import { type ClusterState, moverCondition } from './cluster-state.ts';
-import type { Wave } from './mover-state.ts';
 import type { Remaining } from './schema.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
 
@@ -89,8 +96,8 @@ function moverForecast(cluster: ClusterState, moving: readonly Counted[], times:
   const ends = new Map<Counted, number>();
   // All waves share the rate.
   for (const [sinceMs = times.sinceMs, wave] of Map.groupBy(pods, waveOf)) {
-    // The mover counts from the start of the wave, which can be long after the edit, and keeps one day in reserve.
-    const ownMs = sinceMs + completionBound(cluster.fleet, wave.flatMap(leavingOf), 0).totalMs - dayMs;
+    // The mover counts from the start of the wave, which can be long after the edit.
+    const ownMs = sinceMs + completionBound(cluster.fleet, wave.flatMap(leavingOf), 0).totalMs - deadlineReserveMs;
     const deadlineMs = times.deadlineMs && Math.max(times.deadlineMs, ownMs);
     const endMs = podsMovedByMs(mover, { sizes, isBack: wave.every(isBack) }, { ...times, sinceMs, deadlineMs });
     for (const each of wave) ends.set(each, endMs);

@@ -21,7 +21,6 @@ export {
   type Stop,
   type StuckGroup,
   stoppedRevisions,
-  type Wave,
 } from './mover-state.ts';
 export { missesDate, type ProgressInput, progressOf, shownRevisions } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';

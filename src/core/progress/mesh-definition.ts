@@ -1,6 +1,7 @@
 // The custom resource Mesh. Its schema is generated from the one of progress, so that the API server prunes no field.
 import * as z from 'zod';
-import type { MoverState, Stop, StuckGroup, Wave } from './mover-state.ts';
+import type { Wave } from '../rollout/fleet/index.ts';
+import type { MoverState, Stop, StuckGroup } from './mover-state.ts';
 import { progressSchema } from './schema.ts';
 
 export const meshResource = { group: 'upgrades.fairway.dev', plural: 'meshes', name: 'default' } as const;

@@ -1,4 +1,5 @@
 // What the mover of a cluster remembers. It is `status.mover` of the Mesh resource, where the next leader and `fairway status` read it.
+import type { Wave } from '../rollout/fleet/index.ts';
 
 /** Times are in RFC 3339. */
 export interface MoverState {
@@ -22,13 +23,6 @@ export interface StuckGroup {
   readonly group: string;
   readonly message: string;
   readonly remedy: string;
-}
-
-/** Namespaces whose pods have had to move to a revision since the same time. */
-export interface Wave {
-  readonly to: string;
-  readonly since: string;
-  readonly namespaces: readonly string[];
 }
 
 /** A workload that the mover does not move. It tries a refused one again by itself, and a failed one after the Mesh was paused and resumed. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Wave } from '../rollout/fleet/index.ts';
 import { defaultFleet, defaultMover, type FleetMover } from '../rollout/fleet/index.ts';
 import { parseFleet } from '../rollout/fleet-file/index.ts';
 import type { Activity, ClusterInventory, InventoryWorkload } from '../rollout/inventory/index.ts';
@@ -16,7 +17,6 @@ import {
   type Stop,
   uncountedProblems,
   usesOf,
-  type Wave,
 } from './index.ts';
 
 interface Case {

@@ -1,4 +1,5 @@
 // One pass of mxrc: observes all machines, and changes the tags that core has chosen.
+import type { MachineState } from '../../../core/progress/index.ts';
 import { connectedRevision } from '../../../core/rollout/inventory/index.ts';
 import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
@@ -9,7 +10,6 @@ import {
   healthTest,
   isUpdating,
   type Machine,
-  type MachineWave,
   machineWaves,
   revisionOf,
   type TagChange,
@@ -34,7 +34,8 @@ export interface PassContext extends Sources {
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
   readonly log: Log;
-  readonly onWaves?: (waves: readonly MachineWave[]) => void;
+  /** Gets what a pass has found, for the Mesh. */
+  readonly onFound?: (state: MachineState) => void;
 }
 
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
@@ -64,7 +65,7 @@ export async function runPass(
   const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   const { changes, problems } = decideUpdates(machines, rules, observedMs);
-  context.onWaves?.(machineWaves(machines, rules, observedMs));
+  context.onFound?.({ machineWaves: machineWaves(machines, rules, observedMs) });
   const writes: Promise<UpdateProblem | undefined>[] = [];
   for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;

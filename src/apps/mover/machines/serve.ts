@@ -1,4 +1,5 @@
 // Repeats the passes of mxrc while this replica is the leader.
+import { stuckGroups } from '../../../core/progress/moves/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import type { UpdateProblem } from '../../../core/vm/updates/index.ts';
 import type { MoverMetrics } from '../metrics.ts';
@@ -8,8 +9,6 @@ export interface ServeContext extends PassContext {
   /** The pause before each pass. A cloud must show the changes of the last pass within it, also those of another leader. */
   readonly intervalMs: number;
   readonly metrics: Pick<MoverMetrics, 'observeMachines' | 'countFailedPass'>;
-  /** Called after each successful pass. */
-  readonly onProblems?: (problems: readonly UpdateProblem[]) => void;
 }
 
 /** Logs each problem once while it lasts. */
@@ -22,7 +21,7 @@ export async function leadMachines(context: ServeContext, leadership: AbortSigna
       const logged = new Set(problems.map(keyOf));
       problems = await runPass(context, leadership, rejected);
       metrics.observeMachines(problems);
-      context.onProblems?.(problems);
+      context.onFound?.({ stuckGroups: stuckGroups(problems) });
       for (const { severity, message, ...fields } of problems.filter((each) => !logged.has(keyOf(each))))
         log[severity === 'error' ? 'error' : 'warn'](fields, message);
     } catch (error) {

@@ -2,16 +2,17 @@
 import {
   afterOpenMs,
   completionBound,
+  deadlineReserveMs,
   type Fleet,
   type FleetMover,
   podsBusyMs,
   spreadShare,
+  type Wave,
 } from '../../rollout/fleet/index.ts';
-import { dayMs } from '../../std/duration.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { prng } from '../../std/prng.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
-import { failureCounter, isFailure, type MoverState, type Wave } from '../index.ts';
+import { failureCounter, isFailure, type MoverState } from '../index.ts';
 import { isUrgent, type MoveRules, type Pending, stopKey } from './pending.ts';
 
 /** A namespace stays in its wave until its pods have moved, so edits for other namespaces do not change its dates. */
@@ -99,9 +100,9 @@ function dueTimes(fleet: Fleet, waves: readonly Wave[], all: readonly Pending[])
 
 const hourMs = 3_600_000;
 
-/** For a date, the last full hour after which windows and freezes leave enough time for all pods, and one more day. */
+/** For a date, the last full hour after which windows and freezes leave enough time for all pods, and the reserve. */
 function lastStarts(mover: FleetMover, all: readonly Pending[]): (dateMs: number) => number {
-  const neededMs = dayMs + podsBusyMs(mover, { sizes: all.map(({ pods }) => pods.size) });
+  const neededMs = deadlineReserveMs + podsBusyMs(mover, { sizes: all.map(({ pods }) => pods.size) });
   const known = new Map<number, number>();
   return (dateMs) => {
     const date = Math.floor(dateMs / hourMs);

@@ -5,10 +5,12 @@
 //      │  │                                  └──▶ failed ──┐       │
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
+
+import type { Wave } from '../../rollout/fleet/index.ts';
 import { moveCostMs, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { failureCounter, isFailure, type MoverState, type Stop, type Wave } from '../index.ts';
+import { failureCounter, isFailure, type MoverState, type Stop } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { hasRoom, mayFail } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';

@@ -1,4 +1,5 @@
 // How long the mover needs, and the promised end of an upgrade that follows from it. `plan` and `status` use the same arithmetic.
+import { dayMs } from '../../std/duration.ts';
 import { type FleetMover, machineUpdateMs, mostRunning, moveCostMs, spreadShare, unavailableLimit } from './mover.ts';
 import type { CompletionBound } from './settings.ts';
 import { afterOpenMs } from './windows.ts';
@@ -10,6 +11,17 @@ export interface Work {
   /** Whether all of them go to an older revision. */
   readonly isBack: boolean;
 }
+
+/** Namespaces whose pods or virtual machines have had to move to a revision since the same time. */
+export interface Wave {
+  readonly to: string;
+  /** In RFC 3339. */
+  readonly since: string;
+  readonly namespaces: readonly string[];
+}
+
+/** With the pace `deadline`, the mover plans to finish this long before the promised date. */
+export const deadlineReserveMs = dayMs;
 
 interface Upgrade {
   /** Of pods without the mover. Undefined: only machines move. */

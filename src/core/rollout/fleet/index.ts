@@ -1,6 +1,15 @@
 // Public API of fleet: the settings of fairway.yml and what they mean.
 
-export { machinesMovedByMs, type PromisedBound, podsBusyMs, podsMovedByMs, promisedBound, type Work } from './dates.ts';
+export {
+  deadlineReserveMs,
+  machinesMovedByMs,
+  type PromisedBound,
+  podsBusyMs,
+  podsMovedByMs,
+  promisedBound,
+  type Wave,
+  type Work,
+} from './dates.ts';
 export {
   type BucketReference,
   defaultFleet,

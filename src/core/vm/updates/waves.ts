@@ -1,22 +1,16 @@
 // When the spread of each namespace began, so that `status` expects its machines when the mover does.
+import type { Wave } from '../../rollout/fleet/index.ts';
 import { formatRfc3339 } from '../../std/rfc3339.ts';
 import { rolloutStartMs, type UpdateRules } from './decide.ts';
 import { hasCluster, type Machine, namespaceOf } from './machine.ts';
-
-export interface MachineWave {
-  readonly to: string;
-  /** In RFC 3339. */
-  readonly since: string;
-  readonly namespaces: readonly string[];
-}
 
 /** Omits the namespaces whose machines have no start in their tags. */
 export function machineWaves(
   machines: readonly Machine[],
   { targetOf }: Pick<UpdateRules, 'targetOf'>,
   nowMs: number,
-): readonly MachineWave[] {
-  const waves = new Map<string, MachineWave & { readonly namespaces: string[] }>();
+): readonly Wave[] {
+  const waves = new Map<string, Wave & { readonly namespaces: string[] }>();
   for (const [namespace, some] of Map.groupBy(machines.filter(hasCluster), namespaceOf)) {
     const to = namespace === undefined ? undefined : targetOf(namespace);
     const startMs = to === undefined ? undefined : rolloutStartMs(some, to, nowMs);
