@@ -6,6 +6,7 @@ import type { BucketChange } from './buckets.ts';
 import { isLowerVersion } from './lower-version.ts';
 import type { Move } from './moves.ts';
 import type { StuckWorkload } from './obstacles.ts';
+import type { LikelyMove } from './regrouping.ts';
 import { longestDrainMs, meshedIn } from './scale.ts';
 
 /** The last date of RFC 3339. */
@@ -15,14 +16,18 @@ interface Edit {
   /** The moves that end on a revision. */
   readonly arriving: readonly Move[];
   readonly buckets: readonly BucketChange[];
+  /** Only without an inventory. They are a guess, so the edit does not count as a rollback. */
+  readonly likely: readonly LikelyMove[];
   readonly stuck: readonly StuckWorkload[];
   readonly nowMs: number;
 }
 
-export function boundOf(fleet: Fleet, inventory: Inventory, { arriving, buckets, stuck, nowMs }: Edit): PromisedBound {
+export function boundOf(fleet: Fleet, inventory: Inventory, edit: Edit): PromisedBound {
+  const { arriving, likely, stuck, nowMs } = edit;
   const names = new Set(arriving.map(({ namespace }) => namespace));
-  const leaving = inventory.namespaces.length > 0 ? arriving.map(podsOfMove) : buckets.flatMap(podsOfBucket);
-  const isBack = leaving.every(({ revision = '', to = '' }) => isLowerVersion(to, revision, fleet));
+  const leaving = inventory.namespaces.length > 0 ? arriving.map(podsOfMove) : podsOfSlots(edit);
+  const isKnown = likely.length === 0 && leaving.length > 0;
+  const isBack = isKnown && leaving.every(({ revision = '', to = '' }) => isLowerVersion(to, revision, fleet));
   const reasons = new Map(stuck.map(({ workload, because }) => [workload, because]));
   const workloads = meshedIn(inventory, names).map(({ namespace, kind, name, pods }) => ({
     kind,
@@ -57,6 +62,7 @@ function labelledPods(arriving: readonly Move[], inventory: Inventory): readonly
   });
 }
 
-function podsOfBucket({ bucket, moved }: BucketChange): readonly Leaving[] {
-  return moved.map(({ from, to }) => ({ bucket, revision: from, to }));
+function podsOfSlots({ buckets, likely }: Edit): readonly Leaving[] {
+  const certain = buckets.flatMap(({ bucket, moved }) => moved.map(({ from, to }) => ({ bucket, from, to })));
+  return [...certain, ...likely].map(({ bucket, from, to }) => ({ bucket, revision: from, to }));
 }

@@ -86,7 +86,7 @@ interface Sides {
 
 function sidesOf(old: Side | undefined, present: Side, renamed: Sides['renamed']): Sides {
   const [from, to] = [old && sharesByBucket(old), sharesByBucket(present)];
-  const fleet = withFormerRevisions(old?.fleet, present.fleet);
+  const fleet = withFormerRevisions(old, present);
   return { from, to, renamed, fleet, sameSalt: old?.fleet.salt === present.fleet.salt };
 }
 
@@ -124,7 +124,7 @@ function moveOf(
   };
 }
 
-function revisionOf(assignment: Assignment | undefined): string | undefined {
+export function revisionOf(assignment: Assignment | undefined): string | undefined {
   return assignment?.kind === 'assigned' ? assignment.revision : undefined;
 }
 

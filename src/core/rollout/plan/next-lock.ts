@@ -13,7 +13,7 @@ import {
   type Resolver,
 } from '../spec/index.ts';
 import { movesFewestSlots } from './buckets.ts';
-import { haveOtherShares, renamedBuckets } from './renamed.ts';
+import { bucketOf, haveOtherShares, renamedBuckets } from './renamed.ts';
 import { bucketsOf, type Side } from './side.ts';
 
 export interface NextLock {
@@ -76,7 +76,9 @@ function firstOwners(bucket: Bucket, context: Context): Ownership {
   const { input, before, after, old, renamed } = context;
   const [earlier, present] = [old.get(bucket.name) ?? renamed.get(bucket.name), after.ownership(bucket)];
   if (earlier === undefined || before === undefined) return present;
-  const former = before.ownership(earlier);
+  const owned = before.ownership(earlier);
+  const isOwn = ([name]: readonly [string, string]) => bucketOf(after.resolve(name)) === bucket.name;
+  const former = earlier.name === bucket.name ? owned : { ...owned, names: new Map([...owned.names].filter(isOwn)) };
   const isEdited = haveOtherShares(earlier, bucket);
   const isMinimal = movesFewestSlots(former.runs, present.runs, earlier, bucket) && !exchangesNames(former, present);
   const isLockCurrent = sameRuns(input.to.lock?.get(bucket.name)?.runs ?? [], present.runs);

@@ -463,8 +463,45 @@ test('plan: a revert that removes the version of a revision is still a rollback,
     const { totals, classicSidecars, problems } = plan({ from, to, inventory: ofShop(web), nowMs: 0 });
     return [totals.backward, classicSidecars, problems.map(({ code }) => code)];
   };
-  assert.deepEqual(revert(stable), [1, true, ['version-removed']]);
-  assert.deepEqual(revert(both), [1, true, []]);
+  const mover = 'mover: {pace: now}\n';
+  assert.deepEqual(revert(stable + mover), [1, true, ['version-removed']]);
+  assert.deepEqual(revert(both.replace('1.27.1', '1.26.3') + mover), [1, true, ['version-removed']]);
+  assert.deepEqual(revert(both + mover), [1, true, []]);
+  assert.deepEqual(revert(stable), [1, true, []]);
+});
+
+test('plan: without an inventory, a new or removed pattern has the notices and the date of its likely moves', () => {
+  const fleet = 'mover: {pace: now, freezes: [{from: 1970-01-01, to: 1970-01-20}]}\n';
+  const base = 'production: {1-26-3: 100}\n"test-.*": {1-27-1: 100}\n';
+  const edit = (before: string, after: string) => {
+    const [from, to] = [side(base + before, undefined, fleet), side(base + after, undefined, fleet)];
+    const made = plan({ from, to, inventory: { namespaces: [], workloads: [] }, nowMs: 0 });
+    return [made.nativeSidecars, made.classicSidecars, Math.floor(made.doneByMs / dayMs)];
+  };
+  assert.deepEqual(edit('', '"shop-.*": {1-27-1: 100}'), [true, false, 20]);
+  assert.deepEqual(edit('"shop-.*": {1-27-1: 100}', ''), [false, true, 20]);
+  assert.deepEqual(edit('', '"test-shop-.*": {1-27-1: 100}'), [false, false, 20]);
+});
+
+test('plan: a new line for a namespace with a label has the notice of other sidecars', () => {
+  const namespaces = [{ name: 'shop', labels: new Map([['istio.io/rev', '1-27-1']]) }];
+  const [from, to] = [side('production: {1-27-1: 100}'), side('production: {1-27-1: 100}\nshop: {1-26-3: 100}')];
+  assert.equal(plan({ from, to, inventory: { namespaces, workloads: [] }, nowMs: 0 }).classicSidecars, true);
+});
+
+test('plan: a pattern that is split off an exact bucket keeps its revisions, and takes no other names', () => {
+  const exact = (...buckets: string[]) => `buckets: {${buckets.map((name) => `"${name}": {mode: exact}`).join()}}`;
+  const [first, second] = [side(two, undefined, exact('production')), side(three, undefined, exact('production'))];
+  const locked = { ...first, lock: nextLock({ to: first, inventory }).lock };
+  const from = { ...second, lock: nextLock({ from: locked, to: second, inventory }).lock };
+  const split = side(three + three.replace('production', '"shop-1.*"'), from.lock, exact('production', 'shop-1.*'));
+  const { lock } = nextLock({
+    from,
+    to: split,
+    inventory: { ...inventory, namespaces: inventory.namespaces.slice(0, 250) },
+  });
+  assert.equal(lock.get('shop-1.*')?.names.size, 111);
+  assert.ok(planOf(from, { ...split, lock }).moves.length < 20);
 });
 
 const frozen = 'freezes: [{from: 1970-01-01, to: 1970-01-20}]';

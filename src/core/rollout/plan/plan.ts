@@ -6,11 +6,11 @@ import { withoutUndefined } from '../../std/json.ts';
 import type { PromisedBound } from '../fleet/index.ts';
 import { type Inventory, workloadKey } from '../inventory/index.ts';
 import { isMeshedOrGateway, isUnassigned } from '../reach/index.ts';
-import { type Assignment, createResolver, type Resolver, slots } from '../spec/index.ts';
+import type { Assignment, Resolver } from '../spec/index.ts';
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, latePods } from './late.ts';
-import { type Move, movesOf } from './moves.ts';
+import { type Move, movesOf, revisionOf } from './moves.ts';
 import { movingSettings } from './moving-settings.ts';
 import { changesToSidecars } from './native.ts';
 import {
@@ -25,11 +25,11 @@ import {
   tagTest,
   withOtherProxy,
 } from './obstacles.ts';
-import { regroupsNamespaces } from './regrouping.ts';
+import { likelyMoves, regroupsNamespaces } from './regrouping.ts';
 import { removedVersions, withFormerRevisions } from './removed-version.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
-import type { Side } from './side.ts';
+import { resolverOf, type Side } from './side.ts';
 import { unlabelledWarnings } from './unlabelled-pods.ts';
 import { warningsOf } from './warnings.ts';
 import { wayBackWarnings } from './way-back.ts';
@@ -92,17 +92,18 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
   const late = latePods(movable, { resolved: following, moving, isTag });
   // A namespace that fairway.yml now excludes keeps its revision.
   const arriving = moves.filter((move) => move.to !== undefined);
-  const arrivingNames = new Set(arriving.map(({ namespace }) => namespace));
   const due = [
-    ...meshedIn(movable, arrivingNames),
+    ...meshedIn(movable, new Set(arriving.map(({ namespace }) => namespace))),
     ...new Set(late.map(({ workload }) => workload)),
     ...withOtherProxy(inventory, after.resolve),
   ];
   const stuck = stuckAmong(due, { ...movementOf(after.resolve, to.fleet, inventory, isTag), mover: to.fleet.mover });
-  const bound = boundOf(to.fleet, movable, { arriving, buckets, stuck, nowMs });
   const sides = from && before && { from: { ...from, ...before }, to: { ...to, ...after } };
-  const changes = [...moves, ...buckets.flatMap(({ moved }) => moved)];
-  const versions = withFormerRevisions(from?.fleet, to.fleet);
+  const likely = sides && inventory.namespaces.length === 0 ? likelyMoves(sides.from, sides.to) : [];
+  const bound = boundOf(to.fleet, movable, { arriving, buckets, likely, stuck, nowMs });
+  const slotMoves = [...buckets.flatMap(({ moved }) => moved), ...likely];
+  const changes = [...moves, ...slotMoves, ...relabelMoves(relabels, before)];
+  const versions = withFormerRevisions(from, to);
   const needless = moves.filter((move) => move.needless).length;
   return {
     moves,
@@ -139,14 +140,18 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       unassigned: unassignedIn(inventory, after),
       unlabelled: sides && unlabelledWarnings(inventory, sides),
       wayBack: sides && wayBackWarnings(buckets, sides.from, sides.to),
-      removedVersions: removedVersions(changes, versions, to.fleet),
+      removedVersions: removedVersions(changes, versions, to.fleet, (inventory.machines ?? []).length > 0),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : needlessSlots(buckets),
     }),
     somethingMoves:
       inventory.namespaces.length > 0
         ? moves.length > 0
-        : buckets.some(({ moved }) => moved.length > 0) || regroupsNamespaces(from, to, buckets),
+        : slotMoves.length > 0 || regroupsNamespaces(from, to, buckets),
   };
+}
+
+function relabelMoves(relabels: readonly Relabel[], before: Resolver | undefined) {
+  return relabels.map(({ namespace, revision: to }) => ({ from: revisionOf(before?.resolve(namespace)) ?? to, to }));
 }
 
 function needlessSlots(buckets: readonly BucketChange[]) {
@@ -181,13 +186,4 @@ function unassignedIn({ workloads }: Inventory, { resolve }: Resolver): readonly
         isUnassigned(resolve(workload.namespace)),
     )
     .map(workloadKey);
-}
-
-/** Two sides with the same salt share the hashes of the names. */
-function resolverOf(
-  { rollouts, lock, fleet }: Side,
-  other?: Resolver & { readonly salt?: string },
-): Resolver & { readonly salt: string } {
-  const slotOf = other?.salt === fleet.salt ? other.slotOf : slots(fleet.salt);
-  return { ...createResolver({ rollouts, lock, fleet, slotOf }), salt: fleet.salt };
 }

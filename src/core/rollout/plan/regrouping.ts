@@ -1,6 +1,8 @@
 // Edits that can move namespaces although no slot changes its owner. Without an inventory, it is not known whether they do.
+import type { Bucket, Resolver } from '../spec/index.ts';
 import type { BucketChange } from './buckets.ts';
-import type { Side } from './side.ts';
+import { bucketOf } from './renamed.ts';
+import { bucketsOf, revisionsOf, type Side } from './side.ts';
 
 export function regroupsNamespaces(from: Side | undefined, to: Side, buckets: readonly BucketChange[]): boolean {
   if (from === undefined) return true;
@@ -20,4 +22,33 @@ function exactBuckets({ rollouts, lock }: Side): string {
     .map(({ name }) => JSON.stringify([name, Array.from(lock?.get(name)?.names ?? [], String).sort()]))
     .sort()
     .join();
+}
+
+export interface LikelyMove {
+  /** After the edit. */
+  readonly bucket: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The revisions between which such an edit probably moves namespaces. One name stands for all that a pattern matches. */
+export function likelyMoves(from: Side & Resolver, to: Side & Resolver): readonly LikelyMove[] {
+  const [old, present] = [byName(from), byName(to)];
+  const isShuffled = from.fleet.salt !== to.fleet.salt || exactBuckets(from) !== exactBuckets(to);
+  const counterpart = ({ name }: Bucket, side: Side & Resolver, buckets: typeof old): Bucket =>
+    buckets.get(bucketOf(side.resolve(name.replace(/\.[*+]|[^a-z\d-]/g, ''))) ?? '') ?? side.rollouts.defaultBucket;
+  const arriving = bucketsOf(to).flatMap((bucket) => {
+    const same = old.get(bucket.name);
+    return same === undefined || isShuffled ? between(same ?? counterpart(bucket, from, old), bucket) : [];
+  });
+  const removed = bucketsOf(from).filter(({ name }) => !present.has(name));
+  return [...arriving, ...removed.flatMap((bucket) => between(bucket, counterpart(bucket, to, present)))];
+}
+
+const byName = (side: Side): ReadonlyMap<string, Bucket> => new Map(bucketsOf(side).map((each) => [each.name, each]));
+
+function between(old: Bucket, present: Bucket): readonly LikelyMove[] {
+  return revisionsOf(old).flatMap((from) =>
+    revisionsOf(present).flatMap((to) => (from === to ? [] : { bucket: present.name, from, to })),
+  );
 }

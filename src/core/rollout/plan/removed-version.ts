@@ -1,12 +1,16 @@
-// An edit that removes the `proxyImage` of a revision that is still in use, as `git revert` of an upgrade does.
+// An edit that removes or lowers the `proxyImage` of a revision that is still in use, as `git revert` of an upgrade does.
 import type { Problem } from '../../std/errors.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { isLowerVersion } from './lower-version.ts';
+import { bucketsOf, revisionsOf, type Side } from './side.ts';
 
-/** `after`, with the former entry of each revision that has no `proxyImage` now. Use it only for versions. */
-export function withFormerRevisions(before: Fleet | undefined, after: Fleet): Fleet {
-  const present = [...(after.revisions ?? [])].filter(([, { proxyImage }]) => proxyImage !== undefined);
-  return { ...after, revisions: new Map([...(before?.revisions ?? []), ...present]) };
+/** The new fleet, with the former entry of each revision that has lost its `proxyImage` or all its shares. Use it only for versions. */
+export function withFormerRevisions(from: Side | undefined, to: Side): Fleet {
+  const used = new Set(bucketsOf(to).flatMap(revisionsOf));
+  const present = [...(to.fleet.revisions ?? [])].filter(([, { proxyImage }]) => proxyImage !== undefined);
+  const former = [...(from?.fleet.revisions ?? [])];
+  const left = former.filter(([name, { proxyImage }]) => proxyImage !== undefined && !used.has(name));
+  return { ...to.fleet, revisions: new Map([...former, ...present, ...left]) };
 }
 
 /**
@@ -17,7 +21,10 @@ export function removedVersions(
   changes: readonly { readonly from?: string; readonly to?: string }[],
   both: Fleet,
   after: Fleet,
+  hasMachines: boolean,
 ): readonly Problem[] {
+  const { pace, windows, freezes } = after.mover;
+  if (pace === 'off' && windows.length + freezes.length === 0 && !hasMachines) return [];
   const pairs = new Map(changes.map(({ from = '', to = '' }) => [`${from} ${to}`, { from, to }]));
   const lost = [...pairs.values()].filter(
     ({ from, to }) => isLowerVersion(to, from, both) && !isLowerVersion(to, from, after),
@@ -25,7 +32,7 @@ export function removedVersions(
   return [...new Set(lost.map(({ from }) => from))].map((revision) => ({
     code: 'version-removed',
     severity: 'warning',
-    message: `fairway.yml no longer shows that ${revision} is the newer revision, so this rollback waits for windows and freezes`,
+    message: `fairway.yml no longer shows that ${revision} is the newer revision, so the mover takes this rollback for an upgrade`,
     hint: `keep the proxyImage of both revisions until no workload uses ${revision}`,
   }));
 }

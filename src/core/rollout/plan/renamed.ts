@@ -23,13 +23,13 @@ export function renamedBuckets(
   const [removed, added] = [onlyIn(from, to), onlyIn(to, from)];
   if (added.length === 0) return new Map();
   const members = Map.groupBy(assignments, bucketOf);
-  const [old, gone] = [new Map(bucketsOf(from).map((each) => [each.name, each])), new Set(removed)];
+  const old = new Map(bucketsOf(from).map((each) => [each.name, each]));
   const formerOf = (bucket: Bucket): Bucket | undefined => {
     const sources = members
       .get(bucket.name)
       ?.map(({ namespace }) => old.get(bucketOf(before.resolve(namespace)) ?? ''));
     if (sources === undefined) return withSameShares(bucket, removed, to);
-    return mostFrequent(sources.flatMap((each) => (each && (gone.has(each) || isSplitOff(bucket, each)) ? each : [])));
+    return mostFrequent(sources.flatMap((each) => each ?? []));
   };
   const renamed = new Map<string, Bucket>();
   for (const bucket of added) {
@@ -48,10 +48,6 @@ export function avoidableRenames(edit: Edit, assignments: Iterable<Assignment>):
   const isCertain = ({ name }: Bucket): boolean => other === undefined && name === only?.name;
   const all = [...renamedBuckets(edit, assignments)];
   return new Map(all.filter(([name, former]) => edit.to.lock?.has(name) !== true || isCertain(former)));
-}
-
-function isSplitOff(bucket: Bucket, source: Bucket): boolean {
-  return bucket.mode === 'slots' && source.mode === 'slots';
 }
 
 export function haveOtherShares(a: Bucket, b: Bucket): boolean {

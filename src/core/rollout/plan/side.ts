@@ -1,6 +1,6 @@
 // One of the two versions of the files that a plan compares.
 import type { Fleet } from '../fleet/index.ts';
-import type { Bucket, Lock, Rollouts } from '../spec/index.ts';
+import { type Bucket, createResolver, type Lock, type Resolver, type Rollouts, slots } from '../spec/index.ts';
 
 export interface Side {
   readonly rollouts: Rollouts;
@@ -10,4 +10,18 @@ export interface Side {
 
 export function bucketsOf({ rollouts }: Side): readonly Bucket[] {
   return [...rollouts.buckets, rollouts.defaultBucket];
+}
+
+/** Those with a share. */
+export function revisionsOf({ shares }: Bucket): readonly string[] {
+  return [...shares].flatMap(([revision, share]) => (share > 0 ? revision : []));
+}
+
+/** Two sides with the same salt share the hashes of the names. */
+export function resolverOf(
+  { rollouts, lock, fleet }: Side,
+  other?: Resolver & { readonly salt?: string },
+): Resolver & { readonly salt: string } {
+  const slotOf = other?.salt === fleet.salt ? other.slotOf : slots(fleet.salt);
+  return { ...createResolver({ rollouts, lock, fleet, slotOf }), salt: fleet.salt };
 }
