@@ -730,11 +730,12 @@ test("another revision replaces a template's own container, also if the pod over
 });
 
 test('another revision warns that the traffic rules of the CNI plugin stay', () => {
-  const warnings = (container: string, revision: string) => {
-    const status = JSON.stringify({ initContainers: [container], revision: 'a' });
-    return run(podOf({ annotations: { 'sidecar.istio.io/status': status } }), { revision }).warnings.join();
+  const warnings = (container: string, revision: string, first = 'a', compat: 'istio' | 'fairway' = 'fairway') => {
+    const status = JSON.stringify({ initContainers: [container], revision: first });
+    return run(podOf({ annotations: { 'sidecar.istio.io/status': status } }), { revision, compat }).warnings.join();
   };
   assert.match(warnings('istio-validation', 'b'), /stay from the injection by a;/);
+  assert.match(warnings('istio-validation', 'b', '', 'istio'), /stay from the injection by default;/);
   assert.doesNotMatch(warnings('istio-validation', 'a') + warnings('istio-init', 'b'), /stay from/);
 });
 

@@ -34,7 +34,7 @@ export function inject(request: InjectRequest): Injected {
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
   const warnings = [
     ...dnsWarning(original),
-    ...(original === before ? [] : keptRulesWarning(before, request.revision)),
+    ...keptRulesWarning(before, request.revision),
     ...finish(context, { pod, original, template }),
   ];
   normalizeProxy(pod);

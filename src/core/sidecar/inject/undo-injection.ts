@@ -80,10 +80,10 @@ export function keepSavedApplications(before: JsonObject, pod: JsonObject): void
 /** With Istio's CNI plugin, the template writes the traffic rules of its revision as annotations. These look like the owner's. */
 export function keptRulesWarning(pod: JsonObject, revision: string): readonly string[] {
   const status = previousStatus(pod);
-  if (status?.initContainers.includes(validationName) !== true || status.revision === (revision || 'default'))
-    return [];
+  const first = status?.revision || 'default';
+  if (status?.initContainers.includes(validationName) !== true || first === (revision || 'default')) return [];
   return [
-    `the annotations traffic.sidecar.istio.io/* stay from the injection by ${status.revision}; if the revisions have other traffic rules, inject the original manifest`,
+    `the annotations traffic.sidecar.istio.io/* stay from the injection by ${first}; if the revisions have other traffic rules, inject the original manifest`,
   ];
 }
 
