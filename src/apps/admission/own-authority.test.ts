@@ -34,7 +34,12 @@ function store() {
       ? put(objectPath, body as object)
       : { status: 409, body: {} };
   };
-  return { put, answer, get: (path: string) => objects.get(path)?.body };
+  return {
+    put,
+    answer,
+    remove: (path: string) => objects.delete(path),
+    get: (path: string) => objects.get(path)?.body,
+  };
 }
 
 interface Webhook {
@@ -224,6 +229,14 @@ describe('the authority', () => {
     await runs(3);
     kept.put(path, { ...kept.get(path), webhooks: [] });
     await until(() => webhooks().length === 1);
+    // As `helm rollback` does after an upgrade that has removed the injector.
+    const active = kept.get(path) ?? {};
+    kept.remove(path);
+    await runs(3);
+    kept.put(path, { ...active, webhooks: [] });
+    await runs(3);
+    assert.deepEqual(webhooks(), []);
+    kept.put(path, active);
     // The webhook goes to another configuration, which the server cannot answer yet.
     setStatus(counts);
     unserved.add('fairway-1-krispr');

@@ -165,7 +165,7 @@ function drainSettings(
     deadlineMs: settings.drainDeadlineMs === 'none' ? undefined : settings.drainDeadlineMs,
     waitForApp: settings.waitForApp,
     drainOutbound: settings.drainOutbound,
-    bootstrap: customConfigFile === '' ? 'default' : 'custom',
+    bootstrap: customConfigFile === '' && settings.bootstrapOverride === '' ? 'default' : 'custom',
   };
 }
 

@@ -32,7 +32,7 @@ interface Wanted {
   readonly hold?: Hold;
   readonly isBack: boolean;
   readonly isUrgent?: boolean;
-  readonly isMover?: true;
+  readonly mayRenew?: boolean;
   readonly nowMs?: number;
   readonly selecting?: readonly Selecting[];
   readonly podHttp?: PodHttp;
@@ -402,8 +402,8 @@ test('the mover gives a returning pod the present image of its first revision, o
     const prepared = await prepare(pod, answer, { isBack: true, ...wanted });
     return prepared.kind === 'moves' ? prepared.move.destination.image : JSON.stringify(prepared);
   };
-  assert.equal(await imageWith('a-1', { isMover: true }), 'proxyv2:a-1');
-  assert.equal(await imageWith('down', { isMover: true }), 'proxyv2:unfixed');
-  assert.equal(await imageWith('b-2', { isMover: true }), 'proxyv2:unfixed');
+  assert.equal(await imageWith('a-1', { mayRenew: true }), 'proxyv2:a-1');
+  assert.equal(await imageWith('down', { mayRenew: true }), 'proxyv2:unfixed');
+  assert.equal(await imageWith('b-2', { mayRenew: true }), 'proxyv2:unfixed');
   assert.equal(await imageWith('a-1', {}), 'proxyv2:unfixed');
 });

@@ -69,6 +69,8 @@ export interface Wanted {
   readonly isUrgent?: boolean;
   /** Whether pods go back to the revision that they were created with. */
   readonly isBack: boolean;
+  /** Whether they then get the image that this revision has now. */
+  readonly mayRenew?: boolean;
   /** Whether fairway.yml marks a revision as retired. */
   readonly isRetired?: ((revision: string) => boolean) | undefined;
   /** What may lose pods when their revision changes. */
@@ -109,7 +111,7 @@ function isRescue({ isBack, isMover, isUrgent, hold }: Wanted): boolean {
 async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepared> {
   if (!wanted.isBack || !isFromSameRepository(pod))
     return await tryInjected(cluster, pod, await newPod(cluster, pod, wanted), wanted);
-  const renewed = wanted.isMover === true ? await withNewerImage(cluster, pod, wanted) : undefined;
+  const renewed = wanted.mayRenew === true ? await withNewerImage(cluster, pod, wanted) : undefined;
   const prepared = renewed && (await tryInjected(cluster, pod, renewed, wanted).catch(ignoreRefusal));
   if (prepared !== undefined && prepared.kind !== 'refused') return prepared;
   // The pod itself has what its first injector said. So going back needs no injector, and works against rollouts.yml and labels.

@@ -10,7 +10,8 @@ export function headline(progress: Progress, nowMs: number): string {
   if (state === 'unknown') return `Unknown: ${all} have moved in the clusters that answered.`;
   const shown = shownRevisions(progress);
   const [counts, percent] = countsOf(Object.values(shown));
-  return `${Object.keys(shown).join(', ')}: ${counts}, ${percent} %; ${outlook(progress, nowMs)}`;
+  const names = Object.keys(shown).length > 0 ? Object.keys(shown) : new Set(progress.stragglers.map(({ to }) => to));
+  return `${[...names].join(', ')}: ${counts}, ${percent} %; ${outlook(progress, nowMs)}`;
 }
 
 function outlook({ state, stragglers, remaining, doneBy, expectedBy }: Progress, nowMs: number): string {

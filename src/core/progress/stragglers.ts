@@ -159,7 +159,7 @@ function isAllOn({ size, remaining }: Counted, revision: string): boolean {
 
 function held({ namespace, revision, untilMs, because }: Hold, workload: Counted, cluster: ClusterState): Reason {
   const { isMachines, isBridged } = workload;
-  const hasArrived = isAllOn(workload, revision);
+  const hasArrived = isAllOn(workload, revision) && !workload.hasUnfinishedCall;
   const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : `, but not all ${isMachines ? 'VMs' : 'pods'} are there yet`}`;
   return {
     because: 'held',

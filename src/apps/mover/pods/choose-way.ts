@@ -31,6 +31,8 @@ interface Request {
   readonly remutateAfterMs?: number;
   /** An earlier move of the pod continues. */
   readonly hasBegun?: boolean;
+  /** A pod that goes back gets its first image, even if the revision has a newer one. */
+  readonly isAsCreated?: boolean;
 }
 
 type Choice =
@@ -61,6 +63,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     namespace,
     revision: to,
     isMover: true,
+    mayRenew: request.isAsCreated !== true,
     // The revision may be the reason why the pod is not ready.
     isUrgent: isUrgent || (isBack && !hasBegun && !isPodReady(pod)),
     isBack,

@@ -13,14 +13,15 @@ import { PodMover } from './pod-mover.ts';
 async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults = {}) {
   const pod = new SimulatedPod({ active: 1, ...faults });
   const context = pod.context();
-  const rights = { mayPatch: true, hasInjector: true };
+  const rights = { mayPatch: true, hasInjector: true, oldImage: 'proxyv2:old' };
   const send = async (request: ClusterRequest) => {
     if (request.method === 'PATCH' && !rights.mayPatch) return { status: 403, body: { message: 'denied' } };
     if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
     if (request.method === 'PATCH') return { status: 200, body: {} };
     if (!rights.hasInjector) return { status: 500, body: { message: 'failed calling webhook' } };
     const revision = (request.body as Partial<Pod>).metadata?.labels?.[revisionKey] ?? 'old';
-    return { status: 200, body: injectedPod(revision === 'missing' ? 'old' : revision) };
+    const injected = JSON.stringify(injectedPod(revision === 'missing' ? 'old' : revision));
+    return { status: 200, body: JSON.parse(injected.replaceAll('proxyv2:old', rights.oldImage)) };
   };
   const mover = new PodMover({
     ...context,
@@ -85,3 +86,15 @@ test('a pod whose bridge ends while the new injector is down gets its first prox
   await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
   assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
 });
+
+for (const [image, expected] of [
+  ['proxyv2:fixed', 'proxyv2:fixed'],
+  ['proxyv2:missing', 'proxyv2:old'],
+] as const)
+  test(`a hold on the first revision, whose image is now ${image}, gives a pod ${expected}`, async () => {
+    const { pod, move, rights } = await stoppedUpgrade('upgrade', { missingImage: 'proxyv2:missing' });
+    await move({ reason: 'interrupted', to: 'new' });
+    rights.oldImage = image;
+    const { kind } = await move({ reason: 'held', to: 'old' });
+    assert.deepEqual([kind, recordOf(pod)?.image ?? 'proxyv2:old', pod.open], ['moved', expected, [15000]]);
+  });

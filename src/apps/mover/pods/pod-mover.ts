@@ -64,12 +64,12 @@ export class PodMover {
     if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined, options);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
     if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
-    const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move));
+    const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move) ? to : undefined);
     if (because !== undefined) return { kind: 'later', because };
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, to, options);
-    return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : choice;
+    return choice.kind === 'in-place' ? await this.#inPlaceOrFirst(client, choice.move, options) : choice;
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
@@ -90,22 +90,27 @@ export class PodMover {
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
       choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
-    if (choice.kind === 'in-place') return await this.#inPlace(client, choice.move, options);
+    if (choice.kind === 'in-place') return await this.#inPlaceOrFirst(client, choice.move, options);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
   }
 
-  /** The way back to the proxy that the pod was created with needs no injector. */
-  async #restoreFirst(client: PodClient, pod: Pod, namespace: string, options: MoveOptions): Promise<void> {
+  /** A rescue that fails with a newer image of the pod's first revision gets a second try with its first image. */
+  async #inPlaceOrFirst(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {
+    const result = await this.#inPlace(client, move, options);
+    const pod = result.kind === 'failed' && move.isRescue === true ? await client.read() : undefined;
+    const first = pod && recordOf(pod)?.from;
+    if (pod === undefined || first?.revision !== move.destination.revision || first.image === move.destination.image)
+      return result;
+    return (await this.#restoreFirst(client, pod, move.namespace, options)) ?? result;
+  }
+
+  /** The way back to the proxy that the pod was created with needs no injector. Undefined if it is refused. */
+  async #restoreFirst(client: PodClient, pod: Pod, namespace: string, options: MoveOptions) {
     const to = recordOf(pod)?.from.revision ?? '';
-    const choice = await chooseWay(this.#context, pod, {
-      namespace,
-      to,
-      ways: ['in-place'],
-      hasBegun: true,
-      isUrgent: true,
-    });
-    if (choice.kind === 'in-place') await this.#inPlace(client, choice.move, options);
+    const request = { namespace, to, ways: ['in-place'], hasBegun: true, isUrgent: true, isAsCreated: true } as const;
+    const choice = await chooseWay(this.#context, pod, request);
+    return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : undefined;
   }
 
   async #inPlace(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {

@@ -16,6 +16,8 @@ export interface Faults {
   readonly pooledUntilMs?: number;
   /** Whether the network to a port of the pod fails. */
   readonly isCut?: (port: number, nowMs: number) => boolean;
+  /** An image that cannot be pulled. */
+  readonly missingImage?: string;
   /** The control plane that the bridge reports. */
   readonly bridgeAddress?: string;
   /** The Envoy of the new control plane rejects its clusters. */

@@ -143,8 +143,10 @@ export class SimulatedPod {
     this.#object = merged(this.#object as unknown as JsonObject, body) as unknown as Pod;
     const started = (this.#object.spec.ephemeralContainers ?? []).slice(this.bridges);
     for (const { name, image } of started) {
-      this.#statuses.bridges.push(running(name, 1, image));
-      this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address);
+      const isMissing = image === this.#faults.missingImage;
+      const waiting = { name, state: { waiting: { reason: 'ErrImagePull' } } };
+      this.#statuses.bridges.push(isMissing ? waiting : running(name, 1, image));
+      if (!isMissing) this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address);
     }
     if (imageOf(this.#object) !== before) this.#kubelet.seesAtMs = this.#nowMs + (this.#faults.kubeletLag?.ms ?? 0);
     this.#syncImage();

@@ -2,7 +2,7 @@
 import { type Fleet, remutateAfterMs } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
-import { hasUnfinishedCall, startKey } from '../../sidecar/handover/index.ts';
+import { hasUnfinishedCall, leftRevision, startKey } from '../../sidecar/handover/index.ts';
 import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
 import { plannedRevision } from '../replace/index.ts';
 import type { Replicas } from './pod-index.ts';
@@ -120,8 +120,15 @@ function reasonOf(
   if (annotations[moverKey] === 'moving' || annotations[replacedKey] !== undefined) return 'interrupted';
   if (hasCrashed === true) return 'crashed';
   if (target === undefined) return undefined;
-  if (target.revision === revision) return isBridged(metadata) ? 'bridged' : undefined;
-  return reasonToLeave(revision, target, fleet);
+  if (target.revision !== revision) return reasonToLeave(revision, target, fleet);
+  return reasonToTakeOver(metadata, target, fleet) ?? (isBridged(metadata) ? 'bridged' : undefined);
+}
+
+/** `fairway move` changes the label first. So a pod that it has not finished may still have the proxy that it must leave. */
+function reasonToTakeOver(metadata: Replicas['metadata'], target: Target, fleet: Fleet): Pending['reason'] | undefined {
+  const left = leftRevision({ metadata });
+  const reason = left === undefined ? undefined : reasonToLeave(left, target, fleet);
+  return reason === 'upgrade' ? undefined : reason;
 }
 
 function directionOf(

@@ -523,3 +523,18 @@ test('a stuck group names the object that blocks it', () => {
   assert.equal(messageWith('shop/AuthorizationPolicy/deny'), 'shop/AuthorizationPolicy/deny: its label limits it');
   assert.equal(messageWith('shop/web'), 'its label limits it');
 });
+
+test('a hold or a rollback takes a pod that `fairway move` has only labelled with their revision', () => {
+  const cluster = new Cluster({}, []);
+  const begun = (from: string) => ({
+    'fairway.dev/moved-proxy': JSON.stringify({ revision: newer, from: { revision: from }, call: 'killed' }),
+    'fairway.dev/bridge-may-start': '}',
+  });
+  cluster.put('held/a/0', older, begun(older));
+  cluster.put('shop/back/0', '1-27-0', begun('1-27-0'));
+  cluster.put('shop/forward/0', older, begun(older));
+  assert.deepEqual(
+    cluster.pending.map(({ name, reason }) => `${name} ${reason}`),
+    ['a held', 'back rollback'],
+  );
+});

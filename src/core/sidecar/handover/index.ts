@@ -90,6 +90,7 @@ export {
   isDrained,
   isGoingBack,
   isOriginal,
+  leftRevision,
   type MoveRecord,
   recordKey,
   recordOf,

@@ -102,3 +102,10 @@ export interface Destination {
   /** The control plane's host and port. */
   readonly address: string;
 }
+
+/** The revision from which an unfinished call of `fairway move` takes the pod. */
+export function leftRevision(pod: Annotated): string | undefined {
+  if (!hasUnfinishedCall(pod)) return undefined;
+  const record = parseObject(pod.metadata.annotations?.[recordKey] ?? '') ?? {};
+  return textAt(objectAt(record, 'previous'), 'revision') ?? textAt(objectAt(record, 'from'), 'revision') ?? '';
+}

@@ -26,17 +26,24 @@ const annotated = (pod: Pod, key: string, value: string): Pod => ({
   metadata: { name: 'web', annotations: { [key]: value } },
 });
 
+const toA = JSON.stringify({ revision: 'a', image: 'a', from: { revision: 'b', image: 'b' }, call: 'x' });
+
 for (const [title, pod, minutes, isUrgent, waits] of [
   ['that is starting', unready, 5, false, true],
   ['that does not get ready during a rollback', unready, 5, true, false],
   ['whose proxy has crashed', crashed, 0, false, false],
   ['with a new bridge of `fairway move`', bridged, 5, false, true],
   ['with such a bridge during a hold', bridged, 5, true, false],
+  ['that the command has just begun for the same hold', annotated(bridged, recordKey, toA), 1, true, true],
+  ['that the command does not finish for the same hold', annotated(bridged, recordKey, toA), 3, true, false],
   ['with an old bridge', bridged, 31, false, false],
   ['with its own bridge', annotated(bridged, moverKey, 'bridged'), 5, false, false],
 ] as const)
   test(`the mover ${waits ? 'waits' : 'does not wait'} for a pod ${title}`, () => {
-    assert.equal(busyBecause(pod, Date.parse(time) + minutes * 60_000, isUrgent) !== undefined, waits);
+    assert.equal(
+      busyBecause(pod, Date.parse(time) + minutes * 60_000, isUrgent ? 'a' : undefined) !== undefined,
+      waits,
+    );
   });
 
 test('a pod that is not ready moves only back, and only if it runs', () => {
