@@ -4,6 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FetchResult, HttpRequest } from '../../ports/host.ts';
 import { runProxy } from './agent.ts';
+import { readConfig } from './config.ts';
+import { proxyTable } from './settings/proxy.ts';
+import { readTable } from './settings/table.ts';
 import { answer, fakeHost, readyEnvoy } from './testing/fake-host.ts';
 
 const env = {
@@ -99,6 +102,15 @@ test('a missing bootstrap override is logged, and Envoy starts without it', asyn
   await host.advance(100);
   assert.match(host.lines.join('\n'), /warn\tinvalid configuration ignored.*override cannot be read: \/nope/);
   assert.equal(host.spawned.length, 1);
+});
+
+test('a bootstrap override can exclude counters, so a missing one does not end a drain', async () => {
+  for (const override of ['', '/o.json']) {
+    const given = { DISABLE_ENVOY: 'true', ISTIO_BOOTSTRAP_OVERRIDE: override };
+    const { values: settings } = readTable(proxyTable, [], given);
+    const { config } = await readConfig({ settings, role: 'router', env: given }, fakeHost());
+    assert.equal(config?.policy.emitsAllCounters, override === '');
+  }
 });
 
 for (const [variable, value] of [
