@@ -14,7 +14,7 @@ interface Options {
   readonly configurations: readonly string[];
   /** Whether every replica runs with the current settings. */
   readonly isSettled: boolean;
-  /** The configurations that had webhooks at an earlier call, so that all replicas can answer them. Each call updates it. */
+  /** The uids of configurations that had webhooks at an earlier call, so that all replicas can answer them. Each call adds to it. */
   readonly active: Set<string>;
   /** Whether this replica can answer the webhooks of a configuration. */
   readonly isServed: (configuration: string) => boolean;
@@ -36,8 +36,6 @@ interface Webhook {
 export async function updateCaBundles(roots: readonly Certificate[], options: Options): Promise<readonly string[]> {
   const caBundle = Buffer.from(roots.map(({ cert }) => cert).join(''), 'utf8').toString('base64');
   const read = await Promise.all(options.configurations.map((name) => readConfiguration(name, options)));
-  // Replicas may have started without its injector since, so a configuration that returns has to wait for the roll-out.
-  for (const { name, status } of read) if (status === 404) options.active.delete(name);
   const existing = read.filter(({ status }) => status !== 404);
   const all = existing.map(({ status, body }) => (status === 200 ? body : undefined));
   const results = await Promise.all(existing.map((each) => updateConfiguration(each, { all, caBundle }, options)));
@@ -68,11 +66,14 @@ async function updateConfiguration(
   return undefined;
 }
 
-/** `helm upgrade --force` removes all webhooks. They cannot wait for the roll-out, because pods start without a sidecar meanwhile. */
+/**
+ * `helm upgrade --force` removes all webhooks. They cannot wait for the roll-out, because pods start without a sidecar meanwhile.
+ * A configuration that was deleted and created again does wait: replicas without its injector may have started since.
+ */
 function mayAddWebhooks(name: string, read: unknown, { isSettled, isServed, active }: Options): boolean {
-  const { webhooks = [] } = read as { webhooks?: readonly Webhook[] };
-  if (webhooks.length > 0) active.add(name);
-  return isServed(name) && (isSettled || (webhooks.length === 0 && active.has(name)));
+  const { webhooks = [], metadata } = read as { webhooks?: readonly Webhook[]; metadata: { uid: string } };
+  if (webhooks.length > 0) active.add(metadata.uid);
+  return isServed(name) && (isSettled || (webhooks.length === 0 && active.has(metadata.uid)));
 }
 
 /** Undefined if all webhooks of the service have the caBundle. */

@@ -14,7 +14,7 @@ function store() {
   const put = (path: string, body: object): ClusterResponse => {
     const stored = {
       ...body,
-      metadata: { ...(body as { metadata?: object }).metadata, resourceVersion: String(++version) },
+      metadata: { uid: path, ...(body as { metadata?: object }).metadata, resourceVersion: String(++version) },
     };
     objects.set(path, { resourceVersion: version, body: stored });
     return { status: 200, body: stored };
@@ -37,7 +37,7 @@ function store() {
   return {
     put,
     answer,
-    remove: (path: string) => objects.delete(path),
+
     get: (path: string) => objects.get(path)?.body,
   };
 }
@@ -231,9 +231,7 @@ describe('the authority', () => {
     await until(() => webhooks().length === 1);
     // As `helm rollback` does after an upgrade that has removed the injector.
     const active = kept.get(path) ?? {};
-    kept.remove(path);
-    await runs(3);
-    kept.put(path, { ...active, webhooks: [] });
+    kept.put(path, { metadata: { uid: 'another', annotations: { 'fairway.dev/webhooks': declared } } });
     await runs(3);
     assert.deepEqual(webhooks(), []);
     kept.put(path, active);

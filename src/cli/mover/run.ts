@@ -141,7 +141,7 @@ function machineRecorder() {
   let state: MachineState = {};
   return {
     machineState: () => state,
-    onFound(found: MachineState): void {
+    onFound: (found: MachineState): void => {
       state = { ...state, ...found };
     },
   };

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Wave } from '../rollout/fleet/index.ts';
-import { defaultFleet, defaultMover, type FleetMover } from '../rollout/fleet/index.ts';
+import { defaultFleet, defaultMover, type FleetMover, type Wave } from '../rollout/fleet/index.ts';
 import { parseFleet } from '../rollout/fleet-file/index.ts';
 import type { Activity, ClusterInventory, InventoryWorkload } from '../rollout/inventory/index.ts';
 import { parseRollouts } from '../rollout/spec/index.ts';

@@ -31,8 +31,8 @@ interface Request {
   readonly remutateAfterMs?: number;
   /** An earlier move of the pod continues. */
   readonly hasBegun?: boolean;
-  /** A pod that goes back gets its first image, even if the revision has a newer one. */
-  readonly isAsCreated?: boolean;
+  /** See `Wanted`. Default: true. */
+  readonly mayRenew?: boolean;
 }
 
 type Choice =
@@ -63,7 +63,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     namespace,
     revision: to,
     isMover: true,
-    mayRenew: request.isAsCreated !== true,
+    mayRenew: request.mayRenew ?? true,
     // The revision may be the reason why the pod is not ready.
     isUrgent: isUrgent || (isBack && !hasBegun && !isPodReady(pod)),
     isBack,

@@ -32,7 +32,7 @@ async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults
   });
   const { name, uid } = pod.metadata as Move['pod'];
   const workload = { namespace: 'shop', kind: 'Pod', name, bucket: '', pods: new Map(), pod: { name, uid } };
-  const move = (changes: Pick<Move, 'to' | 'reason' | 'isRecalled'>, onDraining = () => {}, signal = never) =>
+  const move = (changes: Pick<Move, 'to' | 'reason'> & Partial<Move>, onDraining = () => {}, signal = never) =>
     mover.move(
       { ...workload, from: 'old', beganMs: 0, ...changes },
       { ways: ['in-place'], connectionsMs: 600_000, onDraining, signal },
@@ -95,6 +95,12 @@ for (const [image, expected] of [
     const { pod, move, rights } = await stoppedUpgrade('upgrade', { missingImage: 'proxyv2:missing' });
     await move({ reason: 'interrupted', to: 'new' });
     rights.oldImage = image;
-    const { kind } = await move({ reason: 'held', to: 'old' });
+    const { kind } = await move({ reason: 'held', from: 'new', to: 'old' });
     assert.deepEqual([kind, recordOf(pod)?.image ?? 'proxyv2:old', pod.open], ['moved', expected, [15000]]);
   });
+
+test('a hold leaves a pod that `fairway move` has finished meanwhile', async () => {
+  const { move } = await stoppedUpgrade();
+  await move({ reason: 'interrupted', to: 'old', isRecalled: true });
+  assert.deepEqual(await move({ reason: 'held', to: 'old' }), { kind: 'later', because: 'its move has ended' });
+});

@@ -6,6 +6,7 @@ import {
   busyBecause,
   hasLostBridge,
   hasRunningBridge,
+  hasUnfinishedCall,
   isOver,
   type Pod,
   recordOf,
@@ -31,6 +32,9 @@ interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
   /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
   readonly signal: AbortSignal;
 }
+
+/** `fairway move` gets this time to start its bridge. Only a bridge shows how long ago the command began. */
+const bridgeStartMs = 10_000;
 
 const gone: MoveResult = { kind: 'later', because: 'it has ended' };
 
@@ -58,12 +62,15 @@ export class PodMover {
     const { ways } = options;
     const { namespace, to } = move;
     const client = new PodClient(this.#context, { namespace, ...move.pod });
+    const isOfCommand = move.from === to && (move.reason === 'held' || move.reason === 'rollback');
+    if (isOfCommand) await this.#context.sleep(bridgeStartMs);
     const pod = await client.read();
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
     if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined, options);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
-    if (move.reason === 'interrupted') return { kind: 'later', because: 'its move has ended' };
+    if (move.reason === 'interrupted' || (isOfCommand && !hasUnfinishedCall(pod)))
+      return { kind: 'later', because: 'its move has ended' };
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move) ? to : undefined);
     if (because !== undefined) return { kind: 'later', because };
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
@@ -108,7 +115,7 @@ export class PodMover {
   /** The way back to the proxy that the pod was created with needs no injector. Undefined if it is refused. */
   async #restoreFirst(client: PodClient, pod: Pod, namespace: string, options: MoveOptions) {
     const to = recordOf(pod)?.from.revision ?? '';
-    const request = { namespace, to, ways: ['in-place'], hasBegun: true, isUrgent: true, isAsCreated: true } as const;
+    const request = { namespace, to, ways: ['in-place'], hasBegun: true, isUrgent: true, mayRenew: false } as const;
     const choice = await chooseWay(this.#context, pod, request);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : undefined;
   }

@@ -127,7 +127,7 @@ function reasonOf(
 /** `fairway move` changes the label first. So a pod that it has not finished may still have the proxy that it must leave. */
 function reasonToTakeOver(metadata: Replicas['metadata'], target: Target, fleet: Fleet): Pending['reason'] | undefined {
   const left = leftRevision({ metadata });
-  const reason = left === undefined ? undefined : reasonToLeave(left, target, fleet);
+  const reason = left === undefined || left === target.revision ? undefined : reasonToLeave(left, target, fleet);
   return reason === 'upgrade' ? undefined : reason;
 }
 

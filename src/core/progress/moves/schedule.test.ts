@@ -531,6 +531,7 @@ test('a hold or a rollback takes a pod that `fairway move` has only labelled wit
     'fairway.dev/bridge-may-start': '}',
   });
   cluster.put('held/a/0', older, begun(older));
+  cluster.put('held/image/0', newer, begun(newer));
   cluster.put('shop/back/0', '1-27-0', begun('1-27-0'));
   cluster.put('shop/forward/0', older, begun(older));
   assert.deepEqual(

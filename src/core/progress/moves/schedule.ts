@@ -6,8 +6,7 @@
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
 
-import type { Wave } from '../../rollout/fleet/index.ts';
-import { moveCostMs, type Way } from '../../rollout/fleet/index.ts';
+import { moveCostMs, type Wave, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { failureCounter, isFailure, type MoverState, type Stop } from '../index.ts';

@@ -480,6 +480,7 @@ test('plan: without an inventory, a new or removed pattern has the notices and t
   };
   assert.deepEqual(edit('', '"shop-.*": {1-27-1: 100}'), [true, false, 20]);
   assert.deepEqual(edit('"shop-.*": {1-27-1: 100}', ''), [false, true, 20]);
+  assert.deepEqual(edit('"(a|b)": {1-27-1: 100}', '"(a|b|c)": {1-27-1: 100}').slice(1), [false, 20]);
   assert.deepEqual(edit('', '"test-shop-.*": {1-27-1: 100}'), [false, false, 20]);
 });
 
@@ -490,11 +491,11 @@ test('plan: a new line for a namespace with a label has the notice of other side
 });
 
 test('plan: a pattern that is split off an exact bucket keeps its revisions, and takes no other names', () => {
-  const exact = (...buckets: string[]) => `buckets: {${buckets.map((name) => `"${name}": {mode: exact}`).join()}}`;
-  const [first, second] = [side(two, undefined, exact('production')), side(three, undefined, exact('production'))];
+  const modes = (...buckets: string[]) => `buckets: {${buckets.map((name) => `"${name}": {mode: exact}`).join()}}`;
+  const [first, second] = [side(two, undefined, modes('production')), side(three, undefined, modes('production'))];
   const locked = { ...first, lock: nextLock({ to: first, inventory }).lock };
   const from = { ...second, lock: nextLock({ from: locked, to: second, inventory }).lock };
-  const split = side(three + three.replace('production', '"shop-1.*"'), from.lock, exact('production', 'shop-1.*'));
+  const split = side(three + three.replace('production', '"shop-1.*"'), from.lock, modes('production', 'shop-1.*'));
   const { lock } = nextLock({
     from,
     to: split,
@@ -502,6 +503,13 @@ test('plan: a pattern that is split off an exact bucket keeps its revisions, and
   });
   assert.equal(lock.get('shop-1.*')?.names.size, 111);
   assert.ok(planOf(from, { ...split, lock }).moves.length < 20);
+  const back = side(
+    'production: {1-24-5: 100}',
+    undefined,
+    `${modes('production')}\nmover: {pace: now, freezes: [{from: 1970-01-01, to: 1970-01-20}]}`,
+  );
+  const to = { ...back, lock: nextLock({ from, to: back, inventory }).lock };
+  assert.ok(plan({ from, to, inventory: { namespaces: [], workloads: [] }, nowMs: 0 }).doneByMs < dayMs);
 });
 
 const frozen = 'freezes: [{from: 1970-01-01, to: 1970-01-20}]';

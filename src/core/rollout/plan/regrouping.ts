@@ -2,7 +2,7 @@
 import type { Bucket, Resolver } from '../spec/index.ts';
 import type { BucketChange } from './buckets.ts';
 import { bucketOf } from './renamed.ts';
-import { bucketsOf, revisionsOf, type Side } from './side.ts';
+import { bucketsOf, type Side } from './side.ts';
 
 export function regroupsNamespaces(from: Side | undefined, to: Side, buckets: readonly BucketChange[]): boolean {
   if (from === undefined) return true;
@@ -34,16 +34,19 @@ export interface LikelyMove {
 /** The revisions between which such an edit probably moves namespaces. One name stands for all that a pattern matches. */
 export function likelyMoves(from: Side & Resolver, to: Side & Resolver): readonly LikelyMove[] {
   const [old, present] = [byName(from), byName(to)];
-  const isShuffled = from.fleet.salt !== to.fleet.salt || exactBuckets(from) !== exactBuckets(to);
+  const isShuffled = from.fleet.salt !== to.fleet.salt;
   const counterpart = ({ name }: Bucket, side: Side & Resolver, buckets: typeof old): Bucket =>
-    buckets.get(bucketOf(side.resolve(name.replace(/\.[*+]|[^a-z\d-]/g, ''))) ?? '') ?? side.rollouts.defaultBucket;
+    buckets.get(bucketOf(side.resolve(sampleOf(name))) ?? '') ?? side.rollouts.defaultBucket;
   const arriving = bucketsOf(to).flatMap((bucket) => {
     const same = old.get(bucket.name);
-    return same === undefined || isShuffled ? between(same ?? counterpart(bucket, from, old), bucket) : [];
+    return same?.mode !== bucket.mode || isShuffled ? between(same ?? counterpart(bucket, from, old), bucket) : [];
   });
   const removed = bucketsOf(from).filter(({ name }) => !present.has(name));
   return [...arriving, ...removed.flatMap((bucket) => between(bucket, counterpart(bucket, to, present)))];
 }
+
+/** A name that the pattern probably matches: its first alternative, without operators. */
+const sampleOf = (pattern: string): string => pattern.replace(/\|[^)]*|\.[*+]|[^a-z\d-]/g, '');
 
 const byName = (side: Side): ReadonlyMap<string, Bucket> => new Map(bucketsOf(side).map((each) => [each.name, each]));
 
@@ -51,4 +54,8 @@ function between(old: Bucket, present: Bucket): readonly LikelyMove[] {
   return revisionsOf(old).flatMap((from) =>
     revisionsOf(present).flatMap((to) => (from === to ? [] : { bucket: present.name, from, to })),
   );
+}
+
+function revisionsOf({ shares }: Bucket): readonly string[] {
+  return [...shares].flatMap(([revision, share]) => (share > 0 ? revision : []));
 }

@@ -2,14 +2,16 @@
 import type { Problem } from '../../std/errors.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { isLowerVersion } from './lower-version.ts';
-import { bucketsOf, revisionsOf, type Side } from './side.ts';
+import { bucketsOf, type Side } from './side.ts';
 
-/** The new fleet, with the former entry of each revision that has lost its `proxyImage` or all its shares. Use it only for versions. */
+/** The new fleet, with the former entry of each revision that has lost its `proxyImage` or shares. Use it only for versions. */
 export function withFormerRevisions(from: Side | undefined, to: Side): Fleet {
-  const used = new Set(bucketsOf(to).flatMap(revisionsOf));
+  const shareIn = (side: Side, name: string) =>
+    bucketsOf(side).reduce((sum, { shares }) => sum + (shares.get(name) ?? 0), 0);
+  const isLeft = (name: string): boolean => from !== undefined && shareIn(to, name) < shareIn(from, name);
   const present = [...(to.fleet.revisions ?? [])].filter(([, { proxyImage }]) => proxyImage !== undefined);
   const former = [...(from?.fleet.revisions ?? [])];
-  const left = former.filter(([name, { proxyImage }]) => proxyImage !== undefined && !used.has(name));
+  const left = former.filter(([name, { proxyImage }]) => proxyImage !== undefined && isLeft(name));
   return { ...to.fleet, revisions: new Map([...former, ...present, ...left]) };
 }
 
@@ -23,8 +25,7 @@ export function removedVersions(
   after: Fleet,
   hasMachines: boolean,
 ): readonly Problem[] {
-  const { pace, windows, freezes } = after.mover;
-  if (pace === 'off' && windows.length + freezes.length === 0 && !hasMachines) return [];
+  if (after.mover.pace === 'off' && !hasMachines) return [];
   const pairs = new Map(changes.map(({ from = '', to = '' }) => [`${from} ${to}`, { from, to }]));
   const lost = [...pairs.values()].filter(
     ({ from, to }) => isLowerVersion(to, from, both) && !isLowerVersion(to, from, after),

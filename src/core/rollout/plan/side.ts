@@ -12,11 +12,6 @@ export function bucketsOf({ rollouts }: Side): readonly Bucket[] {
   return [...rollouts.buckets, rollouts.defaultBucket];
 }
 
-/** Those with a share. */
-export function revisionsOf({ shares }: Bucket): readonly string[] {
-  return [...shares].flatMap(([revision, share]) => (share > 0 ? revision : []));
-}
-
 /** Two sides with the same salt share the hashes of the names. */
 export function resolverOf(
   { rollouts, lock, fleet }: Side,

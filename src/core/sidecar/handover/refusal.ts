@@ -1,12 +1,11 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
-import { startKey, writtenPaths } from './bridge.ts';
+import { writtenPaths } from './bridge.ts';
 import { type MemoryUse, memoryRefusal, type Refusal } from './memory.ts';
 import {
   bridgeStatusOf,
   bridgesOf,
-  type Container,
   hasEnded,
   hasRunningBridge,
   isPodReady,
@@ -140,10 +139,12 @@ export function moverRefusal({ metadata }: Pod): Refusal | undefined {
   };
 }
 
-/** A move waits twice for long connections. */
-const longestMoveMs = 30 * 60_000;
-/** Without long connections. */
-const usualMoveMs = 2 * 60_000;
+/** How long the mover leaves a pod to `fairway move`, from the start of its bridge. */
+function commandMs(pod: Pod, urgentTo: string | undefined): number {
+  // A move waits twice for long connections.
+  if (urgentTo === undefined) return 30 * 60_000;
+  return recordOf(pod)?.revision === urgentTo ? 2 * 60_000 : Number.NEGATIVE_INFINITY;
+}
 
 /**
  * Why the mover tries the pod again later, without reporting a refusal; undefined if it need not wait.
@@ -153,15 +154,10 @@ export function busyBecause(pod: Pod, nowMs: number, urgentTo: string | undefine
   const { creationTimestamp, annotations = {} } = pod.metadata;
   const ageMs = (time: string | undefined): number => nowMs - (parseTimestamp(time) ?? 0);
   if (annotations[moverKey] !== undefined) return undefined;
-  const isUrgent = urgentTo !== undefined;
-  // A hold or a rollback takes the pod over from the command: at once, or after a short time if both have the same destination.
-  const isSame = isUrgent && recordOf(pod)?.revision === urgentTo;
-  const waitMs = isUrgent ? usualMoveMs : longestMoveMs;
-  const isYoung = ({ name }: Container) => ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < waitMs;
-  const isBeginning = isSame && annotations[startKey] !== undefined && !hasRunningBridge(pod);
-  if (isBeginning || ((isSame || !isUrgent) && bridgesOf(pod).some(isYoung)))
-    return '`fairway move` may still be moving it';
+  const isYoung = (name: string) =>
+    ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < commandMs(pod, urgentTo);
+  if (bridgesOf(pod).some(({ name }) => isYoung(name))) return '`fairway move` may still be moving it';
   if ((proxyStatusOf(pod)?.restartCount ?? 0) > 0) return undefined;
-  const startingMs = isUrgent ? 60_000 : 600_000;
+  const startingMs = urgentTo === undefined ? 600_000 : 60_000;
   return !isPodReady(pod) && ageMs(creationTimestamp) < startingMs ? 'it is starting' : undefined;
 }
