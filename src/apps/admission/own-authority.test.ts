@@ -34,12 +34,7 @@ function store() {
       ? put(objectPath, body as object)
       : { status: 409, body: {} };
   };
-  return {
-    put,
-    answer,
-
-    get: (path: string) => objects.get(path)?.body,
-  };
+  return { put, answer, get: (path: string) => objects.get(path)?.body };
 }
 
 interface Webhook {

@@ -6,7 +6,7 @@ import { isOlder } from './lower-version.ts';
 import { withFormerRevisions } from './removed-version.ts';
 import { avoidableRenames, bucketOf } from './renamed.ts';
 import { meshedWorkloads, sizeOf } from './scale.ts';
-import { bucketsOf, type Side } from './side.ts';
+import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 export interface Move {
   readonly namespace: string;
@@ -73,7 +73,7 @@ function withExactShares(moves: readonly Move[], sides: Sides): readonly Move[] 
 /** The old buckets by name. Most edits change only shares, so that each namespace keeps its bucket. */
 function bucketsIfSamePatterns(from: Side, to: Side): ReadonlyMap<string | undefined, Bucket> | undefined {
   const namesOf = (side: Side) => JSON.stringify(bucketsOf(side).map(({ name }) => name));
-  return namesOf(from) === namesOf(to) ? new Map(bucketsOf(from).map((each) => [each.name, each])) : undefined;
+  return namesOf(from) === namesOf(to) ? bucketsByName(from) : undefined;
 }
 
 interface Sides {

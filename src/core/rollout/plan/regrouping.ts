@@ -2,7 +2,7 @@
 import type { Bucket, Resolver } from '../spec/index.ts';
 import type { BucketChange } from './buckets.ts';
 import { bucketOf } from './renamed.ts';
-import { bucketsOf, type Side } from './side.ts';
+import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 export function regroupsNamespaces(from: Side | undefined, to: Side, buckets: readonly BucketChange[]): boolean {
   if (from === undefined) return true;
@@ -33,7 +33,7 @@ export interface LikelyMove {
 
 /** The revisions between which such an edit probably moves namespaces. One name stands for all that a pattern matches. */
 export function likelyMoves(from: Side & Resolver, to: Side & Resolver): readonly LikelyMove[] {
-  const [old, present] = [byName(from), byName(to)];
+  const [old, present] = [bucketsByName(from), bucketsByName(to)];
   const isShuffled = from.fleet.salt !== to.fleet.salt;
   const counterpart = ({ name }: Bucket, side: Side & Resolver, buckets: typeof old): Bucket =>
     buckets.get(bucketOf(side.resolve(sampleOf(name))) ?? '') ?? side.rollouts.defaultBucket;
@@ -47,8 +47,6 @@ export function likelyMoves(from: Side & Resolver, to: Side & Resolver): readonl
 
 /** A name that the pattern probably matches: its first alternative, without operators. */
 const sampleOf = (pattern: string): string => pattern.replace(/\|[^)]*|\.[*+]|[^a-z\d-]/g, '');
-
-const byName = (side: Side): ReadonlyMap<string, Bucket> => new Map(bucketsOf(side).map((each) => [each.name, each]));
 
 function between(old: Bucket, present: Bucket): readonly LikelyMove[] {
   return revisionsOf(old).flatMap((from) =>

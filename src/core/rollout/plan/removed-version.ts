@@ -4,7 +4,7 @@ import type { Fleet } from '../fleet/index.ts';
 import { isLowerVersion } from './lower-version.ts';
 import { bucketsOf, type Side } from './side.ts';
 
-/** The new fleet, with the former entry of each revision that has lost its `proxyImage` or shares. Use it only for versions. */
+/** The new fleet, with the former entry of each revision whose `proxyImage` was removed or whose shares shrank. Use it only for versions. */
 export function withFormerRevisions(from: Side | undefined, to: Side): Fleet {
   const shareIn = (side: Side, name: string) =>
     bucketsOf(side).reduce((sum, { shares }) => sum + (shares.get(name) ?? 0), 0);

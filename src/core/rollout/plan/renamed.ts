@@ -1,7 +1,7 @@
 // Finds the bucket that a new one replaces, so that its namespaces can keep their revisions when a pattern changes.
 import { compareCodePoints } from '../../std/order.ts';
 import type { Assignment, Bucket, Resolver } from '../spec/index.ts';
-import { bucketsOf, type Side } from './side.ts';
+import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 interface Edit {
   readonly from: Side | undefined;
@@ -23,7 +23,7 @@ export function renamedBuckets(
   const [removed, added] = [onlyIn(from, to), onlyIn(to, from)];
   if (added.length === 0) return new Map();
   const members = Map.groupBy(assignments, bucketOf);
-  const old = new Map(bucketsOf(from).map((each) => [each.name, each]));
+  const old = bucketsByName(from);
   const formerOf = (bucket: Bucket): Bucket | undefined => {
     const sources = members
       .get(bucket.name)

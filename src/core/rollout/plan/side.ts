@@ -20,3 +20,7 @@ export function resolverOf(
   const slotOf = other?.salt === fleet.salt ? other.slotOf : slots(fleet.salt);
   return { ...createResolver({ rollouts, lock, fleet, slotOf }), salt: fleet.salt };
 }
+
+export function bucketsByName(side: Side): ReadonlyMap<string, Bucket> {
+  return new Map(bucketsOf(side).map((each) => [each.name, each]));
+}
