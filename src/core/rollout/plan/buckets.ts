@@ -1,6 +1,6 @@
 // How an edit changes the owners of each bucket's slots, independent of the inventory.
 import { type Bucket, compareRevisions, ownerOf, type Resolver, type Run } from '../spec/index.ts';
-import { bucketsOf, type Side } from './side.ts';
+import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 export interface BucketChange {
   readonly bucket: string;
@@ -20,7 +20,7 @@ export function bucketChanges(
   to: Side,
   after: Resolver,
 ): readonly BucketChange[] {
-  const old = new Map(from === undefined ? [] : bucketsOf(from).map((bucket) => [bucket.name, bucket]));
+  const old = bucketsByName(from);
   const now = bucketsOf(to);
   const changes = now.flatMap((bucket): BucketChange[] => {
     const earlier = old.get(bucket.name);

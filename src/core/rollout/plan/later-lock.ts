@@ -1,10 +1,10 @@
 // Detects that the old version was given the lock of the new one. A hand-over cannot be reversed, so the old owners are then unknown.
 import type { Bucket, Lock } from '../spec/index.ts';
-import { bucketsOf, type Side } from './side.ts';
+import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 /** Whether the lock of `from` has the new shares of a bucket instead of the old ones, and that makes a difference. */
 export function hasLaterLock(from: Side, to: Side): boolean {
-  const next = new Map(bucketsOf(to).map((each) => [each.name, each]));
+  const next = bucketsByName(to);
   return bucketsOf(from).some((old) => {
     const [now, runs = []] = [next.get(old.name), from.lock?.get(old.name)?.runs];
     if (now === undefined || !fits(from.lock, now) || fits(from.lock, old)) return false;

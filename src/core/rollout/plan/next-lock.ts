@@ -14,7 +14,7 @@ import {
 } from '../spec/index.ts';
 import { movesFewestSlots } from './buckets.ts';
 import { bucketOf, haveOtherShares, renamedBuckets } from './renamed.ts';
-import { bucketsOf, type Side } from './side.ts';
+import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 export interface NextLock {
   readonly lock: Lock;
@@ -40,7 +40,7 @@ export function nextLock(input: NextLockInput): NextLock {
     after,
     before,
     renamed: renamedBuckets({ from, to, before }, assignments),
-    old: new Map(from === undefined ? [] : bucketsOf(from).map((bucket) => [bucket.name, bucket])),
+    old: bucketsByName(from),
     listed: new Set(inventory.namespaces.map(({ name }) => name)),
     buckets: new Map(assigned.map(({ namespace, bucket }) => [namespace, bucket])),
   };

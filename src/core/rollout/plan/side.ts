@@ -21,6 +21,6 @@ export function resolverOf(
   return { ...createResolver({ rollouts, lock, fleet, slotOf }), salt: fleet.salt };
 }
 
-export function bucketsByName(side: Side): ReadonlyMap<string, Bucket> {
-  return new Map(bucketsOf(side).map((each) => [each.name, each]));
+export function bucketsByName(side: Side | undefined): ReadonlyMap<string, Bucket> {
+  return new Map(side && bucketsOf(side).map((each) => [each.name, each]));
 }

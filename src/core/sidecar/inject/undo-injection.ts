@@ -2,7 +2,7 @@
 // probes and metrics. So a second injection, even with another revision, gives the same result as the first.
 
 import { clone, type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
-import { injectionStatusKey, overridesKey, probersVariable } from '../../workload/index.ts';
+import { injectionStatusKey, overridesKey, probersVariable, revisionName } from '../../workload/index.ts';
 import {
   type ContainerList,
   containersOf,
@@ -80,8 +80,8 @@ export function keepSavedApplications(before: JsonObject, pod: JsonObject): void
 /** With Istio's CNI plugin, the template writes the traffic rules of its revision as annotations. These look like the owner's. */
 export function keptRulesWarning(pod: JsonObject, revision: string): readonly string[] {
   const status = previousStatus(pod);
-  const first = status?.revision || 'default';
-  if (status?.initContainers.includes(validationName) !== true || first === (revision || 'default')) return [];
+  const first = revisionName(status?.revision ?? '');
+  if (status?.initContainers.includes(validationName) !== true || first === revisionName(revision)) return [];
   return [
     `the annotations traffic.sidecar.istio.io/* stay from the injection by ${first}; if the revisions have other traffic rules, inject the original manifest`,
   ];
