@@ -147,14 +147,21 @@ plan() {
   fi
   head -c 1000000 "$work/plan.md" >>"$summary"
   [ "$status" -ne 1 ] || echo 'moves=true' >>"${GITHUB_OUTPUT:-/dev/null}"
-  if [ "${COMMENT:-true}" = true ] && [ -n "${PULL_REQUEST:-}" ] && ! comment; then
-    echo "::notice title=Fairway plan::The comment could not be written: pull requests from forks have a read-only token. The plan is in the job's summary."
+  if [ "${COMMENT:-true}" = true ] && [ -n "${PULL_REQUEST:-}" ]; then
+    if ! command -v gh >/dev/null; then
+      echo "::warning title=Fairway plan::The runner lacks gh, which writes the comment: install it, or set comment: false. The plan is in the job's summary."
+    elif ! comment; then
+      echo "::notice title=Fairway plan::The comment could not be written; the log says why. Pull requests from forks have a read-only token. The plan is in the job's summary."
+    fi
   fi
   [ "$status" -ne 1 ] || status=0
 }
 
 comment() {
   local comments="repos/$GITHUB_REPOSITORY/issues/$PULL_REQUEST/comments" all own user
+  # Without a host, gh would send the token of GitHub Enterprise Server to github.com.
+  local server=${GITHUB_SERVER_URL:-https://github.com}
+  local -x GH_HOST=${server#*://} GH_ENTERPRISE_TOKEN=${GH_TOKEN:-}
   # A comment on GitHub has at most 65,536 characters.
   if [ "$(wc -c <"$work/plan.md")" -gt 60000 ]; then
     { head -c 60000 "$work/plan.md" | sed '$d'; printf "\n\nThe rest is in the job's summary.\n"; } >"$work/cut.md"

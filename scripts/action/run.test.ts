@@ -17,6 +17,8 @@ interface Ran {
   readonly status: number | null;
   readonly stderr: string;
   readonly calls: string;
+  /** The host and the token that `gh` would use. */
+  readonly host: string;
   readonly body: string;
   readonly output: string;
   readonly stdout: string;
@@ -97,7 +99,7 @@ function run(
   }
   for (const [name, target] of Object.entries(links)) symlinkSync(target, join(cwd, name));
   mkdirSync(join(cwd, 'bin'));
-  const gh = `#!/bin/sh\necho "$*" >>"${cwd}/calls"\ncase "$*" in *--paginate*) echo "${existing}" ;; *) ${readOnly ? 'echo 403 >&2; exit 1; ' : ''}for a; do case $a in body=@*) cp "\${a#body=@}" "${cwd}/body" ;; esac; done ;; esac\n`;
+  const gh = `#!/bin/sh\necho "$*" >>"${cwd}/calls"\necho "$GH_HOST $GH_ENTERPRISE_TOKEN" >"${cwd}/host"\ncase "$*" in *--paginate*) echo "${existing}" ;; *) ${readOnly ? 'echo 403 >&2; exit 1; ' : ''}for a; do case $a in body=@*) cp "\${a#body=@}" "${cwd}/body" ;; esac; done ;; esac\n`;
   writeFileSync(join(cwd, 'bin/gh'), gh, { mode: 0o755 });
   const env = {
     PATH: `${join(cwd, 'bin')}:${dirname(process.execPath)}:${process.env['PATH']}`,
@@ -123,6 +125,7 @@ function run(
     stdout,
     stderr,
     calls: read('calls'),
+    host: read('host'),
     body: read('body'),
     output: read('output'),
     summary: read('summary'),
@@ -183,6 +186,18 @@ test('action: with a read-only token, the plan is only in the summary', () => {
   assert.deepEqual([status, body], [0, '']);
   assert.match(stdout, /^::notice .*summary/m);
   assert.match(summary, /2 of 2 namespaces move/);
+});
+
+test('action: the token of GitHub Enterprise Server goes to that server', () => {
+  const env = { GITHUB_SERVER_URL: 'https://git.example', GH_TOKEN: 'secret' };
+  assert.equal(run('production: {1-25-2: 100}\n', { env }).host, 'git.example secret\n');
+});
+
+test('action: a runner without gh gets a warning that names it', () => {
+  const env = { 'BASH_FUNC_command%%': '() { [ "$2" != gh ] && builtin command "$@"; }' };
+  const { status, stdout, calls } = run('production: {1-25-2: 100}\n', { env });
+  assert.deepEqual([status, calls], [0, '']);
+  assert.match(stdout, /^::warning .*lacks gh/m);
 });
 
 test('action: a missing base commit and an empty base are reported', () => {

@@ -74,7 +74,7 @@ export class ProvenProxies {
 }
 
 /** The kubelet waits for these hooks also if the container has ended. No agent would answer the application's probes meanwhile. */
-function outerHookMs(pod: Pod): number {
+export function outerHookMs(pod: Pod): number {
   const { sleep, httpGet } = proxyOf(pod)?.lifecycle?.preStop ?? {};
   return httpGet === undefined ? 1000 * (sleep?.seconds ?? 0) : Number.POSITIVE_INFINITY;
 }

@@ -60,3 +60,15 @@ for (const [version, expected] of [
     for (const step of ['close', 'drain'] as const) await retire({ request }, step, 15_000);
     assert.deepEqual(paths, expected);
   });
+
+test('a repeated restart leaves the agent running during a sleep hook, unless nothing serves the pod', async () => {
+  const pod = injectedPod('a');
+  Object.assign(proxyOf(pod) ?? {}, { lifecycle: { preStop: { sleep: { seconds: 60 } } } });
+  for (const isUrgent of [false, true]) {
+    const paths: string[] = [];
+    const request = (_method: string, _port: number, path: string) => Promise.resolve(String(paths.push(path)));
+    const restart = { image: proxyOf(pod)?.image, metadata: {}, isUrgent };
+    await restartProxy({ request, patch: () => Promise.resolve() }, pod, restart);
+    assert.equal(paths.includes('/quitquitquit'), isUrgent);
+  }
+});

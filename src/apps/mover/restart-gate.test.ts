@@ -12,7 +12,7 @@ const services = ['web', 'locked'].map((name) => ({ metadata: { name }, spec: { 
 async function changesFor(
   isReady: boolean,
   bridge: object = { running: {} },
-  hasFailed = false,
+  how?: 'failed' | 'interrupted',
 ): Promise<readonly string[]> {
   const patched: string[] = [];
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
@@ -30,7 +30,7 @@ async function changesFor(
   const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => 0);
   const permission = await gate.enter(pod);
   assert.equal(permission.kind, 'never');
-  await gate.finish('web-1', hasFailed);
+  await gate.finish('web-1', how);
   return patched;
 }
 
@@ -41,7 +41,11 @@ test('if a Service may not be changed, the proxy does not restart, and only chan
 test('a Service publishes its only pod until that is ready, or has no bridge', async () => {
   assert.deepEqual(await changesFor(false), ['web true', 'locked true']);
   assert.deepEqual(await changesFor(false, { terminated: {} }), ['web true', 'locked true', 'web false']);
-  assert.deepEqual(await changesFor(false, { running: {} }, true), ['web true', 'locked true', 'web false']);
+  assert.deepEqual(await changesFor(false, { running: {} }, 'failed'), ['web true', 'locked true', 'web false']);
+});
+
+test('an interrupted move leaves a ready pod published, because its restart may have been ordered', async () => {
+  assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted'), ['web true', 'locked true']);
 });
 
 test('the Service of a single pod is restored when its endpoints say that the pod is ready, or before another pod starts', async () => {

@@ -4,6 +4,7 @@
 // An EndpointSlice of our own would publish only this pod, but Istio and kube-proxy choose by chance
 // between it and the control plane's slice, which says that the pod is not ready.
 import {
+  mayBeMoving,
   needsPublishing,
   type Pod,
   type RestartPermission,
@@ -126,14 +127,18 @@ export class RestartGate {
     if (await this.#published.isServing(pod)) await this.#published.restore(pod);
   }
 
-  /** If the pod has to stay published, a later call restores its Services. `hasFailed`: its bridge has ended, whatever its status says. */
-  async finish(pod: string, hasFailed = false): Promise<void> {
+  /**
+   * If the pod has to stay published, a later call restores its Services. `failed`: its bridge has ended, whatever its status says.
+   * `interrupted`: the pod may still be ready, although the kubelet is about to restart its proxy.
+   */
+  async finish(pod: string, how?: 'failed' | 'interrupted'): Promise<void> {
     this.#restarting.delete(pod);
     this.#awaited.delete(pod);
     for (const key of [pod, `${pod} endpoints`, `${pod} roll-out`]) this.#waiting.delete(key);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
-    if (hasFailed || found === undefined || !needsPublishing(found)) await this.#published.restore(pod);
+    const isNeeded = how === 'interrupted' ? mayBeMoving : needsPublishing;
+    if (how === 'failed' || found === undefined || !isNeeded(found)) await this.#published.restore(pod);
   }
 
   /** Call it repeatedly while the old proxy ends. Its preStop hook can take longer than the delay of roll-outs. */

@@ -1,5 +1,6 @@
 // Reads from a cluster what decides about the label of each namespace, and prints the next steps.
 import { type AdoptionFacts, adopt, nextCommand } from '../../core/admission/adoption/index.ts';
+import { remoteFindings } from '../../core/admission/injectors/index.ts';
 import { type ReadRules, servedBy, servedByAll } from '../../core/admission/review/index.ts';
 import { activeHolds } from '../../core/rollout/hold/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
@@ -36,6 +37,7 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   const { read, missing, problems } = await readClusterRules(flags, io);
   const found = await readCluster(flags, io, async (cluster) => {
     const all = await readFacts(cluster, read, io.nowMs(), flags.namespace);
+    writeProblems(remoteFindings(await configurationsOf(cluster)), io);
     const namespaces = all.namespaces.filter(({ name }) => name === (flags.namespace ?? name));
     const facts = { ...all, namespaces, ...(await readLabelUsers(cluster, namespaces)) };
     return flags.manifests === undefined

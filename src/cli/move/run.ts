@@ -10,6 +10,7 @@ import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
 import { readStuckPods } from '../../apps/mover/stuck-pods.ts';
+import { remoteFindings } from '../../core/admission/injectors/index.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { describeHold } from '../../core/rollout/hold/index.ts';
@@ -17,10 +18,12 @@ import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { configurationsOf } from '../shared/cluster-objects.ts';
 import { readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
+import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import type { MoveFlags } from './flags.ts';
@@ -42,6 +45,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const connection = await connectCluster(flags, io);
   const { signal, onInterrupt, done } = interruptions();
   try {
+    writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
     const readSelectors = revisionSelectors(connection, io.nowMs, undefined, unreadRootWarner(io));
     const shared = { proven: new ProvenProxies(), readSelectors };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);

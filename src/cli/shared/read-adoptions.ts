@@ -62,7 +62,8 @@ async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[]
   const changing = new Map(adoptions.map(({ namespace, now: [from] }) => [namespace, from]));
   const { indirectTemplates = [], templatePods = [], injectors, rules } = facts;
   const users = [...facts.templates, ...indirectTemplates, ...templatePods].flatMap((each) => {
-    const label = each.labels[revisionKey] ?? rules?.revisionOf(each.namespace);
+    const [own, assigned] = [each.labels[revisionKey], rules?.revisionOf(each.namespace)];
+    const label = facts.isPolicy === true ? (assigned ?? own) : (own ?? assigned);
     return changing.has(each.namespace) && label !== undefined
       ? { ...each, from: changing.get(each.namespace), to: revisionBehind(injectors, label) }
       : [];
@@ -86,6 +87,7 @@ export function adoptionFacts(
   const meshed = workloads.filter(({ isOutside }) => isOutside !== true);
   return {
     injectors: injectorsOf(configurations),
+    isPolicy: isPolicyBound,
     hasKrispr: isPolicyBound || krisprsOf(configurations).length > 0,
     rules,
     namespaces,

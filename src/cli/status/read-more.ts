@@ -1,5 +1,11 @@
 // Reads what `fairway status` needs besides the workloads of a cluster: what selects them, and what would reject their next pods.
-import { injectedByFairway, injectorsOf, krisprsOf, type Snapshot } from '../../core/admission/injectors/index.ts';
+import {
+  injectedByFairway,
+  injectorsOf,
+  krisprsOf,
+  remoteFindings,
+  type Snapshot,
+} from '../../core/admission/injectors/index.ts';
 import { rulesFrom } from '../../core/admission/review/index.ts';
 import { type ClusterState, inCluster } from '../../core/progress/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
@@ -22,7 +28,7 @@ export async function readMore(cluster: ApiServer, state: ClusterState, flags: S
   const more = await readSelections(cluster, { ...state, ...known }, flags);
   // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
-  writeProblems(inCluster(state, stale), io);
+  writeProblems(inCluster(state, [...stale, ...remoteFindings(known.configurations)]), io);
   if (flags.manifests !== undefined) {
     writeProblems(inCluster(state, untriedSidecars({ ...state, ...more })), io);
     return more;

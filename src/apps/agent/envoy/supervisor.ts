@@ -8,11 +8,13 @@ import {
   countQuery,
   dueAtMs,
   logLine,
+  needsSendQueues,
   type ProxyEffect,
   type ProxyEvent,
   type ProxyInput,
   type ProxyState,
   type Reading,
+  readSendQueues,
   terminationMessage,
   transition,
 } from '../../../core/sidecar/proxy/index.ts';
@@ -124,11 +126,11 @@ function watchApp(host: Host, files: readonly string[], feed: Feed, isNeeded: ()
 
 async function dial(host: Host, appHosts: readonly string[], ports: readonly number[]): Promise<ProxyInput> {
   const open = await openPorts(host, appHosts, ports);
-  return { kind: 'dialled', open, outbound: outboundConnections(host) };
+  return { kind: 'dialled', open, outbound: countOutbound(readTables(host)) };
 }
 
-function outboundConnections({ files }: Host): number {
-  return connectionTables.reduce((sum, path) => sum + countOutbound(files.read(path) ?? ''), 0);
+function readTables({ files }: Host): string {
+  return connectionTables.map((path) => files.read(path) ?? '').join('\n');
 }
 
 function logNote({ terminationLog }: EnvoyOptions, { host, log }: Context, note: ProxyEvent): void {
@@ -145,13 +147,14 @@ async function requestDrain(host: Host, admin: EnvoyOptions['admin'], path: stri
 }
 
 async function count(
-  { admin, ownListeners }: EnvoyOptions,
+  { admin, ownListeners, policy }: EnvoyOptions,
   host: Host,
   unit: 'connections' | 'requests',
 ): Promise<Reading> {
   const path = countQuery(unit);
   const response = await requestAdmin(host, { method: 'GET', admin, path, timeoutMs: countTimeoutMs });
-  return response.kind === 'failed' ? response : countActive(response.text, unit, ownListeners);
+  const reading = response.kind === 'failed' ? response : countActive(response.text, unit, ownListeners);
+  return needsSendQueues(policy, reading) ? readSendQueues(readTables(host), admin.port) : reading;
 }
 
 /** A port is treated as closed only if every address refuses connections, because a time-out may mean a full backlog. */

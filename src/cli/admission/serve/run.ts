@@ -22,7 +22,7 @@ import {
   firstSeenName,
   injectConfigurationName,
   krisprConfigurationName,
-  leaseName,
+  leaseNames,
 } from '../../../core/admission/install/index.ts';
 import { parseDurationMs } from '../../../core/std/duration.ts';
 import { UsageError } from '../../../core/std/errors.ts';
@@ -221,8 +221,12 @@ function withClientCa(read: () => Promise<Certificate>, { clientCa }: ServeFlags
 }
 
 /** One Lease for everything that only one replica may write. */
-function electorOf({ namespace }: ServeFlags, services: Pick<AuthorityOptions, 'cluster' | 'nowMs'>): LeaderElector {
-  return processElector(services.cluster, { namespace, lease: leaseName }, services.nowMs);
+function electorOf(flags: ServeFlags, services: Pick<AuthorityOptions, 'cluster' | 'nowMs'>): LeaderElector {
+  return processElector(
+    services.cluster,
+    { namespace: flags.namespace, lease: leaseNames[flags.mode] },
+    services.nowMs,
+  );
 }
 
 function authorityOptions(

@@ -174,6 +174,16 @@ const rows: readonly (readonly [
     },
     'repair',
   ],
+  ...([false, true] as const).map((isPolicy): (typeof rows)[number] => [
+    `an annotation that the revision of ${isPolicy ? 'the policy' : 'the webhook'} rejects, with the old label`,
+    enabled,
+    {
+      isPolicy,
+      templates: [{ ...pods('Deployment/web', '1-25-2'), rejections: [{ key: 'prometheus.io/port', minor: 26 }] }],
+      rules: { ...rules(true), versionOf: (name) => (name === '1-26-0' ? '1.26.0' : '1.25.2') },
+    },
+    isPolicy ? 'repair' : 'remove',
+  ]),
   [
     'a Gateway that the next revision ignores',
     enabled,

@@ -76,7 +76,8 @@ function adoptionOf(
   ];
   const newPods = [...templates, ...ofKrispr];
   const unpinned = withPinnedAgents(nextStep(progress), newPods, change, facts);
-  const first = withRejections(withSidecarKinds(unpinned, templates, change, facts), templates, change, facts);
+  const unguarded = facts.isPolicy === true ? [...templates, ...relabelled] : templates;
+  const first = withRejections(withSidecarKinds(unpinned, unguarded, change, facts), unguarded, change, facts);
   const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;

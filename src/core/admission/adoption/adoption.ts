@@ -36,6 +36,8 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly ambientTemplates?: readonly PodTemplate[];
   /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */
   readonly configuration?: readonly Selecting[];
+  /** Krispr is a policy. Unlike the webhook, it also changes the label of a pod that does not work with its next revision. */
+  readonly isPolicy?: boolean;
   /** Revisions whose injector is down. */
   readonly silent?: readonly string[];
   readonly selections?: readonly NamespaceSelection[];

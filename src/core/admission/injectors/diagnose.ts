@@ -17,6 +17,7 @@ import {
   type RunningProxies,
   type UninjectedPod,
 } from './proxy-findings.ts';
+import { remoteFindings } from './remote.ts';
 import { isDeactivated } from './switched-off.ts';
 import { type Injection, templateFindings } from './template-findings.ts';
 import { type Trust, trustFindings } from './trust.ts';
@@ -85,7 +86,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
     ...validatorFindings(snapshot.validators, controlPlanes),
     ...(policy === undefined ? [] : policyFindings(policy)),
     ...classFindings(injectors),
-    ...switchedOffFindings(configurations),
+    ...[switchedOffFindings(configurations), remoteFindings(configurations)].flat(),
     ...namespaces.flatMap(
       (namespace) =>
         namespaceFindings(namespace, injectors, controlPlanes.isRetired, nextSteps?.get(namespace.name)).problems,

@@ -34,6 +34,7 @@ export {
 export type { PolicyFacts } from './policy-findings.ts';
 export { failedWebhook, namesInjector, type Probe } from './probe-findings.ts';
 export type { RunningProxies } from './proxy-findings.ts';
+export { remoteFindings } from './remote.ts';
 export {
   leanSelectingOf,
   lostProblem,

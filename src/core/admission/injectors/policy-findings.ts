@@ -32,7 +32,7 @@ function noAgeRule({ name: path }: PolicyFacts): Problem {
   const message =
     'Krispr runs as a policy of the API server, which has no age rule and no warnings: every new pod follows rollouts.yml at once, also after a rollback to an old build, or if it is then rejected or has no routes; pods in namespaces without an entry keep their labels';
   const hint =
-    'if you need the age rule, apply `fairway admission manifests --mode webhook`, and delete the policy and its binding';
+    'if you need the age rule, apply `fairway admission manifests --mode webhook`; when its Deployment has rolled out, delete the policy and its binding';
   return { code: 'policy-no-age', severity: 'warning', path, message, hint };
 }
 

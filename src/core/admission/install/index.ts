@@ -12,7 +12,7 @@ export {
   type InjectedRevision,
   type InstallOptions,
   type KubeObject,
-  leaseName,
+  leaseNames,
 } from './options.ts';
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
 export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';

@@ -50,7 +50,8 @@ export interface InjectedRevision {
 
 export const appName = 'fairway-admission';
 export const caSecretName = 'fairway-admission-ca';
-export const leaseName = 'fairway-admission';
+/** During a change of the mode, both need a leader: the old replicas stay until the new ones are ready. */
+export const leaseNames = { webhook: 'fairway-admission', policy: 'fairway-admission-policy' } as const;
 export const configName = 'fairway-config';
 export const firstSeenName = 'fairway-first-sights';
 export const clientCaName = 'fairway-client-ca';

@@ -14,7 +14,7 @@ import {
   firstSeenName,
   type InstallOptions,
   type KubeObject,
-  leaseName,
+  leaseNames,
   ownLabels,
 } from './options.ts';
 import { tableResource } from './policy.ts';
@@ -56,7 +56,7 @@ function policyRoles(options: InstallOptions): readonly Role[] {
     // Not limited by name, because the names contain the number of tables.
     { purpose: 'tables', rules: [{ ...tables, verbs: [...watchVerbs, 'create', 'update', 'delete'] }] },
     configRole(options.namespace),
-    { namespace: options.namespace, purpose: 'lease', rules: leaseRules(leaseName) },
+    { namespace: options.namespace, purpose: 'lease', rules: leaseRules(leaseNames.policy) },
   ];
 }
 
@@ -150,5 +150,5 @@ const firstSeenRules: readonly Rule[] = [
 const certificateRules: readonly Rule[] = [
   { apiGroups: [''], resources: ['secrets'], verbs: ['create'] },
   { apiGroups: [''], resources: ['secrets'], resourceNames: [caSecretName], verbs: ['get', 'update'] },
-  ...leaseRules(leaseName),
+  ...leaseRules(leaseNames.webhook),
 ];

@@ -14,7 +14,6 @@ export { type LogLine, logLine, terminationMessage } from './log-line.ts';
 export { beginProxy, dueAtMs, isTerminating, neverReadyCode, transition } from './machine.ts';
 export { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from './metrics-format.ts';
 export { requiredFieldProblems, withNodeSettings } from './node-settings.ts';
-export { connectionTables, countOutbound } from './outbound.ts';
 export { parsePodPorts, podPortsVariable } from './pod-ports.ts';
 export {
   type AppExitCheck,
@@ -47,4 +46,5 @@ export {
   shuttingDown,
 } from './readiness.ts';
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
+export { connectionTables, countOutbound, needsSendQueues, readSendQueues } from './sockets.ts';
 export { countActive, countQuery, type OwnListeners, parseStats, type Reading } from './stats.ts';

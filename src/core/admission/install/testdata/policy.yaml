@@ -306,7 +306,7 @@ rules:
     resources:
       - leases
     resourceNames:
-      - fairway-admission
+      - fairway-admission-policy
     verbs:
       - get
       - update

@@ -1,0 +1,41 @@
+// What the kernel knows about the pod's TCP connections, and Envoy's counters do not.
+import type { ProxyPolicy } from './policy.ts';
+import type { Reading } from './stats.ts';
+
+/** The kernel's tables of the pod's TCP connections. */
+export const connectionTables: readonly string[] = ['/proc/net/tcp', '/proc/net/tcp6'];
+
+/** iptables redirects the application's connections to this port of Envoy. */
+const outboundPort = 15_001;
+const [established, listening] = ['01', '0A'];
+/** The kernel sends this much at once (the first congestion window). A rest that waits for a dead client is usually smaller too. */
+const smallQueueBytes = 16_384;
+
+function socketsOf(tables: string) {
+  return tables.split('\n').map((line) => {
+    const [, local = '', , state, queues = '', , , uid, , inode] = line.trim().split(/\s+/);
+    const [port, unsentBytes] = [local.split(':')[1] ?? '', queues].map((hex) => Number.parseInt(hex, 16));
+    return { port, state, unsentBytes: unsentBytes ?? 0, uid, isClosed: inode === '0' };
+  });
+}
+
+/** The number of established connections to Envoy's outbound port. Istio's bootstrap leaves the counters of listeners out. */
+export function countOutbound(tables: string): number {
+  return socketsOf(tables).filter(({ port, state }) => port === outboundPort && state === established).length;
+}
+
+/** Whether `readSendQueues` can change a reading. If another proxy serves the same ports, the network stays. */
+export function needsSendQueues({ enabled, closesListeners }: ProxyPolicy, reading: Reading): boolean {
+  return enabled['send-queues'] && !closesListeners && reading.kind === 'active' && reading.count === 0;
+}
+
+/** Counts the sockets that still send for Envoy. The kernel can hold megabytes of a response, which end with the pod's network. */
+export function readSendQueues(tables: string, adminPort: number): Reading {
+  const sockets = socketsOf(tables);
+  // On the host's network, the tables have the sockets of all programs. A closed socket may not show its user.
+  const envoy = sockets.find(({ port, state }) => port === adminPort && state === listening)?.uid;
+  const sending = sockets.filter(
+    ({ unsentBytes, uid, isClosed }) => unsentBytes > smallQueueBytes && (isClosed || uid === envoy),
+  );
+  return { kind: 'active', count: sending.length, skipped: [] };
+}
