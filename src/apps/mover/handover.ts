@@ -4,8 +4,10 @@ import {
   isOver,
   isPodReady,
   isProxyLeftOver,
+  isRestartPending,
   nextStep,
   type Pod,
+  type ProxyFacts,
   proxyName,
   recordOf,
   restartFailure,
@@ -32,6 +34,7 @@ export class Handover {
   readonly #began = new Map<string, number>();
   #trialMs: number | undefined;
   #wasClosed = false;
+  #hasReachedRestart = false;
 
   constructor(context: MoveContext, move: PodMove) {
     this.#context = context;
@@ -64,7 +67,7 @@ export class Handover {
   }
 
   async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
-    const { gate, proven, nowMs } = this.#context;
+    const { proven, nowMs } = this.#context;
     const facts = await this.#watch.observe(pod, { started: this.#changes.started, began: this.#began });
     const { own } = facts;
     this.#forgetClosing(own.isOpen);
@@ -79,11 +82,19 @@ export class Handover {
       await this.#changes.undo(pod);
     }
     if (step.kind === 'stopped' && step.keepsEarlier === true) await this.#changes.keepEarlier(pod);
-    const hasSettled = own.isNew && own.readyMs >= clock.policy.settleMs && isPodReady(pod);
-    if (hasSettled) await gate.leave(this.#move.name);
-    else if (this.#began.has('restart') && !own.isNew) await gate.keep(this.#move.name);
+    this.#hasReachedRestart ||= step.kind === 'restart' || step.kind === 'recover';
+    await this.#updateServices(pod, own, clock.policy);
     if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#changes.finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
+  }
+
+  /** A call can inherit published Services, and its own restart can be many minutes away. */
+  async #updateServices(pod: Pod, own: ProxyFacts, { settleMs }: HandoverPolicy): Promise<void> {
+    const { gate } = this.#context;
+    const isPending = this.#hasReachedRestart ? this.#began.has('restart') : isRestartPending(pod);
+    const hasSettled = own.readyMs >= settleMs && isPodReady(pod);
+    if (hasSettled && (own.isNew || !(isPending || this.#hasReachedRestart))) await gate.leave(this.#move.name);
+    else if (isPending && !own.isNew) await gate.keep(this.#move.name);
   }
 
   /** If the closed proxy crashes, the kubelet starts an open one, which has to be closed and drained too. */

@@ -93,3 +93,24 @@ for (const image of ['proxyv2:third', 'proxyv2:new'])
     assert.deepEqual([pod.metadata.labels, recordOf(pod)], [afterFirst.labels, recordOf({ metadata: afterFirst })]);
     assert.equal(pod.metadata.annotations?.['sidecar.istio.io/discoveryAddress'], 'istiod-new:15012');
   });
+
+for (const [what, lastStep, expected] of [
+  ['before it has ordered the restart', 'drain', 'leave'],
+  ['while the kubelet delays the restart', 'restart', 'keep'],
+] as const)
+  test(`after a move that stops ${what}, the way back first calls \`${expected}\` for the pod's Services`, async (t) => {
+    const pod = new SimulatedPod({ kubeletLag: { ms: 60_000, isReported: true } });
+    let isOver = false;
+    const stopping = movePod(pod.context(), pod.move, ({ kind }) => {
+      if (isOver) throw new Error('a hold');
+      isOver = kind === lastStep;
+    });
+    await assert.rejects(stopping, /a hold/);
+    const [context, calls] = [pod.context(), [] as string[]];
+    for (const name of ['leave', 'keep', 'enter'] as const) {
+      const original = context.gate[name].bind(context.gate) as (argument: unknown) => unknown;
+      t.mock.method(context.gate, name, (argument: unknown) => calls.push(name) && original(argument));
+    }
+    await movePod(context, moveTo(pod, 'old'), () => {});
+    assert.equal(calls[0], expected);
+  });

@@ -72,6 +72,7 @@ export { type HandoverPolicy, usualPolicy } from './policy.ts';
 export {
   forgottenService,
   isPublishing,
+  isRestartPending,
   mayBeMoving,
   needsPublishing,
   needsRenewal,
