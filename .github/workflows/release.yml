@@ -2,7 +2,7 @@
 name: Release
 on:
   push:
-    tags: ["v*"]
+    tags: ["v*.*.*"]
 
 permissions: {}
 
@@ -33,6 +33,13 @@ jobs:
           subject-checksums: dist/release/SHA256SUMS
       - name: Create the release
         run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - name: Move the tag of the major version, which users of the action name
+        run: |
+          major=${GITHUB_REF_NAME%%.*}
+          gh api --method PATCH "repos/$GITHUB_REPOSITORY/git/refs/tags/$major" -f sha="$(git rev-parse HEAD)" -F force=true ||
+            gh api "repos/$GITHUB_REPOSITORY/git/refs" -f ref="refs/tags/$major" -f sha="$(git rev-parse HEAD)"
         env:
           GH_TOKEN: ${{ github.token }}
       # npm must know this workflow as a trusted publisher of the package. It then needs no token, and adds the provenance.

@@ -71,6 +71,7 @@ export class Handover {
     const facts = await this.#watch.observe(pod, { started: this.#changes.started, began: this.#began });
     const { own } = facts;
     this.#forgetClosing(own.isOpen);
+    if (!this.#hasReachedRestart && isRestartPending(pod)) this.#began.set('earlier-restart', nowMs());
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);

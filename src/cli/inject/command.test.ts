@@ -210,6 +210,12 @@ test('a workload that is not injected is reported with the reason', async () => 
   assert.match(stderr, /note: document 1: Pod\/web: not injected \(host-network\)/);
 });
 
+test('a workload that is not injected needs no image', async () => {
+  const text = pod().replace('spec:', 'spec:\n  hostNetwork: true');
+  const { code, stdout } = await capture(['inject', '-'], { stdin: text, cwd: folder });
+  assert.deepEqual([code, stdout], [0, text]);
+});
+
 const refused: readonly (readonly [name: string, args: readonly string[], stdin: string, message: RegExp])[] = [
   ['an unknown image', [], pod(), /the proxy's image of revision 1-25-2 is not known/],
   [

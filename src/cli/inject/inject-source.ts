@@ -10,10 +10,12 @@ import {
   injectWorkload,
   type JsonObject,
   type ProxyConfigs,
+  skippedWorkload,
   UnknownTemplateError,
   type WorkloadRequest,
+  type WorkloadResult,
 } from '../../core/sidecar/inject/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
+import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { asObject, type JsonValue, textAt, valueAt } from '../../core/std/json.ts';
 import { type KindTable, revisionKey, revisionName, templatePath } from '../../core/workload/index.ts';
 import type { Source } from '../mutate/sources.ts';
@@ -105,7 +107,7 @@ function injectObject(object: JsonObject, place: Place): JsonObject {
     return object;
   }
   try {
-    const result = injectWorkload(requestFor(object, state));
+    const result = resultFor(object, state);
     if (result.kind === 'other') return object;
     state.counts.workloads++;
     if (result.kind === 'skipped') report(place, object, 'note', `not injected (${result.because})`);
@@ -122,6 +124,18 @@ function injectObject(object: JsonObject, place: Place): JsonObject {
     const more = hint === undefined ? {} : { hint };
     state.problems.push({ code: 'inject-refused', severity: 'error', message, file: source.name, document, ...more });
     return object;
+  }
+}
+
+/** `fairway mutate` gives no label to a workload outside the mesh, and the revision `default` may have no image. */
+function resultFor(object: JsonObject, state: InjectState): WorkloadResult {
+  try {
+    return injectWorkload(requestFor(object, state));
+  } catch (error) {
+    const { namespace = '', compat = 'fairway' } = state.flags;
+    const skipped = error instanceof UsageError && skippedWorkload({ object, kinds: state.kinds, namespace, compat });
+    if (!skipped) throw error;
+    return skipped;
   }
 }
 

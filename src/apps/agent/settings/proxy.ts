@@ -138,7 +138,7 @@ export const proxyTable = {
   }),
   keepWebSockets: bool('false', {
     env: 'FAIRWAY_KEEP_WEBSOCKETS',
-    doc: 'keeps WebSockets open during a drain, which Envoy 1.40 otherwise cuts. Do not set it for older versions: they keep them anyway, and would log an error',
+    doc: 'keeps WebSockets and idle HTTP/1.1 connections open during a drain, which Envoy 1.40 otherwise cuts. Do not set it for older versions: they keep them anyway, and would log an error',
   }),
   privateStatusPort: port('0', {
     env: 'FAIRWAY_PRIVATE_STATUS_PORT',

@@ -242,3 +242,13 @@ test('an earlier bridge stays open until the new one has proved that it works', 
   };
   assert.deepEqual([kindWith(0), kindWith(10_000)], ['wait', 'close']);
 });
+
+test('a bridge has more time to start if an earlier call has ordered a restart, whose hook blocks the kubelet', () => {
+  const { own } = podWithOldProxy();
+  const facts = { own, bridges: [{ ...own, name: 'fairway-proxy-2', isNew: true, isReady: false }] };
+  const kindAfter = (...marks: readonly string[]): string => {
+    const began = new Map(['start-bridge', ...marks].map((mark) => [mark, 0]));
+    return nextStep(facts, { began, policy: { ...usualPolicy, graceMs: 150_000 }, nowMs: 130_000 }).kind;
+  };
+  assert.deepEqual([kindAfter(), kindAfter('earlier-restart')], ['failed', 'wait']);
+});

@@ -65,7 +65,9 @@ const notReady =
 
 /** It also waits after a failed pull, which the kubelet repeats. It does not wait for a bridge that has rejected its configuration: that loses connections. */
 function awaitBridge(facts: HandoverFacts, { hasRejected, problem }: ProxyFacts, clock: Clock): Step {
-  if (hasRejected !== true && isWithin('start-bridge', clock.policy.startMs, clock))
+  // The kubelet starts no container while it waits for the preStop hook of the pod's own proxy.
+  const blockedMs = clock.began.has('earlier-restart') ? clock.policy.graceMs : 0;
+  if (hasRejected !== true && isWithin('start-bridge', clock.policy.startMs + blockedMs, clock))
     return { kind: 'wait', until: 'the new proxy is ready' };
   return giveUp({ ...facts, failure: facts.failure ?? problem ?? notReady }, clock);
 }

@@ -38,7 +38,9 @@ const builtInKinds = kindTable();
 /** Kinds with a pod template that Istio's injector does not support (pkg/kube/inject/initializer.go). */
 const unknownToIstio: ReadonlySet<string> = new Set(['PodTemplate', 'Rollout']);
 
-function placeOf({ object, compat, kinds = builtInKinds }: WorkloadRequest): Place | undefined {
+type Subject = Pick<WorkloadRequest, 'object' | 'kinds' | 'namespace' | 'compat'>;
+
+function placeOf({ object, compat, kinds = builtInKinds }: Subject): Place | undefined {
   const kind = textAt(object, 'kind') ?? '';
   const template = compat === 'istio' && unknownToIstio.has(kind) ? undefined : templatePath(kinds, object);
   if (template === undefined) return undefined;
@@ -52,21 +54,33 @@ function at(object: JsonObject, path: readonly string[]): JsonObject | undefined
   return isObject(value) ? value : undefined;
 }
 
+function podOf(request: Subject) {
+  const { object, compat } = request;
+  const place = placeOf(request);
+  if (place === undefined || at(object, [...place.spec, 'spec']) === undefined) return undefined;
+  const metadata = objectAt(at(object, place.metadata) ?? {}, 'metadata');
+  const pod: JsonObject = { metadata, spec: objectAt(at(object, place.spec) ?? {}, 'spec') };
+  const own = textAt(metadata, 'namespace');
+  const namespace = own ?? textAt(objectAt(object, 'metadata'), 'namespace') ?? request.namespace;
+  return { place, pod, namespace, where: compat === 'istio' ? (own ?? '') : namespace };
+}
+
+/** The result for an object that gets no sidecar. It needs no configuration of an injector. Undefined if the object gets one. */
+export function skippedWorkload(request: Subject): WorkloadResult | undefined {
+  const found = podOf(request);
+  if (found === undefined) return { kind: 'other' };
+  const decision = decide(filePolicy, found.pod, found.where, request);
+  return decision.inject ? undefined : { kind: 'skipped', because: decision.because, warnings: decision.warnings };
+}
+
 /** Injects one object of a file. @throws InjectError */
 export function injectWorkload(request: WorkloadRequest): WorkloadResult {
   const { object, compat } = request;
-  const place = placeOf(request);
-  if (place === undefined || at(object, [...place.spec, 'spec']) === undefined) return { kind: 'other' };
-  const pod: JsonObject = {
-    metadata: objectAt(at(object, place.metadata) ?? {}, 'metadata'),
-    spec: objectAt(at(object, place.spec) ?? {}, 'spec'),
-  };
-  const podNamespace =
-    textAt(objectAt(pod, 'metadata'), 'namespace') ?? textAt(objectAt(object, 'metadata'), 'namespace');
-  const namespace = podNamespace ?? request.namespace;
+  const found = podOf(request);
+  if (found === undefined) return { kind: 'other' };
+  const { place, pod, namespace, where } = found;
   // Istio reads the annotation before it decides whether to inject.
   if (compat === 'istio' && objectAt(pod, 'spec')['hostNetwork'] !== true) withOwnProxyConfig(request.config, pod);
-  const where = compat === 'istio' ? (textAt(objectAt(pod, 'metadata'), 'namespace') ?? '') : namespace;
   const decision = decide(filePolicy, pod, where, request);
   if (!decision.inject) return { kind: 'skipped', because: decision.because, warnings: decision.warnings };
   const config = compat === 'istio' ? withOwnProxyConfig(request.config, pod) : request.config;
