@@ -35,12 +35,13 @@ jobs:
         run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/release/*
         env:
           GH_TOKEN: ${{ github.token }}
+      # npm must know this workflow as a trusted publisher of the package. It then needs no token, and adds the provenance.
+      - run: npm publish --access public ./dist/release/fairway-[0-9]*.tgz
       - name: Move the tag of the major version, which users of the action name
+        if: ${{ !contains(github.ref_name, '-') }}
         run: |
           major=${GITHUB_REF_NAME%%.*}
           gh api --method PATCH "repos/$GITHUB_REPOSITORY/git/refs/tags/$major" -f sha="$(git rev-parse HEAD)" -F force=true ||
             gh api "repos/$GITHUB_REPOSITORY/git/refs" -f ref="refs/tags/$major" -f sha="$(git rev-parse HEAD)"
         env:
           GH_TOKEN: ${{ github.token }}
-      # npm must know this workflow as a trusted publisher of the package. It then needs no token, and adds the provenance.
-      - run: npm publish --access public ./dist/release/fairway-[0-9]*.tgz

@@ -1,6 +1,6 @@
 // Moves one running pod to another revision: repeats the steps of its handover until that ends.
 import type { Step } from '../../core/sidecar/handover/index.ts';
-import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import { Handover, pause } from './handover.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 
@@ -9,32 +9,23 @@ const patienceMs = 60_000;
 
 /** @throws TransientError if the cluster does not answer for a minute; a later call can continue */
 export async function movePod(context: MoveContext, move: PodMove, onStep: (step: Step) => void): Promise<Outcome> {
-  let how: 'failed' | 'interrupted' | undefined;
+  const handover = new Handover(context, move);
+  let failingSinceMs: number | undefined;
+  let outcome: Outcome | undefined;
   try {
-    const outcome = await advanceToEnd(new Handover(context, move), context, onStep);
-    if (outcome.kind === 'failed') how = 'failed';
-    return outcome;
-  } catch (error) {
-    // After a rejected request, a later call may never come.
-    if (!(error instanceof UsageError)) how = 'interrupted';
-    throw error;
+    for (;;) {
+      try {
+        outcome = await handover.advance(onStep);
+        if (outcome !== undefined) return outcome;
+        failingSinceMs = undefined;
+      } catch (error) {
+        failingSinceMs ??= context.nowMs();
+        if (!(error instanceof TransientError) || context.nowMs() - failingSinceMs > patienceMs) throw error;
+        await pause(context);
+      }
+    }
   } finally {
     context.starts.end(move.uid ?? move.name);
-    await context.gate.finish(move.name, how);
-  }
-}
-
-async function advanceToEnd(handover: Handover, context: MoveContext, onStep: (step: Step) => void): Promise<Outcome> {
-  let failingSinceMs: number | undefined;
-  for (;;) {
-    try {
-      const outcome = await handover.advance(onStep);
-      if (outcome !== undefined) return outcome;
-      failingSinceMs = undefined;
-    } catch (error) {
-      failingSinceMs ??= context.nowMs();
-      if (!(error instanceof TransientError) || context.nowMs() - failingSinceMs > patienceMs) throw error;
-      await pause(context);
-    }
+    await context.gate.finish(move.name, outcome?.kind ?? 'interrupted');
   }
 }

@@ -85,8 +85,7 @@ export class PodChanges {
   /** Nothing serves the pod, so this waits for no other pod of its Services. */
   async #recover(pod: Pod): Promise<void> {
     const { image, metadata = presentMetadata(pod) } = this.#before ?? {};
-    const recovering = this.#claim.guard(recoveringMetadata(metadata));
-    await restartProxy(this.#pod, pod, { image, metadata: recovering, isUrgent: true });
+    await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recoveringMetadata(metadata)) });
   }
 
   /** The pod's own proxy serves, so only the bridge and the metadata have to go. */

@@ -61,14 +61,28 @@ for (const [version, expected] of [
     assert.deepEqual(paths, expected);
   });
 
-test('a repeated restart leaves the agent running during a sleep hook, unless nothing serves the pod', async () => {
+test('only a repeated restart leaves the agent running during a sleep hook', async () => {
   const pod = injectedPod('a');
   Object.assign(proxyOf(pod) ?? {}, { lifecycle: { preStop: { sleep: { seconds: 60 } } } });
-  for (const isUrgent of [false, true]) {
+  const state = { running: { startedAt: '2026-01-01T00:00:00Z' } };
+  const status = { containerStatuses: [{ name: 'istio-proxy', containerID: 'old', state }] };
+  for (const [restartedAt, quits] of [
+    ['2025-12-31T23:59:58Z', true],
+    ['2026-01-02T00:00:00Z', false],
+  ] as const) {
+    const proxy = { revision: 'a', image: 'a' };
+    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs: [Date.parse(restartedAt)] });
+    const drained = {
+      ...pod,
+      metadata: { ...pod.metadata, annotations: { 'fairway.dev/moved-proxy': record } },
+      status,
+    };
     const paths: string[] = [];
     const request = (_method: string, _port: number, path: string) => Promise.resolve(String(paths.push(path)));
-    const restart = { image: proxyOf(pod)?.image, metadata: {}, isUrgent };
-    await restartProxy({ request, patch: () => Promise.resolve() }, pod, restart);
-    assert.equal(paths.includes('/quitquitquit'), isUrgent);
+    await restartProxy({ request, patch: () => Promise.resolve() }, drained, {
+      image: proxyOf(pod)?.image,
+      metadata: {},
+    });
+    assert.equal(paths.includes('/quitquitquit'), quits);
   }
 });

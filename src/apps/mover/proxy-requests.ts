@@ -2,6 +2,7 @@
 import {
   bridgePorts,
   envoyQuery,
+  isRestartPending,
   type Pod,
   proxyListOf,
   proxyName,
@@ -27,18 +28,11 @@ export async function retire(client: Pick<PodClient, 'request'>, step: 'close' |
     });
 }
 
-interface Restart {
-  readonly image: string | undefined;
-  readonly metadata: object;
-  /** No proxy serves the pod meanwhile. */
-  readonly isUrgent?: boolean;
-}
-
 /** Restarts the pod's own proxy with an image, and changes the pod's metadata together with it. */
 export async function restartProxy(
   client: Pick<PodClient, 'request' | 'patch'>,
   pod: Pod,
-  { image, metadata, isUrgent = false }: Restart,
+  { image, metadata }: { readonly image: string | undefined; readonly metadata: object },
 ): Promise<void> {
   const list = proxyListOf(pod) ?? 'containers';
   // Without this request, which old agents do not know, the agent drains again for 5 s before it ends.
@@ -48,9 +42,10 @@ export async function restartProxy(
   const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;
   const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');
   await client.patch({ metadata, spec: { [list]: [{ name: proxyName, image: isUsable ? digest : image }] } });
-  // Without a new image, the kubelet restarts the container only if it ends. But an interrupted call may have set the image, so that the
-  // kubelet is waiting for a hook. The step `end` waits for that too.
-  if (isSame && restartsAlways(pod) && (isUrgent || outerHookMs(pod) === 0)) await quit(client);
+  // An interrupted call may have set the image, so that the kubelet is waiting for a hook. The step `end` waits for that too.
+  const isInHook = isRestartPending(pod) && outerHookMs(pod) > 0;
+  // Without a new image, the kubelet restarts the container only if it ends.
+  if (isSame && restartsAlways(pod) && !isInHook) await quit(client);
 }
 
 /** An agent can end before it answers, and a second request would end its successor. If the request was lost, the step `end` repeats it. */

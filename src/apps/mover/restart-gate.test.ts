@@ -13,12 +13,22 @@ async function changesFor(
   isReady: boolean,
   bridge: object = { running: {} },
   how?: 'failed' | 'interrupted',
+  restartsMs: readonly number[] = [],
 ): Promise<readonly string[]> {
   const patched: string[] = [];
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
   const name = 'fairway-proxy-1';
-  const status = { conditions, ephemeralContainerStatuses: [{ name, state: bridge }] };
-  const after = { ...pod, spec: { ...pod.spec, ephemeralContainers: [{ name }] }, status };
+  const containerStatuses = [{ name: 'istio-proxy', containerID: 'old' }];
+  const status = { conditions, containerStatuses, ephemeralContainerStatuses: [{ name, state: bridge }] };
+  const proxy = { revision: 'a', image: 'a' };
+  const annotations = {
+    'fairway.dev/moved-proxy': JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs }),
+  };
+  const after = {
+    metadata: { ...pod.metadata, annotations },
+    spec: { ...pod.spec, ephemeralContainers: [{ name }] },
+    status,
+  };
   const send = ({ method, path, body }: ClusterRequest) => {
     if (path.endsWith('web-1')) return Promise.resolve({ status: 200, body: after });
     if (method === 'GET')
@@ -44,8 +54,9 @@ test('a Service publishes its only pod until that is ready, or has no bridge', a
   assert.deepEqual(await changesFor(false, { running: {} }, 'failed'), ['web true', 'locked true', 'web false']);
 });
 
-test('an interrupted move leaves a ready pod published, because its restart may have been ordered', async () => {
-  assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted'), ['web true', 'locked true']);
+test('an interrupted move leaves a ready pod published only if it has ordered the restart', async () => {
+  assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted', [1]), ['web true', 'locked true']);
+  assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted'), ['web true', 'locked true', 'web false']);
 });
 
 test('the Service of a single pod is restored when its endpoints say that the pod is ready, or before another pod starts', async () => {

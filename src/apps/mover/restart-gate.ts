@@ -4,7 +4,7 @@
 // An EndpointSlice of our own would publish only this pod, but Istio and kube-proxy choose by chance
 // between it and the control plane's slice, which says that the pod is not ready.
 import {
-  mayBeMoving,
+  isRestartPending,
   needsPublishing,
   type Pod,
   type RestartPermission,
@@ -16,6 +16,7 @@ import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
+import type { Outcome } from './move-context.ts';
 import { readAt } from './pod-client.ts';
 import { Publications } from './publications.ts';
 import { readObstacle } from './restart-obstacles.ts';
@@ -131,14 +132,14 @@ export class RestartGate {
    * If the pod has to stay published, a later call restores its Services. `failed`: its bridge has ended, whatever its status says.
    * `interrupted`: the pod may still be ready, although the kubelet is about to restart its proxy.
    */
-  async finish(pod: string, how?: 'failed' | 'interrupted'): Promise<void> {
+  async finish(pod: string, how: Outcome['kind'] | 'interrupted' = 'done'): Promise<void> {
     this.#restarting.delete(pod);
     this.#awaited.delete(pod);
     for (const key of [pod, `${pod} endpoints`, `${pod} roll-out`]) this.#waiting.delete(key);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);
-    const isNeeded = how === 'interrupted' ? mayBeMoving : needsPublishing;
-    if (how === 'failed' || found === undefined || !isNeeded(found)) await this.#published.restore(pod);
+    const isNeeded = found && (needsPublishing(found) || (how === 'interrupted' && isRestartPending(found)));
+    if (how === 'failed' || !isNeeded) await this.#published.restore(pod);
   }
 
   /** Call it repeatedly while the old proxy ends. Its preStop hook can take longer than the delay of roll-outs. */

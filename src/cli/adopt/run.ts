@@ -36,8 +36,7 @@ export interface AdoptFlags extends ClusterAccess, ClusterRulesFlags {
 export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   const { read, missing, problems } = await readClusterRules(flags, io);
   const found = await readCluster(flags, io, async (cluster) => {
-    const all = await readFacts(cluster, read, io.nowMs(), flags.namespace);
-    writeProblems(remoteFindings(await configurationsOf(cluster)), io);
+    const all = await readFacts(cluster, read, io, flags.namespace);
     const namespaces = all.namespaces.filter(({ name }) => name === (flags.namespace ?? name));
     const facts = { ...all, namespaces, ...(await readLabelUsers(cluster, namespaces)) };
     return flags.manifests === undefined
@@ -60,7 +59,7 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
 async function readFacts(
   cluster: ApiServer,
   read: ReadRules | undefined,
-  nowMs: number,
+  io: Io,
   namespace?: string,
 ): Promise<AdoptionFacts> {
   const [configurations, namespaces, replicaSets, hasPolicy, pods] = await Promise.all([
@@ -70,10 +69,11 @@ async function readFacts(
     isPolicyBound(cluster),
     readPods(cluster, namespace),
   ]);
+  writeProblems(remoteFindings(configurations), io);
   const kinds = read?.fleet.kinds ?? [];
   const objects = await readWorkloads(cluster, kinds, replicaSets);
   const workloads = objects.map((each) => workloadFacts(each));
-  const holds = activeHolds(await holdConfigMapsOf(cluster).catch(noneIfForbidden), nowMs);
+  const holds = activeHolds(await holdConfigMapsOf(cluster).catch(noneIfForbidden), io.nowMs());
   const served = servedByAll(configurations.map(servedBy));
   const rules = ruleFacts(read, { holds, served }, await readIstiodImages(cluster));
   return adoptionFacts(
