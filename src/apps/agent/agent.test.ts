@@ -158,6 +158,8 @@ for (const [what, socket, args, waits] of [
   ['a socket that Envoy has closed', '04 00100000:00000000 00:00000000 00000000     0 0 0', [], true],
   ['an idle connection of Envoy', '01 00100000:00000000 00:00000000 00000000  1337 0 77', [], true],
   ['a socket of another user', '01 00100000:00000000 00:00000000 00000000  1000 0 77', [], false],
+  ['a client that is gone', '01 00100000:00000000 01:00000200 00000005  1337 0 77', [], false],
+  ['a slow client that is gone', '01 00100000:00000000 04:00000200 00000000  1337 5 77', [], false],
   ['a small rest', '04 00000001:00000000 00:00000000 00000000     0 0 0', [], false],
   ['--compat istio', '04 00100000:00000000 00:00000000 00000000     0 0 0', ['--compat', 'istio'], false],
 ] as const)

@@ -8,14 +8,17 @@ export const connectionTables: readonly string[] = ['/proc/net/tcp', '/proc/net/
 /** iptables redirects the application's connections to this port of Envoy. */
 const outboundPort = 15_001;
 const [established, listening] = ['01', '0A'];
-/** The kernel sends this much at once (the first congestion window). A rest that waits for a dead client is usually smaller too. */
+/** The kernel sends this much at once (the first congestion window). */
 const smallQueueBytes = 16_384;
+/** A client that has not answered this many retransmissions or probes in a row is gone. That takes six seconds or more. */
+const mostUnanswered = 5;
 
 function socketsOf(tables: string) {
   return tables.split('\n').map((line) => {
-    const [, local = '', , state, queues = '', , , uid, , inode] = line.trim().split(/\s+/);
+    const [, local = '', , state, queues = '', , retransmits = '', uid, probes, inode] = line.trim().split(/\s+/);
     const [port, unsentBytes] = [local.split(':')[1] ?? '', queues].map((hex) => Number.parseInt(hex, 16));
-    return { port, state, unsentBytes: unsentBytes ?? 0, uid, isClosed: inode === '0' };
+    const isLost = Math.max(Number.parseInt(retransmits, 16), Number(probes)) >= mostUnanswered;
+    return { port, state, unsentBytes: isLost ? 0 : (unsentBytes ?? 0), uid, isClosed: inode === '0' };
   });
 }
 
