@@ -10,8 +10,8 @@ const outboundPort = 15_001;
 const [established, listening] = ['01', '0A'];
 /** The kernel sends this much at once (the first congestion window). */
 const smallQueueBytes = 16_384;
-/** A client that has not answered this many retransmissions or probes in a row is gone. That takes six seconds or more. */
-const mostUnanswered = 5;
+/** A client that has not answered this many retransmissions or probes in a row is gone. */
+const mostUnanswered = 3;
 
 function socketsOf(tables: string) {
   return tables.split('\n').map((line) => {
