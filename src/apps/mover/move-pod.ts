@@ -26,6 +26,7 @@ export async function movePod(context: MoveContext, move: PodMove, onStep: (step
     }
   } finally {
     context.starts.end(move.uid ?? move.name);
-    await context.gate.finish(move.name, outcome?.kind ?? 'interrupted');
+    const how = outcome?.kind ?? 'interrupted';
+    await context.gate.finish(move.name, how === 'failed' || how === 'interrupted' ? how : undefined);
   }
 }

@@ -16,7 +16,6 @@ import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
-import type { Outcome } from './move-context.ts';
 import { readAt } from './pod-client.ts';
 import { Publications } from './publications.ts';
 import { readObstacle } from './restart-obstacles.ts';
@@ -132,7 +131,7 @@ export class RestartGate {
    * If the pod has to stay published, a later call restores its Services. `failed`: its bridge has ended, whatever its status says.
    * `interrupted`: the pod may still be ready, although the kubelet is about to restart its proxy.
    */
-  async finish(pod: string, how: Outcome['kind'] | 'interrupted' = 'done'): Promise<void> {
+  async finish(pod: string, how?: 'failed' | 'interrupted'): Promise<void> {
     this.#restarting.delete(pod);
     this.#awaited.delete(pod);
     for (const key of [pod, `${pod} endpoints`, `${pod} roll-out`]) this.#waiting.delete(key);
