@@ -144,6 +144,7 @@ async function startHeldApp(t: TestContext): Promise<HeldApp> {
   const held = new Set<ServerResponse>();
   let dials = 0;
   const server = createServer(({ url }, response) => {
+    if (url === '/large') return void response.end(Buffer.alloc(600_000));
     if (url !== '/hold') return void response.end('done');
     response.write('.');
     held.add(response);

@@ -91,6 +91,22 @@ const trials: readonly Trial[] = [
     improves: { held: 'exit-on-zero', asks: 'exit-on-zero' },
   },
   {
+    what: 'exit on zero, and the kernel still has a response that Envoy has finished',
+    options: { env: () => ({ ...onZero, ...farDeadline }) },
+    observe: async (running) => {
+      const stalled = await holdConnection(running.ports.inbound, '127.0.0.1', '/large', 'Connection: close\r\n');
+      stalled.pause();
+      terminate(running);
+      const held = await running.exitsOr(
+        'polls of the counters',
+        () => running.recorder.counts.length > pollsBeyond(3),
+      );
+      stalled.destroy();
+      return { held, ...(await theEnd(running)) };
+    },
+    improves: { held: 'send-queues' },
+  },
+  {
     what: 'exit on zero, with one late answer',
     options: { env: () => ({ ...onZero, ...farDeadline }), counts: ['envoy', 'late'] },
     observe: heldByStream('polls after the late one', 3),
@@ -269,12 +285,12 @@ async function holdStream({ ports, app }: RealAgent): Promise<{ readonly answer:
 }
 
 /** A connection that stays open after one request. */
-function holdConnection(port: number, host: string, path: string): Promise<Socket> {
+function holdConnection(port: number, host: string, path: string, headers = ''): Promise<Socket> {
   const socket = connect(port, host);
   return new Promise((resolve, reject) => {
     socket.on('error', reject);
     socket.once('data', () => resolve(socket));
-    socket.write(`GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`);
+    socket.write(`GET ${path} HTTP/1.1\r\nHost: a\r\n${headers}\r\n`);
   });
 }
 

@@ -155,26 +155,26 @@ test('Envoy runs until an application without ports has closed its outbound conn
 });
 
 for (const [what, socket, args, waits] of [
-  ['a socket that Envoy has closed', '04 00100000:00000000 00:00000000 00000000     0 0 0', [], true],
-  ['an idle connection of Envoy', '01 00100000:00000000 00:00000000 00000000  1337 0 77', [], true],
-  ['a socket of another user', '01 00100000:00000000 00:00000000 00000000  1000 0 77', [], false],
-  ['a client that is gone', '01 00100000:00000000 01:00000200 00000005  1337 0 77', [], false],
-  ['a slow client that is gone', '01 00100000:00000000 04:00000200 00000000  1337 5 77', [], false],
-  ['a small rest', '04 00000001:00000000 00:00000000 00000000     0 0 0', [], false],
-  ['--compat istio', '04 00100000:00000000 00:00000000 00000000     0 0 0', ['--compat', 'istio'], false],
+  ['a socket that Envoy has closed', '3A9E 0800000A:C350 04 00100000:0 00:0 00000000 0 0 0', [], true],
+  ['an idle connection of Envoy', '3A9E 0800000A:C350 01 00100000:0 00:0 00000000 1337 0 77', [], true],
+  ['a socket on another port', '0016 0800000A:C350 04 00100000:0 00:0 00000000 0 0 0', [], false],
+  ['a client that is gone', '3A9E 0800000A:C350 01 00100000:0 01:200 00000003 1337 0 77', [], false],
+  ['a slow client that is gone', '3A9E 0800000A:C350 01 00100000:0 04:200 00000000 1337 3 77', [], false],
+  ['a small rest', '3A9E 0800000A:C350 04 00000001:0 00:0 00000000 0 0 0', [], false],
+  ['--compat istio', '3A9E 0800000A:C350 04 00100000:0 00:0 00000000 0 0 0', ['--compat', 'istio'], false],
 ] as const)
   test(`exit on zero ${waits ? 'waits' : 'does not wait'} for a send queue: ${what}`, async () => {
-    const admin = '0: 0100007F:3A98 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1337 0 11\n';
+    const stats = answer(200, 'listener.0.0.0.0_15006.downstream_cx_active: 0\n');
     const host = fakeHost({
-      files: { '/proc/net/tcp': `${admin}1: 0700000A:3A9E 0800000A:C350 ${socket}\n` },
-      fetch: (request) => (request.path.includes('downstream') ? answer(200, 'x.y: 0\n') : readyEnvoy(request)),
+      files: { '/proc/net/tcp': `1: 0700000A:${socket}\n` },
+      fetch: (request) => (request.path.includes('downstream') ? stats : readyEnvoy(request)),
     });
     const code = runProxy(['sidecar', ...args], { ...env, EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true' }, host);
     await host.advance(0);
     host.terminate();
     await host.advance(15_000);
     assert.equal(host.signals.length === 0, waits);
-    host.files.write('/proc/net/tcp', admin);
+    host.files.write('/proc/net/tcp', '');
     await host.advance(3000);
     assert.equal(await code, 0);
   });

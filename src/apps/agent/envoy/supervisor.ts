@@ -16,6 +16,7 @@ import {
   type Reading,
   readSendQueues,
   terminationMessage,
+  trafficPorts,
   transition,
 } from '../../../core/sidecar/proxy/index.ts';
 import type { Host } from '../../../ports/host.ts';
@@ -153,8 +154,10 @@ async function count(
 ): Promise<Reading> {
   const path = countQuery(unit);
   const response = await requestAdmin(host, { method: 'GET', admin, path, timeoutMs: countTimeoutMs });
-  const reading = response.kind === 'failed' ? response : countActive(response.text, unit, ownListeners);
-  return needsSendQueues(policy, reading) ? readSendQueues(readTables(host), admin.port) : reading;
+  if (response.kind === 'failed') return response;
+  const reading = countActive(response.text, unit, ownListeners);
+  if (!needsSendQueues(policy, reading)) return reading;
+  return readSendQueues(readTables(host), trafficPorts(response.text, ownListeners));
 }
 
 /** A port is treated as closed only if every address refuses connections, because a time-out may mean a full backlog. */

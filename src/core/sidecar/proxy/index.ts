@@ -47,4 +47,4 @@ export {
 } from './readiness.ts';
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
 export { connectionTables, countOutbound, needsSendQueues, readSendQueues } from './sockets.ts';
-export { countActive, countQuery, type OwnListeners, parseStats, type Reading } from './stats.ts';
+export { countActive, countQuery, type OwnListeners, parseStats, type Reading, trafficPorts } from './stats.ts';

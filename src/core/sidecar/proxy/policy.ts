@@ -15,7 +15,7 @@ export const improvementDocs = {
   'prompt-exit':
     "with exit on zero, the agent polls the counters up to four times a second, and stops Envoy after two zeros in a row; Istio's agent polls once a second",
   'send-queues':
-    'with exit on zero, the agent also waits while the kernel still sends the end of a response, which would be lost with the network of the pod. Turn it off with `hostNetwork`, where the sockets of other programs can prolong the drain',
+    'with exit on zero, the agent also waits while the kernel still sends the end of a response, which would be lost with the network of the pod. It does not see that with TPROXY',
   'finish-after-drain':
     'with exit on zero, SIGTERM after `/drain` still waits until no connection or request is active',
   hasten: 'a second SIGTERM ends the drain, a third kills Envoy',

@@ -7,7 +7,7 @@ export const connectionTables: readonly string[] = ['/proc/net/tcp', '/proc/net/
 
 /** iptables redirects the application's connections to this port of Envoy. */
 const outboundPort = 15_001;
-const [established, listening] = ['01', '0A'];
+const established = '01';
 /** The kernel sends this much at once (the first congestion window). */
 const smallQueueBytes = 16_384;
 /** A client that has not answered this many retransmissions or probes in a row is gone. */
@@ -15,10 +15,10 @@ const mostUnanswered = 3;
 
 function socketsOf(tables: string) {
   return tables.split('\n').map((line) => {
-    const [, local = '', , state, queues = '', , retransmits = '', uid, probes, inode] = line.trim().split(/\s+/);
+    const [, local = '', , state, queues = '', , retransmits = '', , probes] = line.trim().split(/\s+/);
     const [port, unsentBytes] = [local.split(':')[1] ?? '', queues].map((hex) => Number.parseInt(hex, 16));
     const isLost = Math.max(Number.parseInt(retransmits, 16), Number(probes)) >= mostUnanswered;
-    return { port, state, unsentBytes: isLost ? 0 : (unsentBytes ?? 0), uid, isClosed: inode === '0' };
+    return { port, state, unsentBytes: isLost ? 0 : (unsentBytes ?? 0) };
   });
 }
 
@@ -32,13 +32,13 @@ export function needsSendQueues({ enabled, closesListeners }: ProxyPolicy, readi
   return enabled['send-queues'] && !closesListeners && reading.kind === 'active' && reading.count === 0;
 }
 
-/** Counts the sockets that still send for Envoy. The kernel can hold megabytes of a response, which end with the pod's network. */
-export function readSendQueues(tables: string, adminPort: number): Reading {
-  const sockets = socketsOf(tables);
-  // On the host's network, the tables have the sockets of all programs. A closed socket may not show its user.
-  const envoy = sockets.find(({ port, state }) => port === adminPort && state === listening)?.uid;
-  const sending = sockets.filter(
-    ({ unsentBytes, uid, isClosed }) => unsentBytes > smallQueueBytes && (isClosed || uid === envoy),
+/**
+ * Counts the sockets that still send to Envoy's clients. The kernel can hold megabytes of a response, which end with the pod's network.
+ * @param ports those of Envoy's listeners; the tables also have the sockets of other programs
+ */
+export function readSendQueues(tables: string, ports: readonly number[]): Reading {
+  const sending = socketsOf(tables).filter(
+    ({ port = 0, unsentBytes }) => unsentBytes > smallQueueBytes && ports.includes(port),
   );
   return { kind: 'active', count: sending.length, skipped: [] };
 }

@@ -63,6 +63,12 @@ export function countActive(body: string, unit: CountUnit, own: OwnListeners): R
   return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, connections - http), skipped };
 }
 
+/** The ports of the listeners that `countActive` counts. */
+export function trafficPorts(body: string, own: OwnListeners): readonly number[] {
+  const names = [...parseStats(body).values.keys()].filter((name) => isTrafficListener(name, own));
+  return names.map((name) => Number.parseInt(name.slice(0, -listenerSuffix.length).split('_').at(-1) ?? '', 10));
+}
+
 function sum(values: ReadonlyMap<string, number>, counts: (name: string) => boolean): number {
   let total = 0;
   for (const [name, value] of values) if (counts(name)) total += value;
