@@ -37,7 +37,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
       # npm must know this workflow as a trusted publisher of the package. It then needs no token, and adds the provenance.
       - run: npm publish --access public ./dist/release/fairway-[0-9]*.tgz
-      - name: Move the tag of the major version, which users of the action name
+      - name: Move the major version tag, such as v0, to this release
         if: ${{ !contains(github.ref_name, '-') }}
         run: |
           major=${GITHUB_REF_NAME%%.*}

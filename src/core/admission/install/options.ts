@@ -50,7 +50,7 @@ export interface InjectedRevision {
 
 export const appName = 'fairway-admission';
 export const caSecretName = 'fairway-admission-ca';
-/** During a change of the mode, both need a leader: the old replicas stay until the new ones are ready. */
+/** Each mode has its own Lease. When the mode changes, old replicas stay until the new ones are ready, and these need a leader first. */
 export const leaseNames = { webhook: 'fairway-admission', policy: 'fairway-admission-policy' } as const;
 export const configName = 'fairway-config';
 export const firstSeenName = 'fairway-first-sights';

@@ -27,13 +27,13 @@ export function countOutbound(tables: string): number {
   return socketsOf(tables).filter(({ port, state }) => port === outboundPort && state === established).length;
 }
 
-/** Whether `readSendQueues` can change a reading. If another proxy serves the same ports, the network stays. */
+/** Whether `readSendQueues` can change a reading. If another proxy serves the same ports, the kernel keeps sending after this one has ended. */
 export function needsSendQueues({ enabled, closesListeners }: ProxyPolicy, reading: Reading): boolean {
   return enabled['send-queues'] && !closesListeners && reading.kind === 'active' && reading.count === 0;
 }
 
 /**
- * Counts the sockets that still send to Envoy's clients. The kernel can hold megabytes of a response, which end with the pod's network.
+ * Counts the sockets that still send to Envoy's clients. The kernel can hold megabytes of a response. They are lost when the pod's network is removed.
  * @param ports those of Envoy's listeners; the tables also have the sockets of other programs
  */
 export function readSendQueues(tables: string, ports: readonly number[]): Reading {
