@@ -17,7 +17,9 @@ export function reportError(error: unknown, io: Io, access: Access = {}): number
   }
   if (error instanceof UsageError || error instanceof TransientError) {
     writeLine(io.stderr, `error: ${error.message}`);
-    if (error.hint !== undefined) writeLine(io.stderr, `  hint: ${withAccess(error.hint, access)}`);
+    // kubectl accepts only one context.
+    const context = access.context?.includes(',') === true ? 'CONTEXT' : access.context;
+    if (error.hint !== undefined) writeLine(io.stderr, `  hint: ${withAccess(error.hint, { ...access, context })}`);
     return error instanceof UsageError ? 2 : 69;
   }
   const systemError = describeSystemError(error);

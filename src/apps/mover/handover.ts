@@ -2,13 +2,13 @@
 import {
   type HandoverPolicy,
   isOver,
-  isPodReady,
   isProxyLeftOver,
   isRestartPending,
   nextStep,
   type Pod,
   type ProxyFacts,
   proxyName,
+  publicationStep,
   recordOf,
   restartFailure,
   type Step,
@@ -89,13 +89,12 @@ export class Handover {
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
   }
 
-  /** A call can inherit published Services, and its own restart can be many minutes away. */
-  async #updateServices(pod: Pod, own: ProxyFacts, { settleMs }: HandoverPolicy): Promise<void> {
-    const { gate } = this.#context;
-    const isPending = this.#hasReachedRestart ? this.#began.has('restart') : isRestartPending(pod);
-    const hasSettled = own.readyMs >= settleMs && isPodReady(pod);
-    if (hasSettled && (own.isNew || !(isPending || this.#hasReachedRestart))) await gate.leave(this.#move.name);
-    else if (isPending && !own.isNew) await gate.keep(this.#move.name);
+  async #updateServices(pod: Pod, { isNew, readyMs }: ProxyFacts, { settleMs }: HandoverPolicy): Promise<void> {
+    const reached = this.#began.has('restart') ? 'ordered' : 'reached';
+    const restart = this.#hasReachedRestart ? reached : 'ahead';
+    const step = publicationStep(pod, { restart, isNew, hasSettled: readyMs >= settleMs });
+    if (step === 'restore') await this.#context.gate.leave(this.#move.name);
+    if (step === 'renew') await this.#context.gate.keep(this.#move.name);
   }
 
   /** If the closed proxy crashes, the kubelet starts an open one, which has to be closed and drained too. */

@@ -443,6 +443,8 @@ test('revision check reads the shared rollouts.yml, also if the cluster has its 
   const stdin = listText(...injectors, namespace('shop'), pod('shop/a', 'Job/a', '1-25-2'));
   const { stdout } = await capture('revision check 1-24-0 --cluster eu --manifests -'.split(' '), { cwd, stdin });
   assert.match(stdout, /^rollouts\.yml: production +gives it 100 %/m);
+  const own = await capture('revision check 1-25-2 --cluster eu --manifests -'.split(' '), { cwd, stdin });
+  assert.match(own.stdout, /^eu\.yml: production +gives it 100 %/m);
 });
 
 test('revision check names the Service of a gateway that istioctl would delete', async () => {

@@ -35,11 +35,14 @@ export function usesOf(
   return [...unique.values(), ...clusters.flatMap((cluster) => usesIn(revision, cluster, nowMs))];
 }
 
-function sharesOf(revision: string, { buckets, defaultBucket }: ClusterState['rollouts']): readonly Use[] {
+function sharesOf(
+  revision: string,
+  { buckets, defaultBucket, file = 'rollouts.yml' }: ClusterState['rollouts'],
+): readonly Use[] {
   return [...buckets, defaultBucket].flatMap(({ name, shares }) => {
     const share = shares.get(revision) ?? 0;
     if (share === 0) return [];
-    const by = `rollouts.yml: ${name}`;
+    const by = `${file.split(/[/\\]/).at(-1)}: ${name}`;
     return [{ by, how: `gives it ${percentText(share)} %`, remedy: 'give its share to another revision' }];
   });
 }

@@ -59,7 +59,7 @@ export function issueProblems(root: SpecNode, issues: readonly Issue[], located:
     const node = find(root, issue.path);
     if (node === undefined) return [missing(root, issue, located)];
     const message = `${before(issue.path)}${wording(issue, node)}`;
-    return [problemAt({ at: node.at }, { code: located.code, message, hint: hintOf(issue, node) }, located)];
+    return [problemAt({ at: node.at }, { code: located.code, message, hint: hintOf(issue, node, located) }, located)];
   });
 }
 
@@ -91,11 +91,16 @@ function unknownKeys(root: SpecNode, { path, keys = [] }: Issue, located: Locate
 }
 
 function validKeys(schema: JsonObject, path: readonly PropertyKey[]): readonly string[] {
+  return schemasAt(schema, path).flatMap((each) => Object.keys(objectAt(each, 'properties')));
+}
+
+/** The alternatives of a JSON Schema for the value at a path. */
+function schemasAt(schema: JsonObject, path: readonly PropertyKey[]): readonly JsonObject[] {
   const [alternatives, properties] = [objectsAt(schema, 'anyOf'), objectAt(schema, 'properties')];
-  if (alternatives.length > 0) return alternatives.flatMap((each) => validKeys(each, path));
-  if (path.length === 0) return Object.keys(properties);
+  if (alternatives.length > 0) return alternatives.flatMap((each) => schemasAt(each, path));
+  if (path.length === 0) return [schema];
   const inner = valueAt(properties, [String(path[0])]) ?? schema['items'] ?? schema['additionalProperties'];
-  return validKeys(asObject(inner), path.slice(1));
+  return schemasAt(asObject(inner), path.slice(1));
 }
 
 function find(root: SpecNode, path: readonly PropertyKey[]): SpecNode | undefined {
@@ -112,7 +117,7 @@ function wording({ message }: Issue, node: SpecNode): string {
   return isNull(node) ? 'the value is missing' : `${JSON.stringify(shortened(node.text))} is not valid: ${message}`;
 }
 
-function hintOf({ values, code, expected, errors }: Issue, node: SpecNode): string {
+function hintOf({ values, code, expected, errors, path }: Issue, node: SpecNode, { schema }: Located): string {
   const forms = errors?.flat() ?? [];
   const options = values ?? forms.flatMap((issue) => issue.values ?? []);
   if (options.length > 0 && node.kind === 'scalar') {
@@ -122,6 +127,14 @@ function hintOf({ values, code, expected, errors }: Issue, node: SpecNode): stri
   }
   if (expected === 'boolean') return 'write true or false, without quotes';
   return code === 'invalid_type' && expected === 'string' && node.kind === 'scalar' && !node.quoted && !isNull(node)
-    ? 'quote the text, because YAML reads it as something else'
+    ? textHint(node.text, schemasAt(asObject(schema), path))
     : 'docs/reference/fleet-file.md describes the valid values';
+}
+
+/** Quotes do not help a number that lacks its unit. */
+function textHint(text: string, [{ pattern, examples } = {}]: readonly JsonObject[]): string {
+  const needsMore = typeof pattern === 'string' && !new RegExp(pattern).test(text) && Array.isArray(examples);
+  return needsMore
+    ? `write a value such as ${examples.join(' or ')}`
+    : 'quote the text, because YAML reads it as something else';
 }

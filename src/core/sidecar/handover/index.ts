@@ -76,6 +76,7 @@ export {
   mayBeMoving,
   needsPublishing,
   needsRenewal,
+  publicationStep,
   publishedAtKey,
   publishedFor,
   publishingPatch,

@@ -109,6 +109,25 @@ export function isRestartPending(pod: Pod): boolean {
   return isDrained(pod) && (recordOf(pod)?.restartsMs?.at(-1) ?? 0) > startedMs;
 }
 
+interface RestartState {
+  /** Whether this call has come to the restart, and whether it has ordered it. */
+  readonly restart: 'ahead' | 'reached' | 'ordered';
+  /** Whether the pod's own proxy has the new revision. */
+  readonly isNew: boolean;
+  /** Whether that proxy has been ready long enough. */
+  readonly hasSettled: boolean;
+}
+
+/** What a call does with the Services that publish its pod. It can inherit them, and its own restart can be many minutes away. */
+export function publicationStep(
+  pod: Pod,
+  { restart, isNew, hasSettled }: RestartState,
+): 'restore' | 'renew' | undefined {
+  const isPending = restart === 'ahead' ? isRestartPending(pod) : restart === 'ordered';
+  if (hasSettled && isPodReady(pod) && (isNew || (restart === 'ahead' && !isPending))) return 'restore';
+  return isPending && !isNew ? 'renew' : undefined;
+}
+
 /** Whether another call may still need the publication of the pod. */
 export function mayBeMoving(pod: Pod): boolean {
   return !isDeleted(pod) && (hasRunningBridge(pod) || (!isPodReady(pod) && recordOf(pod)?.call !== undefined));

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Pod, publicationStep, recordKey } from './index.ts';
+
+/** A ready pod whose own proxy is drained. */
+function podWith(restartsMs: readonly number[]): Pod {
+  const proxy = { revision: 'a', image: 'a' };
+  const annotations = { [recordKey]: JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs }) };
+  const containerStatuses = [{ name: 'istio-proxy', containerID: 'old' }];
+  return {
+    metadata: { name: 'web', annotations },
+    spec: { containers: [] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }], containerStatuses },
+  };
+}
+
+for (const [when, restartsMs, restart, isNew, hasSettled, expected] of [
+  ['no restart is near', [], 'ahead', false, true, 'restore'],
+  ['an earlier call has ordered the restart', [1], 'ahead', false, true, 'renew'],
+  ['this call has published the pod for its restart', [], 'reached', false, true, undefined],
+  ['this call has ordered the restart', [1], 'ordered', false, true, 'renew'],
+  ['the new proxy has just started', [1], 'ordered', true, false, undefined],
+  ['the new proxy has settled', [1], 'ordered', true, true, 'restore'],
+] as const)
+  test(`the step for published Services is ${expected ?? 'none'} if ${when}`, () => {
+    assert.equal(publicationStep(podWith(restartsMs), { restart, isNew, hasSettled }), expected);
+  });
