@@ -121,21 +121,29 @@ for (const [sidecar, count] of [
     assert.equal(problems.filter(({ code }) => code === 'sidecar-kind').length, count);
   });
 
-test('a hold reports an unlabelled workload whose own native proxy the classic revision rejects', async () => {
-  const { metadata, ...rest } = injectedPod('b-2');
-  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'own', controller: true }];
-  const items = [{ ...rest, metadata: { ...metadata, labels: {}, ownerReferences } }];
-  const set = { spec: { template: { spec: { initContainers: [{ name: 'istio-proxy' }] } } } };
-  const answer: Cluster['send'] = ({ method, path }) =>
-    Promise.resolve(
-      method === 'POST'
-        ? { status: 201, body: { metadata: {}, spec: { containers: [{}, {}] } } }
-        : { status: 200, body: path.endsWith('/own') ? set : { items: path.includes('/pods') ? items : [] } },
+const [ownProxy, job] = [{ initContainers: [{ name: 'istio-proxy' }] }, { restartPolicy: 'Never', containers: [] }];
+for (const [what, spec, status, annotations, expected] of [
+  ['whose own native proxy is rejected', ownProxy, 422, {}, ['error sidecar-kind']],
+  ['whose own native proxy is accepted', ownProxy, 201, {}, []],
+  ['whose Jobs get a classic sidecar', job, 201, {}, ['error sidecar-kind']],
+  ['whose Jobs Krispr keeps native', job, 201, { 'sidecar.istio.io/nativeSidecar': 'true' }, []],
+] as const)
+  test(`a hold on a classic revision finds ${expected[0] ?? 'nothing'} for a labelled pod ${what}`, async () => {
+    const { metadata, ...rest } = injectedPod('b-2');
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'own', controller: true }];
+    const items = [{ ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } }];
+    const created = (body: unknown) =>
+      JSON.stringify(body).includes('ownerReferences')
+        ? { status, body: { metadata: { annotations } } }
+        : { status: 201, body: { metadata: {}, spec: { containers: [{}, {}] } } };
+    const read = (path: string) =>
+      path.endsWith('/own') ? { spec: { template: { spec } } } : { items: path.includes('/pods') ? items : [] };
+    const answer: Cluster['send'] = ({ method, path, body }) =>
+      Promise.resolve(method === 'POST' ? created(body) : { status: 200, body: read(path) });
+    const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+    const problems = await readHoldProblems({ send: answer } as Cluster, held);
+    assert.deepEqual(
+      problems.map(({ code, severity }) => `${severity} ${code}`),
+      expected,
     );
-  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
-  const problems = await readHoldProblems({ send: answer } as Cluster, held);
-  assert.deepEqual(
-    problems.map(({ code, severity }) => `${severity} ${code}`),
-    ['error sidecar-kind'],
-  );
-});
+  });

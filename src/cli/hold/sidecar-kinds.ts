@@ -8,13 +8,14 @@ import {
   controllerKey,
   initContainerProblem,
   mayNeedNativeSidecar,
+  nativeSidecarKey,
   ownerOf,
   revisionKey,
   sidecarKindDependence,
   sidecarKindProblems,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunPod } from '../shared/dry-run-pod.ts';
+import { dryRunPod, dryRunTemplate } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
 
 /** @param pods those that have another revision */
@@ -35,15 +36,20 @@ export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly
   return found.flat();
 }
 
-/** Krispr keeps the kind of sidecar only for pods that it labels. A running pod does not show what its template had. */
+/** A running pod does not show what its template had. */
 async function readDependence(cluster: ApiServer, pod: Pod, { namespace, revision }: Hold, isNative: boolean) {
   const owner = ownerOf(pod);
   const type = watchedTypes.find(({ kind }) => kind === owner?.kind);
-  if (type === undefined || pod.metadata.labels?.[revisionKey] !== undefined) return [];
+  if (type === undefined) return [];
   const root = type.group === '' ? '/api' : `/apis/${type.group}`;
   const path = `${root}/${type.version}/namespaces/${namespace}/${type.plural}/${encodeURIComponent(owner?.name ?? '')}`;
   const { body } = await cluster.send({ method: 'GET', path });
   const dependence = sidecarKindDependence((at) => valueAt(asObject(body), ['spec', 'template', ...at]));
   const problems = sidecarKindProblems(dependence, { wasNative: !isNative, isNative }, revision);
+  if (problems.length === 0) return [];
+  // Krispr keeps the kind of sidecar for only some pods. Fairway's injector accepts a pod's own proxy with both kinds.
+  const annotations = await dryRunTemplate(cluster, namespace, asObject(body));
+  const isOnlyRejected = dependence === 'hook' || dependence === 'native';
+  if (annotations !== undefined && (isOnlyRejected || nativeSidecarKey in annotations)) return [];
   return problems.map((each): Problem => ({ ...each, severity: 'error' }));
 }

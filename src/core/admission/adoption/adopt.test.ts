@@ -203,6 +203,12 @@ const rows: readonly (readonly [
   ],
   ['an early startup probe before classic sidecars', enabled, withKind('early', true), 'keep-native'],
   ['a CronJob before classic sidecars', enabled, withKind('job', true, 'CronJob/report'), 'keep-native'],
+  [
+    'a CronJob that gets classic sidecars only from Krispr',
+    enabled,
+    { ...withKind('job', true), templates: [{ ...pods('CronJob/report', '1-25-2'), kindDependence: 'job' }] },
+    'keep-native',
+  ],
   ['a Job before classic sidecars', enabled, withKind('job', true, 'Job/once'), 'remove'],
   ['no workload', enabled, {}, 'remove'],
   ['an unlabelled workload', enabled, { templates: [labelled, pods('CronJob/report')] }, 'label'],
@@ -226,6 +232,11 @@ const rows: readonly (readonly [
 ];
 for (const [what, labels, facts, step] of rows)
   test(`adopt: ${what}`, () => assert.equal(shop({ ...labels }, facts)[0]?.step, step));
+
+test("adopt: an operator's pod gets the revision of its own label, although rollouts.yml has another", () => {
+  const [found] = shop({ 'istio.io/rev': '1-26-0' }, { operatorPods: [pods('Cluster/db', '1-25-2')] });
+  assert.deepEqual([found?.now, found?.after], [['1-26-0'], ['1-25-2', '1-26-0']]);
+});
 
 test('adopt: the result names the workloads and the revisions of new pods', () => {
   const templates = [labelled, pods('CronJob/report'), pods('Deployment/api')];

@@ -74,10 +74,11 @@ function adoptionOf(
     { name, labels, revisionsNow, revisionsThen },
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
-  const newPods = [...templates, ...ofKrispr];
+  const newPods = [...templates, ...operatorPods, ...ofKrispr];
   const unpinned = withPinnedAgents(nextStep(progress), newPods, change, facts);
-  const unguarded = facts.isPolicy === true ? [...templates, ...relabelled] : templates;
-  const first = withRejections(withSidecarKinds(unpinned, unguarded, change, facts), unguarded, change, facts);
+  const all = [...templates, ...relabelled];
+  const unguarded = facts.isPolicy === true ? all : templates;
+  const first = withRejections(withSidecarKinds(unpinned, all, change, facts), unguarded, change, facts);
   const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;

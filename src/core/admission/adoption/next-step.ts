@@ -109,7 +109,7 @@ export function withRejections(
   return rejected.length === 0 ? next : { step: 'repair', affected: unique(rejected) };
 }
 
-/** Krispr keeps the kind of sidecar only for pods whose label it changes. */
+/** Krispr keeps the kind of sidecar for only some of these pods, because it guesses the kinds from versions. */
 export function withSidecarKinds(
   next: NextStep,
   templates: readonly PodTemplate[],

@@ -4,6 +4,7 @@
 import { parseDurationMs } from '../../std/duration.ts';
 import { textAt } from '../../std/json.ts';
 import { parseQuantity } from '../../std/quantity.ts';
+import { drainDeadlineMs } from '../proxy/index.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
 import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
 import { configOf, variableOf } from './variables.ts';
@@ -45,6 +46,7 @@ const countingMetadata = '{"ANNOTATIONS":{"sidecar.istio.io/statsInclusionSuffix
 export const addedVariables = {
   DNS_PROXY_ADDR: 'localhost:[0-9]+',
   EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
+  FAIRWAY_DRAIN_DEADLINE: '[0-9]+s',
   ISTIO_METAJSON_FAIRWAY: countingMetadata.replace(/[{}.]/g, '[$&]'),
   MINIMUM_DRAIN_DURATION: '[0-9]+s',
 } as const;
@@ -84,11 +86,18 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
  * When the pod is deleted, the kubelet signals an ephemeral container at once: it has no hooks, and does not wait for the application as a native
  * sidecar does. So the bridge stays for a fixed time, and then while it has connections.
  */
-function addedValues(pod: Pod, own: Container, ports: BridgePorts): Record<keyof typeof addedVariables, string> {
+function addedValues(
+  pod: Pod,
+  own: Container,
+  ports: BridgePorts,
+): Partial<Record<keyof typeof addedVariables, string>> {
   const { terminationGracePeriodSeconds = 30 } = pod.spec;
   const configured = [textAt(configOf(own), 'terminationDrainDuration'), variableOf(own, 'MINIMUM_DRAIN_DURATION')];
   const longest = Math.max(longestIdleSeconds, ...configured.map((text = '') => (parseDurationMs(text) ?? 0) / 1000));
+  // The deadline of the pod's own proxy is shorter by the time of its hook.
+  const deadline = `${drainDeadlineMs({ graceMs: 1000 * terminationGracePeriodSeconds, preStopMs: 0 }) / 1000}s`;
   return {
+    ...(variableOf(own, 'FAIRWAY_DRAIN_DEADLINE') !== undefined && { FAIRWAY_DRAIN_DEADLINE: deadline }),
     DNS_PROXY_ADDR: `localhost:${ports.dns}`, // the pod's own agent already uses the usual port
     EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
     ISTIO_METAJSON_FAIRWAY: countingMetadata,

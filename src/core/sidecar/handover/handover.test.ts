@@ -54,6 +54,12 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
   );
 });
 
+test("a bridge has no hook, so its drain deadline is longer than that of the pod's own proxy", () => {
+  const spec = { containers: [{ name: 'istio-proxy', env: [{ name: 'FAIRWAY_DRAIN_DEADLINE', value: '13s' }] }] };
+  const found = bridgeFor({ ...old, spec }, next).env?.filter(({ name }) => name === 'FAIRWAY_DRAIN_DEADLINE');
+  assert.deepEqual(found, [{ name: 'FAIRWAY_DRAIN_DEADLINE', value: '28s' }]);
+});
+
 for (const [graceSeconds, env, expected] of [
   [10, [], '10s'],
   [3600, [], '60s'],
