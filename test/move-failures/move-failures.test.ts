@@ -44,6 +44,14 @@ before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
   apply(...rollOutPolicy('fairway-move-roll-outs', {}));
+  // With a second replica, connections to the moving pod can be idle (docs/reference/move.md, "Idle connections").
+  const spec = { host: 'scaled', trafficPolicy: { connectionPool: { http: { idleTimeout: '2s' } } } };
+  apply({
+    apiVersion: 'networking.istio.io/v1',
+    kind: 'DestinationRule',
+    metadata: { name: 'scaled', namespace },
+    spec,
+  });
   await startWorkloads({ namespace, revision: older }, workloads);
   await startLoads(namespace, workloads, { pace: 0.2 });
 });

@@ -9,6 +9,7 @@ import {
   customInjectionOf,
   injectedRevision,
   managedGatewayKey,
+  mayHaveOutdatedAgent,
   membershipOf,
   moverKey,
   notEnded,
@@ -110,6 +111,7 @@ function labelledPods(owned: readonly OwnedPod[]): NonNullable<Snapshot['operato
       workload: keyOf(pod),
       namespace: pod.metadata.namespace ?? '',
       labels: pod.metadata.labels ?? {},
+      ...(mayHaveOutdatedAgent((at) => valueAt(asObject(pod), at)) && { hasOutdatedAgent: true as const }),
     }));
   return [...new Map(found.map((each) => [`${each.workload} ${each.labels[revisionKey]}`, each])).values()];
 }

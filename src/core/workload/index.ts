@@ -99,6 +99,7 @@ export {
   breaksAgent,
   brokenAgentText,
   hasOutdatedAgent,
+  mayHaveOutdatedAgent,
   overridesKey,
   pinnedImage,
   pinnedImageOf,

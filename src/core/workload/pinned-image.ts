@@ -18,11 +18,16 @@ export function pinnedImage(at: Reader): string | undefined {
 
 /** Whether the pod names a proxy image whose agent exits if istiod sends the pod's HTTP or TCP hooks through it. */
 export function hasOutdatedAgent(at: Reader): boolean {
-  const image = pinnedImage(at);
-  if (image === undefined || supports({ image }, 'lifecycleHook', 'istio') || !rewritesHandlers(at)) return false;
+  if (!mayHaveOutdatedAgent(at)) return false;
   const hasHook = (name: unknown, path: readonly string[]): boolean =>
     name !== proxyName && forwardedHooks.some((hook) => at([...path, 'lifecycle', ...hook]) !== undefined);
   return findContainerPath(at, hasHook) !== undefined;
+}
+
+/** The same for a pod whose hooks are not known. */
+export function mayHaveOutdatedAgent(at: Reader): boolean {
+  const image = pinnedImage(at);
+  return image !== undefined && !supports({ image }, 'lifecycleHook', 'istio') && rewritesHandlers(at);
 }
 
 /** Whether a pod starts with an istiod of the version `from`, but not with one of `to`. */

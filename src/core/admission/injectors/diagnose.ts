@@ -27,6 +27,8 @@ interface RunningPod {
   readonly workload: string;
   readonly namespace: string;
   readonly labels: Labels;
+  /** Its hooks are not known, so each old pinned image counts. */
+  readonly hasOutdatedAgent?: true;
 }
 
 export interface Snapshot extends AgingFacts {

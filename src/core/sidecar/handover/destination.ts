@@ -58,13 +58,15 @@ function withoutResolved(spec: Pod['spec']): unknown {
 }
 
 /**
- * Whether the image that the pod was created with comes from the repository of its present proxy. Who may write annotations must not choose any
- * other image.
+ * Whether the image that the pod was created with comes from the repository of its present proxy, or of Istio's init container, which no move changes.
+ * Who may write annotations must not choose any other image.
  */
 export function isFromSameRepository(pod: Pod): boolean {
   const repositoryOf = (image = ''): string => image.replace(/@.*/s, '').replace(/:[^/:]*$/, '');
   const present = proxyOf(pod)?.image;
-  return repositoryOf(recordOf(pod)?.from.image ?? present) === repositoryOf(present);
+  const init = pod.spec.initContainers?.find(({ name }) => interceptors.includes(name));
+  const trusted = [present, init?.image ?? present].map((image) => repositoryOf(image));
+  return trusted.includes(repositoryOf(recordOf(pod)?.from.image ?? present));
 }
 
 /** The pod with the proxy that it was created with. */

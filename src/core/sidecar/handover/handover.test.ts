@@ -349,6 +349,18 @@ test('a Service does not publish its only ready pod while another one starts or 
   );
 });
 
+for (const [name, expected] of [
+  ['istio-init', true],
+  ['migrate', false],
+] as const)
+  test(`the init container ${name} ${expected ? 'shows' : 'does not show'} the repository of the way back`, () => {
+    const record = { revision: 'b', image: 'new/proxyv2:b', from: { revision: 'a', image: 'old/proxyv2:a' } };
+    const metadata = { name: 'web', annotations: { 'fairway.dev/moved-proxy': JSON.stringify(record) } };
+    const containers = [{ name: 'istio-proxy', image: record.image }];
+    const spec = { containers, initContainers: [{ name, image: 'old/proxyv2:a' }] };
+    assert.equal(isFromSameRepository({ metadata, spec }), expected);
+  });
+
 test('an annotation cannot bring an image from another repository', () => {
   const withImage = (image: string): Pod => {
     const record = JSON.stringify({ revision: 'a', image: 'b', from: { revision: 'c', image } });
