@@ -150,7 +150,8 @@ test("Envoy's arguments follow ProxyConfig, settings and addresses", () => {
   );
   assert.match(argumentsFor({}, '', ['fd00::1']), /version v6/);
   assert.match(argumentsFor({}, '', ['fd00::1', '10.0.0.1']), /version v4/);
-  assert.match(argumentsFor({ hostIp: 'fd00::9' }, '', [], 'a: $(HOST_IP)'), /--config-yaml a: \[fd00::9\]/);
+  for (const override of ['a: $(HOST_IP)', 'a: [$(HOST_IP)]'])
+    assert.match(argumentsFor({ hostIp: 'fd00::9' }, '', [], override), /--config-yaml a: \[fd00::9\]/);
   assert.match(
     argumentsFor({ enableCoreDump: true, skipDeprecatedLogs: false }),
     /fields -l warning --enable-core-dump$/,

@@ -1,6 +1,6 @@
 // The parts of listed objects that moves read. A tenant can fill the other parts with megabytes.
 import type { ListedSet } from '../../core/progress/replace/index.ts';
-import type { Pod, Service, ServiceEntry } from '../../core/sidecar/handover/index.ts';
+import { type Pod, proxyName, type Service, type ServiceEntry } from '../../core/sidecar/handover/index.ts';
 import { asList, asObject, type JsonObject, objectAt, objectsAt } from '../../core/std/json.ts';
 import { textMap } from '../../core/workload/index.ts';
 
@@ -10,15 +10,18 @@ export function leanPod(pod: JsonObject): Pod {
   return {
     metadata: metadataOf(pod),
     spec: {
-      nodeName: spec['nodeName'],
+      ...pick(spec, ['nodeName', 'terminationGracePeriodSeconds']),
       containers: [],
       ephemeralContainers: pickEach(spec['ephemeralContainers'], ['name']),
     },
     status: {
       phase: status['phase'],
       conditions: pickEach(status['conditions'], ['type', 'status', 'lastTransitionTime']),
+      initContainerStatuses: objectsAt(status, 'initContainerStatuses')
+        .filter(({ name }) => name === proxyName)
+        .map(leanRestart),
       containerStatuses: objectsAt(status, 'containerStatuses')
-        .filter(({ restartCount }) => restartCount !== 0)
+        .filter(({ name, restartCount }) => name === proxyName || restartCount !== 0)
         .map(leanRestart),
       ephemeralContainerStatuses: asList(status['ephemeralContainerStatuses']).map(leanStatus),
     },
@@ -26,7 +29,7 @@ export function leanPod(pod: JsonObject): Pod {
 }
 
 function leanRestart(status: JsonObject): object {
-  return { ...pick(status, ['name', 'restartCount']), state: pick(status['state'], ['running']) };
+  return { ...pick(status, ['name', 'restartCount', 'containerID']), state: pick(status['state'], ['running']) };
 }
 
 /** The message of a container that has ended can be long. */

@@ -220,3 +220,23 @@ for (const [what, isOwn, expected] of [
     await gate.finish('web-1');
     assert.equal((await gate.enter(pod)).kind, 'later', 'the next move of the pod waits again');
   });
+
+for (const [list, containerID, nowMs, expected] of [
+  ['containerStatuses', 'old', 100_000, 'later'],
+  ['initContainerStatuses', 'old', 100_000, 'later'],
+  ['initContainerStatuses', 'new', 2000, 'now'],
+  ['initContainerStatuses', 'old', 200_000, 'now'],
+] as const)
+  test(`${nowMs} ms after another call has restarted a ready replica with the ${containerID} proxy in ${list}: ${expected}`, async () => {
+    const proxy = { revision: 'a', image: 'a' };
+    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs: [1] });
+    const other = {
+      metadata: { ...pod.metadata, name: 'web-2', annotations: { 'fairway.dev/moved-proxy': record } },
+      spec: { terminationGracePeriodSeconds: 120 },
+      status: { ...pod.status, [list]: [{ name: 'istio-proxy', containerID, restartCount: 0 }] },
+    };
+    const send = ({ path }: ClusterRequest) =>
+      Promise.resolve({ status: 200, body: { items: path.endsWith('pods') ? [pod, other] : services } });
+    const gate = new RestartGate({ send, follow: () => assert.fail() }, 'shop', () => nowMs);
+    assert.equal((await gate.enter(pod)).kind, expected);
+  });

@@ -59,23 +59,29 @@ async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<Re
 
 /** @param adoptions those whose next step changes a revision */
 async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
+  const changes = adoptions.flatMap(({ namespace, now: [from = ''], after }) =>
+    after.map((to) => ({ namespace, from, to })),
+  );
+  const all = await namespacesOf(cluster);
+  const templates = await readTemplateRejections(cluster, templateUsers(adoptions, facts), freeNamespaces(all));
+  const sidecars = await readSidecarRejections(cluster, changes, all);
+  const problems = [...templates.problems, ...sidecars.problems];
+  return { rejectedTemplates: templates.workloads, rejectingNamespaces: sidecars.namespaces, problems };
+}
+
+/** The workloads of these namespaces, with each revision that their new pods may get. */
+export function templateUsers(adoptions: readonly Pick<Adoption, 'namespace' | 'now'>[], facts: AdoptionFacts) {
   const changing = new Map(adoptions.map(({ namespace, now: [from] }) => [namespace, from]));
   const { indirectTemplates = [], templatePods = [], injectors, rules } = facts;
-  const users = [...facts.templates, ...indirectTemplates, ...templatePods].flatMap((each) => {
+  // The label of a running pod may be from Krispr, so its successor may have none.
+  const successors = templatePods.map((each) => ({ ...each, labels: {} }));
+  return [...facts.templates, ...indirectTemplates, ...templatePods, ...successors].flatMap((each: PodTemplate) => {
     const [own, assigned] = [each.labels[revisionKey], rules?.revisionOf(each.namespace)];
     const label = facts.isPolicy === true ? (assigned ?? own) : (own ?? assigned);
     return changing.has(each.namespace) && label !== undefined
       ? { ...each, from: changing.get(each.namespace), to: revisionBehind(injectors, label) }
       : [];
   });
-  const changes = adoptions.flatMap(({ namespace, now: [from = ''], after }) =>
-    after.map((to) => ({ namespace, from, to })),
-  );
-  const all = await namespacesOf(cluster);
-  const templates = await readTemplateRejections(cluster, users, freeNamespaces(all));
-  const sidecars = await readSidecarRejections(cluster, changes, all);
-  const problems = [...templates.problems, ...sidecars.problems];
-  return { rejectedTemplates: templates.workloads, rejectingNamespaces: sidecars.namespaces, problems };
 }
 
 /** The facts before any dry run. */

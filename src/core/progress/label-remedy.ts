@@ -148,7 +148,7 @@ function versionStep(
   { fleet, images }: ClusterState,
 ): string | undefined {
   const { versionOf } = proxyVersions(fleet, images);
-  const outdated = workloads.filter(({ hasOutdatedAgent }) => hasOutdatedAgent === true).map(workloadKey);
+  const outdated = workloads.filter((each) => !each.outsideMesh && each.hasOutdatedAgent === true).map(workloadKey);
   const versions = { from: versionOf(from), to: versionOf(to) };
   if (outdated.length > 0 && startsForwardingHooks(versions)) return unpinHint(outdated);
   const rejected = workloads.filter((each) => !each.outsideMesh && startsRejecting(each.rejections, versions));

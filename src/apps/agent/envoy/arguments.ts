@@ -51,5 +51,6 @@ function logLevels(levels: string, componentLevels: string): { readonly level: s
 }
 
 function withHostIp(text: string, hostIp: string): string {
-  return text.replaceAll('$(HOST_IP)', hostIp.includes(':') ? `[${hostIp}]` : hostIp);
+  if (!hostIp.includes(':')) return text.replaceAll('$(HOST_IP)', hostIp);
+  return text.replaceAll('[$(HOST_IP)]', '$(HOST_IP)').replaceAll('$(HOST_IP)', `[${hostIp}]`);
 }

@@ -72,7 +72,6 @@ export { type HandoverPolicy, usualPolicy } from './policy.ts';
 export {
   forgottenService,
   isPublishing,
-  isRestartPending,
   mayBeMoving,
   needsPublishing,
   needsRenewal,
@@ -92,6 +91,7 @@ export {
   isDrained,
   isGoingBack,
   isOriginal,
+  isRestartPending,
   leftRevision,
   type MoveRecord,
   recordKey,

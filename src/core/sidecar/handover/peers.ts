@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { replacedKey, revisionKey } from '../../workload/index.ts';
 import { hasEnded, isDeleted, isPodReady, type Pod, proxyName } from './pod.ts';
-import { recordOf } from './record.ts';
+import { isRestartPending, recordOf } from './record.ts';
 
 export interface PodsState {
   /** Those of the namespace. */
@@ -56,8 +56,11 @@ const replicaKeys = [revisionKey, 'topology.kubernetes.io/region', 'topology.kub
 /** A proxy needs less time than this to start. */
 const restartMs = 60_000;
 
-/** Whether another call, maybe of another machine, has restarted its proxy just now. */
+/** Whether another call, maybe of another machine, has restarted its proxy just now. During the proxy's preStop hook, the pod is still ready. */
 function isRestarting(pod: Pod, nowMs: number): boolean {
   const last = recordOf(pod)?.restartsMs?.at(-1);
-  return last !== undefined && Math.abs(nowMs - last) < restartMs && !isPodReady(pod);
+  if (last === undefined) return false;
+  const { terminationGracePeriodSeconds: graceSeconds = 30 } = pod.spec;
+  const ageMs = Math.abs(nowMs - last);
+  return isPodReady(pod) ? isRestartPending(pod) && ageMs < 1000 * graceSeconds + restartMs : ageMs < restartMs;
 }

@@ -2,9 +2,8 @@
 // creation, which the ReplicaSet controller retries. The delay needs no process to end it: it expires, and it ends when the published pod is deleted.
 import type { Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { parseTimestamp } from '../../std/rfc3339.ts';
-import { hasRunningBridge, isDeleted, isPodReady, type Pod, proxyStatusOf } from './pod.ts';
-import { isDrained, recordOf } from './record.ts';
+import { hasRunningBridge, isDeleted, isPodReady, type Pod } from './pod.ts';
+import { isRestartPending, recordOf } from './record.ts';
 import { publishedForKey, type Service } from './restart.ts';
 
 /** Label of a Service that publishes a pod: the time in seconds since 1970. Kubernetes copies it to the Service's EndpointSlices. */
@@ -101,12 +100,6 @@ export function isPublishing(service: Service, pod: string | undefined): boolean
 /** Whether a bridge serves a pod that is not ready. It gets requests only while its Services publish it. */
 export function needsPublishing(pod: Pod): boolean {
   return !isDeleted(pod) && !isPodReady(pod) && hasRunningBridge(pod);
-}
-
-/** Whether a call has ordered the restart of the pod's own proxy, and the old container still runs, for example during its preStop hook. */
-export function isRestartPending(pod: Pod): boolean {
-  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt) ?? 0;
-  return isDrained(pod) && (recordOf(pod)?.restartsMs?.at(-1) ?? 0) > startedMs;
 }
 
 interface RestartState {

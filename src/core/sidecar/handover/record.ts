@@ -1,5 +1,6 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
 import { asList, type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
+import { parseTimestamp } from '../../std/rfc3339.ts';
 import { movedProxyKey, moverKey } from '../../workload/index.ts';
 import { hasRunningBridge, type Pod, proxyStatusOf } from './pod.ts';
 
@@ -68,6 +69,12 @@ function previousIn(record: JsonObject): Destination | undefined {
 export function isDrained(pod: Pod): boolean {
   const drained = recordOf(pod)?.drained;
   return drained !== undefined && drained === proxyStatusOf(pod)?.containerID;
+}
+
+/** Whether a call has ordered the restart of the pod's own proxy, and the old container still runs, for example during its preStop hook. */
+export function isRestartPending(pod: Pod): boolean {
+  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt) ?? 0;
+  return isDrained(pod) && (recordOf(pod)?.restartsMs?.at(-1) ?? 0) > startedMs;
 }
 
 /** Whether no proxy serves the pod: its own one is closed, and the kubelet does not restart a bridge. */

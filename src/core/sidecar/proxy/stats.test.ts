@@ -104,3 +104,18 @@ test('the queries select used counters by the end of their names', () => {
     '/stats?usedonly&filter=(downstream_(cx|rq)_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)$',
   );
 });
+
+for (const [what, httpConnections, requests, count] of [
+  ['an idle HTTP connection', 1, 0, 0],
+  ['an HTTP request', 1, 1, 1],
+  ['a TCP connection', 0, 0, 1],
+] as const)
+  test(`${what} in a tunnel of HBONE counts as ${count} requests`, () => {
+    const body = `listener.0.0.0.0_15008.downstream_cx_active: 1
+listener.envoy_internal_main_internal.downstream_cx_active: 1
+http.connect_terminate.downstream_cx_active: 1
+http.connect_terminate.downstream_rq_active: 1
+http.inbound_0.0.0.0_8080;.downstream_cx_active: ${httpConnections}
+http.inbound_0.0.0.0_8080;.downstream_rq_active: ${requests}`;
+    assert.deepEqual(countActive(body, 'requests', byAddress), { kind: 'active', count, skipped: [] });
+  });

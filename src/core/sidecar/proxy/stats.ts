@@ -40,6 +40,9 @@ export function parseStats(body: string): Stats {
 /** A request ends when its response is in Envoy's buffers: that of the connection, or with HTTP/2 that of its stream. */
 const [bufferedBytes, pendingBytes] = ['downstream_cx_tx_bytes_buffered', 'http2.pending_send_bytes'];
 
+/** A tunnel of HBONE is a request for Envoy, but it carries a connection. */
+const tunnelsName = 'http.connect_terminate.downstream_rq_active';
+
 /** The path on Envoy's admin port whose answer `countActive` reads. */
 export function countQuery(unit: CountUnit): string {
   const counters =
@@ -57,10 +60,11 @@ export function countActive(body: string, unit: CountUnit, own: OwnListeners): R
   const { values, skipped } = parseStats(body);
   const connections = sum(values, (name) => isTrafficListener(name, own));
   if (unit === 'connections') return { kind: 'active', count: connections, skipped };
-  const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active'));
-  const http = sum(values, (name) => isTrafficHttp(name, 'downstream_cx_active'));
+  const tunnels = values.get(tunnelsName) ?? 0;
+  const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active')) - tunnels;
+  const others = connections + tunnels - sum(values, (name) => isTrafficHttp(name, 'downstream_cx_active'));
   const unsent = sum(values, (name) => name === pendingBytes || isTrafficHttp(name, bufferedBytes));
-  return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, connections - http), skipped };
+  return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, others), skipped };
 }
 
 /** The ports of the listeners that `countActive` counts. */
