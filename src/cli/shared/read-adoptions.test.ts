@@ -1,7 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AdoptionFacts } from '../../core/admission/adoption/index.ts';
-import { templateUsers } from './read-adoptions.ts';
+import type { JsonObject } from '../../core/std/json.ts';
+import { leanWorkload } from './lean-workload.ts';
+import { adoptionFacts, templateUsers } from './read-adoptions.ts';
+import { workloadFacts } from './workloads.ts';
+
+const owned = { ownerReferences: [{ kind: 'Prometheus', name: 'p', controller: true }] };
+const rows: readonly (readonly [what: string, metadata: JsonObject, spec: JsonObject, counts: boolean])[] = [
+  ['a workload without a label', {}, { template: {} }, true],
+  ['a workload whose template is in another one', {}, { workloadRef: { kind: 'Deployment', name: 'web' } }, false],
+  ["an operator's workload without a label", owned, { template: {} }, false],
+  ["an operator's workload with a label", owned, { template: { metadata: { labels: { 'istio.io/rev': 'a' } } } }, true],
+];
+for (const [what, metadata, spec, counts] of rows)
+  test(`adoption ${counts ? 'counts' : 'does not count'} ${what}`, () => {
+    const object = { metadata: { name: 'web', namespace: 'shop', ...metadata }, spec };
+    const workloads = [
+      workloadFacts(leanWorkload(object, { group: 'argoproj.io', kind: 'Rollout' }, ['spec', 'template'])),
+    ];
+    const { templates } = adoptionFacts({ configurations: [], namespaces: [], workloads, rules: undefined }, false);
+    assert.equal(templates.length, counts ? 1 : 0);
+  });
 
 test("the templates of an operator's pod are tried with its label and with the revision of rollouts.yml", () => {
   const templatePods = [{ workload: 'shop/Cluster/db', namespace: 'shop', labels: { 'istio.io/rev': 'old' } }];
