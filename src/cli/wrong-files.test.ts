@@ -18,6 +18,7 @@ after(() => rmSync(folder, { recursive: true }));
 
 const serve = 'admission serve --no-cluster --config . --listen 127.0.0.1:0 --metrics 127.0.0.1:0';
 const rows: readonly (readonly [line: string, message: RegExp])[] = [
+  ['validate --namespaces empty', /--namespaces empty lists no namespace/],
   ['plan --from rollouts.before.yml --namespaces empty', /--namespaces empty lists no namespace/],
   ['mutate --revision 1-25-2 --mutator folder pod.yaml', /cannot read folder: /],
   ['inject --revision 1-25-2 --template empty pod.yaml', /empty is empty/],

@@ -3,7 +3,6 @@ import {
   type HandoverPolicy,
   isOver,
   isProxyLeftOver,
-  isRestartPending,
   nextStep,
   type Pod,
   type ProxyFacts,
@@ -71,7 +70,7 @@ export class Handover {
     const facts = await this.#watch.observe(pod, { started: this.#changes.started, began: this.#began });
     const { own } = facts;
     this.#forgetClosing(own.isOpen);
-    if (!this.#hasReachedRestart && isRestartPending(pod)) this.#began.set('earlier-restart', nowMs());
+    if (!this.#hasReachedRestart && own.isPending === true) this.#began.set('earlier-restart', nowMs());
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     onStep(step);

@@ -13,6 +13,7 @@ import {
   imageFacts,
   isDrained,
   isMixedProxy,
+  isRestartPending,
   type Pod,
   type ProxyFacts,
   proxyName,
@@ -61,7 +62,8 @@ export class Observer {
     const isNew = own.isNew && !isDrained(pod) && image.isOutdated !== true;
     const readyMs = this.#readyMs(ownStatus, isReady);
     const isMixed = isMixedProxy(pod, this.#destination, this.#answers.get(ownStatus?.containerID ?? '')?.controlPlane);
-    return { own: { ...own, ...image, isReady, readyMs, isNew, isMixed }, bridges: await Promise.all(bridges) };
+    const state = { isReady, readyMs, isNew, isMixed, isPending: isRestartPending(pod) };
+    return { own: { ...own, ...image, ...state }, bridges: await Promise.all(bridges) };
   }
 
   /** Counts from the last time when it was not ready. */

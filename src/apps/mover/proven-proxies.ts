@@ -4,6 +4,7 @@ import {
   type Destination,
   type HandoverPolicy,
   isOriginal,
+  longestGraceSeconds,
   type Pod,
   proxyOf,
   recordOf,
@@ -65,7 +66,7 @@ export class ProvenProxies {
   policyFor(pod: Pod, { destination, isRescue = false }: Route, policy: HandoverPolicy): HandoverPolicy {
     const isProven = this.#keys.has(keyOf(destination)) || (isRescue && isOriginal(recordOf(pod), destination));
     // The limits keep one pod from delaying the other pods of its node.
-    const graceMs = 1000 * Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, 600);
+    const graceMs = 1000 * Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, longestGraceSeconds);
     // The kubelet of 1.37 reports a restarted container as ready, and takes that back at the next run of its startup probe.
     const settleMs = policy.settleMs + 1000 * Math.min(proxyOf(pod)?.startupProbe?.periodSeconds ?? 0, 120);
     const endMs = policy.endMs + Math.min(graceMs, outerHookMs(pod));

@@ -86,3 +86,28 @@ test('only a repeated restart leaves the agent running during a sleep hook', asy
     assert.equal(paths.includes('/quitquitquit'), quits);
   }
 });
+
+for (const [observedGeneration, quits] of [
+  [2, true],
+  [1, false],
+  [undefined, false],
+] as const)
+  test(`a Job's classic proxy ${quits ? 'ends' : 'stays'} if the kubelet has seen generation ${observedGeneration} of 2`, async () => {
+    const proxy = { revision: 'a', image: 'a' };
+    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs: [1] });
+    const pod = {
+      metadata: { name: 'job', generation: 2, annotations: { 'fairway.dev/moved-proxy': record } },
+      spec: { restartPolicy: 'Never', containers: [{ name: 'istio-proxy' }] },
+      status: {
+        conditions: [{ type: 'ContainersReady', status: 'True', ...(observedGeneration && { observedGeneration }) }],
+        containerStatuses: [{ name: 'istio-proxy', containerID: 'old' }],
+      },
+    };
+    const paths: string[] = [];
+    const request = (_method: string, _port: number, path: string) => {
+      paths.push(path);
+      return Promise.resolve('listener_manager.listener_stopped: 1\n');
+    };
+    await endProxy({ request }, pod, 'istio-proxy');
+    assert.equal(paths.includes('/quitquitquit'), quits);
+  });

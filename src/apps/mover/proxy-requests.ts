@@ -2,6 +2,7 @@
 import {
   bridgePorts,
   envoyQuery,
+  hasKubeletSeen,
   isRestartPending,
   type Pod,
   proxyListOf,
@@ -57,14 +58,15 @@ export async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
  * Ends a bridge, or the pod's own proxy while the kubelet restarts it. That could otherwise take the whole grace period, because of hooks or of an
  * agent that counts connections.
  */
-export async function endProxy(client: PodClient, pod: Pod, name: string): Promise<void> {
+export async function endProxy(client: Pick<PodClient, 'request'>, pod: Pod, name: string): Promise<void> {
   const bridge = pod.spec.ephemeralContainers?.find((each) => each.name === name);
   if (bridge !== undefined) return await endBridge(client, bridgePorts(bridge).status);
-  if (restartsAlways(pod) && (await isClosed(client))) await quit(client);
+  const willRestart = restartsAlways(pod) || (isRestartPending(pod) && hasKubeletSeen(pod) === true);
+  if (willRestart && (await isClosed(client))) await quit(client);
 }
 
 /** Without the first request, some agents would stay for the bridge's whole drain. */
-async function endBridge(client: PodClient, port: number): Promise<void> {
+async function endBridge(client: Pick<PodClient, 'request'>, port: number): Promise<void> {
   await client.request('POST', port, '/drain').catch(() => undefined);
   await client.request('POST', port, '/quitquitquit');
 }

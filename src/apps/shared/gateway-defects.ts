@@ -4,11 +4,18 @@ import { has, namesOf, type Proxies, type Query, type ReadAdmin, without } from 
 
 const openPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 
+const routesPath = '/config_dump?resource=dynamic_route_configs';
+
 /** The answers and their fields with lists of hosts. */
 const hostLists = [
   ['/config_dump?resource=dynamic_listeners&mask=active_state', 'server_names'],
-  ['/config_dump?resource=dynamic_route_configs', 'domains'],
+  [routesPath, 'domains'],
 ] as const;
+
+/** `*` does not count, because a port without routes has it. Nor do the Services of an east-west gateway, which change too often. */
+const hostPattern = /^ *"(?!\*"|outbound_\.)([^":]{1,256})",?$/gm;
+/** The virtual host of routes without a hostname is named `*:PORT`, and that of a port without routes `blackhole:PORT`. */
+const anyHost: Query = [routesPath, /^ *"name": "(\*:\d{1,5})",?$/gm];
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh }: Proxies): Promise<string | undefined> {
@@ -16,17 +23,20 @@ export async function findGatewayDefect({ old, fresh }: Proxies): Promise<string
   const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
   if (port !== undefined)
     return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;
-  for (const [path, field] of hostLists) {
-    const host = await findLostHost({ old: listsOf(old, field), fresh: listsOf(fresh, field) }, path);
-    if (host !== undefined)
-      return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes`;
-  }
-  return undefined;
+  const host = await findHost({ old, fresh });
+  if (host === undefined) return undefined;
+  return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes`;
 }
 
-/** `*` does not count, because a port without routes has it. Nor do the Services of an east-west gateway, which change too often. */
-async function findLostHost({ old, fresh }: Proxies, path: string): Promise<string | undefined> {
-  const hosts: Query = [path, /^ *"(?!\*"|outbound_\.)([^":]{1,256})",?$/gm];
+async function findHost({ old, fresh }: Proxies): Promise<string | undefined> {
+  for (const [path, field] of hostLists) {
+    const host = await findLost({ old: listsOf(old, field), fresh: listsOf(fresh, field) }, [path, hostPattern]);
+    if (host !== undefined) return host;
+  }
+  return await findLost({ old, fresh }, anyHost);
+}
+
+async function findLost({ old, fresh }: Proxies, hosts: Query): Promise<string | undefined> {
   const missing = await without(await namesOf(old, hosts), fresh, hosts);
   // It may have been deleted, or have arrived, since the first request.
   const [host] = await without(missing.difference(await without(missing, old, hosts)), fresh, hosts);

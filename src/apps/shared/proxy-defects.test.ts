@@ -62,6 +62,12 @@ for (const [what, old, fresh, expected] of [
     { route_configs: list('domains', 'a') },
     /^none$/,
   ],
+  [
+    'the new gateway lacks the routes without a hostname',
+    { route_configs: '  "name": "*:80",\n' },
+    { route_configs: '  "name": "blackhole:80",\n' },
+    /does not serve \*:80,/,
+  ],
   ['the new sidecar lacks a port', { '/listeners': 'virtualInbound::0.0.0.0:15006\na::0.0.0.0:80\n' }, {}, /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)

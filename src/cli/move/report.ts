@@ -1,7 +1,7 @@
 // What `fairway move` prints: one line for each pod when its move has ended, and on a terminal a last line with the progress.
 import type { PodResult } from '../../apps/mover/move-pods.ts';
 import type { Prepared } from '../../apps/mover/prepare.ts';
-import type { Step } from '../../core/sidecar/handover/index.ts';
+import { proxyName, type Step } from '../../core/sidecar/handover/index.ts';
 import { formatProblem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
@@ -167,7 +167,7 @@ function textOf(step: Step): string {
     case 'restart':
       return 'restarting its own proxy';
     case 'end':
-      return 'ending the second proxy';
+      return step.proxy === proxyName ? 'ending its old proxy' : 'ending the second proxy';
     case 'wait':
       return `waiting until ${step.until}`;
     default:

@@ -376,6 +376,19 @@ test("a user's mutator that changes what a built-in mutator changes is the user'
   assert.match(stderr, /mutator "own" changes .*stamped-at, which another mutator changes too \(own\.yaml\)/);
 });
 
+test('the hooks of two mutators are not merged into one with two handlers', async () => {
+  const adding = (name: string, handler: string) =>
+    `name: ${name}\npatch: [{op: add, path: /spec/containers/0/lifecycle, value: {preStop: {${handler}}}}]\n`;
+  const cwd = folderWith({
+    'a.yaml': adding('a', 'sleep: {seconds: 5}'),
+    'b.yaml': adding('b', 'exec: {command: [x]}'),
+  });
+  const stdin = 'apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: app}]}\n';
+  const { code, stderr } = await capture([...revision, '--mutator', 'a.yaml', '--mutator', 'b.yaml'], { stdin, cwd });
+  assert.equal(code, 2, stderr);
+  assert.match(stderr, /mutator "b" changes .*preStop, which another mutator changes too/);
+});
+
 for (const [operation, warns] of [
   ['{op: add, path: /metadata/annotations, value: {b: c}}', true],
   ['{op: add, path: /spec/tolerations, value: [{key: b}]}', true],

@@ -7,7 +7,7 @@ import { findConflicts } from '../../core/rollout/spec/index.ts';
 import { formatProblem, type Problem, SpecError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { Io } from '../shared/io.ts';
-import { loadNamespaces } from '../shared/namespace-list.ts';
+import { requireNamespaces } from '../shared/namespace-list.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import {
   findRolloutFiles,
@@ -28,7 +28,9 @@ export async function validate(flags: ValidateFlags, io: Io): Promise<void> {
   const files = await loadRolloutFiles(flags, io);
   const clusters = flags.cluster === undefined ? await loadClusters(files, flags, io) : [];
   const names =
-    flags.namespaces === undefined ? undefined : (await loadNamespaces(flags.namespaces, io)).map(({ name }) => name);
+    flags.namespaces === undefined
+      ? undefined
+      : (await requireNamespaces(flags.namespaces, io)).map(({ name }) => name);
   const unused = clusters.length === 0 ? [] : unusedBuckets([files, ...clusters]);
   // A cluster's own patterns do not matter, because other clusters may use the same rollouts.yml.
   const exclude = flags.cluster === undefined ? files.fleet.exclude : [];

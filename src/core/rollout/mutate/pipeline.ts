@@ -139,7 +139,8 @@ function addOperation(
   const { value } = operation;
   const isNew = present === undefined || present === null;
   if (!isNew || typeof value !== 'object') return addLeaf(tree, path, { kind: 'set', value }, mutator);
-  for (const [place, leaf] of leavesOf(value, path)) addLeaf(tree, place, { kind: 'set', value: leaf }, mutator);
+  for (const [place, leaf] of leavesOf(value, path, handlers))
+    addLeaf(tree, place, { kind: 'set', value: leaf }, mutator);
   return undefined;
 }
 
@@ -168,10 +169,15 @@ function addLeaf(tree: ChangeWithin, path: readonly string[], change: Change, mu
 
 type Leaf = readonly [path: readonly string[], value: Value];
 
-function leavesOf(value: Value, path: readonly string[]): readonly Leaf[] {
+/** These maps may have only one kind of handler, so two mutators must not both fill them. */
+const handlers = ['preStop', 'postStart', 'livenessProbe', 'readinessProbe', 'startupProbe'];
+
+/** @param whole the keys of maps that count as leaves */
+function leavesOf(value: Value, path: readonly string[], whole: readonly string[] = []): readonly Leaf[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, value]];
   const members = Object.entries(value);
-  return members.length === 0 ? [[path, value]] : members.flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
+  if (members.length === 0 || whole.includes(path.at(-1) ?? '')) return [[path, value]];
+  return members.flatMap(([key, inner]) => leavesOf(inner, [...path, key], whole));
 }
 
 /** Every path that an operation writes must be in the mutator's scope. It may create missing parents. @throws InvariantError, UsageError */

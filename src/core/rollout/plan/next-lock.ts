@@ -13,6 +13,7 @@ import {
   type Resolver,
 } from '../spec/index.ts';
 import { movesFewestSlots } from './buckets.ts';
+import { hasSidecars } from './obstacles.ts';
 import { bucketOf, haveOtherShares, renamedBuckets } from './renamed.ts';
 import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
@@ -34,7 +35,8 @@ export function nextLock(input: NextLockInput): NextLock {
   const after = createResolver(to);
   const before = from === undefined ? undefined : createResolver(from);
   const assignments = inventory.namespaces.map(({ name }) => after.resolve(name));
-  const assigned = assignments.filter((one) => one.kind === 'assigned');
+  const meshed = meshedNames(inventory);
+  const assigned = assignments.flatMap((one) => (one.kind === 'assigned' && meshed.has(one.namespace) ? one : []));
   const context: Context = {
     input,
     after,
@@ -53,6 +55,13 @@ export function nextLock(input: NextLockInput): NextLock {
   };
 }
 
+function meshedNames({ namespaces, machines = [] }: Inventory): ReadonlySet<string> {
+  return new Set([
+    ...namespaces.filter(hasSidecars).map(({ name }) => name),
+    ...machines.map(({ namespace }) => namespace),
+  ]);
+}
+
 interface Context {
   readonly input: NextLockInput;
   readonly before: Resolver | undefined;
@@ -61,7 +70,7 @@ interface Context {
   readonly renamed: ReturnType<typeof renamedBuckets>;
   /** The names of the inventory. */
   readonly listed: ReadonlySet<string>;
-  /** The bucket of each name of the inventory that has one. */
+  /** The bucket of each name of the inventory that has one, and can have proxies. */
   readonly buckets: ReadonlyMap<string, string>;
 }
 

@@ -408,6 +408,18 @@ test('next lock: an exact bucket meets its shares by name, and moves the fewest 
   );
 });
 
+test('next lock: namespaces without sidecars get no share of an exact bucket', () => {
+  const disabled = new Map([['istio-injection', 'disabled']]);
+  const namespaces = names.slice(0, 10).map((name, index) => ({ name, labels: index < 2 ? new Map() : disabled }));
+  const { lock } = nextLock({ to: side(two, undefined, exact), inventory: { namespaces, workloads: [] } });
+  assert.deepEqual([...(lock.get('production')?.names.values() ?? [])].sort(), ['1-24-5', '1-25-2']);
+});
+
+test('plan: without an inventory, a new exclusion may change something', () => {
+  const [from, to] = [side(two), side(two, undefined, 'exclude: [".*-staging"]\n')];
+  assert.equal(plan({ from, to, inventory: { namespaces: [], workloads: [] }, nowMs: 0 }).somethingMoves, true);
+});
+
 test('next lock: keeps unknown buckets and names unless forget is set', () => {
   const lock = parseLock(
     'fairway-lock 1\n\nbucket "other"\n  slots 1-24-5*10000\n\nbucket "production"\n  slots 1-24-5*5000 1-25-2*5000\n  name "gone" 1-24-5\n',

@@ -6,11 +6,11 @@ import { bucketsByName, bucketsOf, type Side } from './side.ts';
 
 export function regroupsNamespaces(from: Side | undefined, to: Side, buckets: readonly BucketChange[]): boolean {
   if (from === undefined) return true;
-  const excluded = new Set(to.fleet.exclude.map(({ text }) => text));
+  const excludedBy = ({ fleet }: Side) => new Set(fleet.exclude.map(({ text }) => text));
   return (
     buckets.some(({ change }) => change !== 'changed') ||
     from.fleet.salt !== to.fleet.salt ||
-    from.fleet.exclude.some(({ text }) => !excluded.has(text)) ||
+    excludedBy(from).symmetricDifference(excludedBy(to)).size > 0 ||
     exactBuckets(from) !== exactBuckets(to)
   );
 }

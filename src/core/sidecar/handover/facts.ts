@@ -9,6 +9,8 @@ export interface ProxyFacts extends ImageFacts {
   readonly isNew: boolean;
   /** Whether the pod's own proxy has restarted by itself during the move, with its old image and the new control plane. */
   readonly isMixed?: boolean;
+  /** Whether a call has ordered the restart of the pod's own proxy, and the pod's status still shows the old container. */
+  readonly isPending?: boolean;
   /** Whether Envoy has started and had its configuration since. */
   readonly isReady: boolean;
   /** Whether Envoy gets connections, also if it is not reported as ready. Default: `isReady`. */

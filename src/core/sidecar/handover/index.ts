@@ -33,7 +33,7 @@ export {
   withPendingRequests,
 } from './envoy-facts.ts';
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
-export { imageFacts } from './kubelet-lag.ts';
+export { hasKubeletSeen, imageFacts } from './kubelet-lag.ts';
 export { isProxyLeftOver } from './left-over.ts';
 export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';
 export {
@@ -68,7 +68,7 @@ export {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
-export { type HandoverPolicy, usualPolicy } from './policy.ts';
+export { type HandoverPolicy, longestGraceSeconds, usualPolicy } from './policy.ts';
 export {
   forgottenService,
   isPublishing,

@@ -23,14 +23,15 @@ export function imageFacts(pod: Pod): ImageFacts {
   };
   const wanted = bridges.filter(isWanted);
   return {
-    isUnseen: isUnseen(pod),
+    isUnseen: hasKubeletSeen(pod) === false,
     isOutdated: wanted.length > 0 && !wanted.some(isRunning),
     mayBeOutdated: wanted.length === 0 && bridges.some(isRunning),
   };
 }
 
-/** Only the kubelet writes this condition. The scheduler also writes `status.observedGeneration`, which an old kubelet would leave. */
-function isUnseen({ metadata: { generation = 0 }, status }: Pod): boolean {
+/** Whether the kubelet knows the pod's last change. Undefined before Kubernetes 1.34. */
+export function hasKubeletSeen({ metadata: { generation = 0 }, status }: Pod): boolean | undefined {
+  // Only the kubelet writes this condition. The scheduler also writes `status.observedGeneration`, which an old kubelet would leave.
   const seen = status?.conditions?.find(({ type }) => type === 'ContainersReady')?.observedGeneration;
-  return seen !== undefined && seen < generation;
+  return seen === undefined ? undefined : seen >= generation;
 }

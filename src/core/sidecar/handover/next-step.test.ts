@@ -252,3 +252,16 @@ test('a bridge has more time to start if an earlier call has ordered a restart, 
   };
   assert.deepEqual([kindAfter(), kindAfter('earlier-restart')], ['failed', 'wait']);
 });
+
+for (const [what, changes, nowMs, expected] of [
+  ['starts', { isNew: true, isReady: false }, 5000, 'wait'],
+  ["runs before the pod's status shows it", { isPending: true }, 5000, 'wait'],
+  ['has no image', { isPending: true, isReady: false, problem: 'ErrImagePull' }, 5000, 'restart'],
+  ['does not get ready', { isNew: true, isReady: false }, 91_000, 'restart'],
+] as const)
+  test(`if the proxy that an earlier call has restarted ${what}, the next step is ${expected}`, () => {
+    const { own } = podWithOldProxy();
+    const bridges = [{ ...own, name: 'fairway-proxy-1', isNew: true, readyMs: 60_000 }];
+    const clock = { began: new Map([['call', 0]]), policy: usualPolicy, nowMs };
+    assert.equal(nextStep({ own: { ...own, ...changes }, bridges }, clock).kind, expected);
+  });

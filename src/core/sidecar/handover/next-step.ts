@@ -30,7 +30,14 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (bridge === undefined) return giveUp(facts, clock);
   if (!bridge.isReady) return awaitBridge(facts, bridge, clock);
   if (clock.began.has('restart')) return closeOutdated(own, clock) ?? awaitRestart(own, clock) ?? { kind: 'recover' };
-  return handOver(facts, bridge, clock);
+  return awaitEarlierRestart(own, clock) ?? handOver(facts, bridge, clock);
+}
+
+/** An earlier call has restarted the pod's own proxy. The old one was closed, so an open one is its successor, whatever the pod's status says. */
+function awaitEarlierRestart(own: ProxyFacts, clock: Clock): Step | undefined {
+  const isStarting = own.isOpen && own.problem === undefined && (own.isPending === true || own.isNew);
+  if (!isStarting || !isWithin('call', clock.policy.graceMs + clock.policy.startMs, clock)) return undefined;
+  return { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 
 /**

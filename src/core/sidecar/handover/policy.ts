@@ -38,3 +38,6 @@ export const usualPolicy: HandoverPolicy = {
   drainMs: 10_000,
   connectionsMs: 600_000,
 };
+
+/** A move waits at most this long for the end of a proxy, so that one pod cannot delay the others of its node for hours. */
+export const longestGraceSeconds = 600;

@@ -125,3 +125,12 @@ for (const [key, value, isRefused] of [
   test(`a pod with the annotation ${key}=${value} ${isRefused ? 'does not move' : 'moves'}`, () => {
     assert.equal(bridgeRefusal(annotated(ready, key, value))?.because.includes(key), isRefused || undefined);
   });
+
+for (const [seconds, isRefused] of [
+  [600, false],
+  [601, true],
+] as const)
+  test(`a pod whose proxy sleeps for ${seconds} s in its hook ${isRefused ? 'is refused' : 'can move'}`, () => {
+    const containers = [{ name: proxyName, lifecycle: { preStop: { sleep: { seconds } } } }];
+    assert.equal(bridgeRefusal({ ...ready, spec: { containers } }) !== undefined, isRefused);
+  });

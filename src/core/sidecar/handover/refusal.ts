@@ -14,6 +14,7 @@ import {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
+import { longestGraceSeconds } from './policy.ts';
 import { isDrained, recordOf } from './record.ts';
 import { configOf } from './variables.ts';
 
@@ -44,7 +45,9 @@ export function podRefusal(pod: Pod, isRescue = false): Refusal | undefined {
  */
 export function bridgeRefusal(pod: Pod, use?: MemoryUse, revision?: string): Refusal | undefined {
   const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, use);
-  return jobRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
+  return (
+    jobRefusal(pod) ?? hookRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory
+  );
 }
 
 /** A move that continues starts no further proxy. */
@@ -62,6 +65,16 @@ function jobRefusal({ metadata, spec }: Pod): Refusal | undefined {
   return {
     because: 'the restart of its proxy would count against the backoffLimit of its Job, which could then fail',
     hint: 'wait until the Job has ended',
+  };
+}
+
+/** The move would end the agent during the hook, and the application's probes would fail. */
+function hookRefusal(pod: Pod): Refusal | undefined {
+  const seconds = proxyOf(pod)?.lifecycle?.preStop?.sleep?.seconds ?? 0;
+  if (seconds <= longestGraceSeconds) return undefined;
+  return {
+    because: `the preStop hook of its proxy sleeps for ${seconds} s, and a move waits at most ${longestGraceSeconds} s`,
+    hint: 'restart the pod instead',
   };
 }
 
