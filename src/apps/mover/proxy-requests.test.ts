@@ -64,14 +64,13 @@ for (const [version, expected] of [
 test('only a repeated restart leaves the agent running during a sleep hook', async () => {
   const pod = injectedPod('a');
   Object.assign(proxyOf(pod) ?? {}, { lifecycle: { preStop: { sleep: { seconds: 60 } } } });
-  const state = { running: { startedAt: '2026-01-01T00:00:00Z' } };
-  const status = { containerStatuses: [{ name: 'istio-proxy', containerID: 'old', state }] };
-  for (const [restartedAt, quits] of [
-    ['2025-12-31T23:59:58Z', true],
-    ['2026-01-02T00:00:00Z', false],
+  const status = { containerStatuses: [{ name: 'istio-proxy', containerID: 'old' }] };
+  for (const [restartsMs, quits] of [
+    [[], true],
+    [[1], false],
   ] as const) {
     const proxy = { revision: 'a', image: 'a' };
-    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs: [Date.parse(restartedAt)] });
+    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs });
     const drained = {
       ...pod,
       metadata: { ...pod.metadata, annotations: { 'fairway.dev/moved-proxy': record } },

@@ -125,6 +125,7 @@ const [ownProxy, job] = [{ initContainers: [{ name: 'istio-proxy' }] }, { restar
 for (const [what, spec, status, annotations, expected] of [
   ['whose own native proxy is rejected', ownProxy, 422, {}, ['error sidecar-kind']],
   ['whose own native proxy is accepted', ownProxy, 201, {}, []],
+  ['whose Jobs exceed a quota', job, 403, {}, ['warning sidecar-kind']],
   ['whose Jobs get a classic sidecar', job, 201, {}, ['error sidecar-kind']],
   ['whose Jobs Krispr keeps native', job, 201, { 'sidecar.istio.io/nativeSidecar': 'true' }, []],
 ] as const)
@@ -134,7 +135,13 @@ for (const [what, spec, status, annotations, expected] of [
     const items = [{ ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } }];
     const created = (body: unknown) =>
       JSON.stringify(body).includes('ownerReferences')
-        ? { status, body: { metadata: { annotations } } }
+        ? {
+            status,
+            body: {
+              metadata: { annotations },
+              message: status === 422 ? 'Pod is invalid: Duplicate value: "istio-proxy"' : 'exceeded quota',
+            },
+          }
         : { status: 201, body: { metadata: {}, spec: { containers: [{}, {}] } } };
     const read = (path: string) =>
       path.endsWith('/own') ? { spec: { template: { spec } } } : { items: path.includes('/pods') ? items : [] };

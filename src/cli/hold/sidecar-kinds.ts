@@ -48,8 +48,10 @@ async function readDependence(cluster: ApiServer, pod: Pod, { namespace, revisio
   const problems = sidecarKindProblems(dependence, { wasNative: !isNative, isNative }, revision);
   if (problems.length === 0) return [];
   // Krispr keeps the kind of sidecar for only some pods. Fairway's injector accepts a pod's own proxy with both kinds.
-  const annotations = await dryRunTemplate(cluster, namespace, asObject(body));
-  const isOnlyRejected = dependence === 'hook' || dependence === 'native';
-  if (annotations !== undefined && (isOnlyRejected || nativeSidecarKey in annotations)) return [];
-  return problems.map((each): Problem => ({ ...each, severity: 'error' }));
+  const found = await dryRunTemplate(cluster, namespace, asObject(body));
+  if (typeof found !== 'string' && (dependence === 'hook' || dependence === 'native' || nativeSidecarKey in found))
+    return [];
+  // A quota can reject the dry run too.
+  const isCertain = typeof found !== 'string' || /is invalid: .*(?:istio-proxy|preStop)/.test(found);
+  return problems.map((each): Problem => ({ ...each, severity: isCertain ? 'error' : 'warning' }));
 }

@@ -386,7 +386,7 @@ test('the hooks of two mutators are not merged into one with two handlers', asyn
   const stdin = 'apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: app}]}\n';
   const { code, stderr } = await capture([...revision, '--mutator', 'a.yaml', '--mutator', 'b.yaml'], { stdin, cwd });
   assert.equal(code, 2, stderr);
-  assert.match(stderr, /mutator "b" changes .*preStop, which another mutator changes too/);
+  assert.match(stderr, /mutator "b" changes .*preStop.*, which another mutator changes too/);
 });
 
 for (const [operation, warns] of [

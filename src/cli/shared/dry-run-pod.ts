@@ -72,20 +72,24 @@ export async function dryRunSidecar(
   return { initContainers: checked('initContainers'), containers: checked('containers'), injection };
 }
 
-/** The annotations of a new pod of this workload. Undefined if the pod is rejected. */
+/** The annotations of a new pod of this workload, or the API server's message if the pod is rejected. */
 export async function dryRunTemplate(cluster: ApiServer, namespace: string, workload: JsonObject) {
   const { apiVersion, kind } = workload;
   const { name, uid } = objectAt(workload, 'metadata');
   const template = objectAt(objectAt(workload, 'spec'), 'template');
   const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }];
   const metadata = { ...objectAt(template, 'metadata'), generateName: 'fairway-doctor-', ownerReferences };
-  // The controller of a StatefulSet adds a volume for each claim.
-  const claims = objectsAt(objectAt(workload, 'spec'), 'volumeClaimTemplates');
-  const added = claims.map((claim) => ({ name: objectAt(claim, 'metadata')['name'], emptyDir: {} }));
-  const volumes = [...objectsAt(objectAt(template, 'spec'), 'volumes'), ...added];
+  // The controller of a StatefulSet sets a volume for each claim.
+  const claims = objectsAt(objectAt(workload, 'spec'), 'volumeClaimTemplates').map(
+    (each) => objectAt(each, 'metadata')['name'],
+  );
+  const volumes = [
+    ...objectsAt(objectAt(template, 'spec'), 'volumes').filter((each) => !claims.includes(each['name'])),
+    ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
+  ];
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...objectAt(template, 'spec'), volumes } };
   const { status, body } = await sendRequest(cluster, { method: 'POST', path: pathOf(namespace), body: pod });
-  return status === 201 ? textsAt(objectAt(asObject(body), 'metadata'), 'annotations') : undefined;
+  return status === 201 ? textsAt(objectAt(asObject(body), 'metadata'), 'annotations') : reasonOf({ status, body });
 }
 
 /** Parts of a pod's spec. */

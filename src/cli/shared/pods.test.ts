@@ -57,10 +57,10 @@ test("an operator's pod with an old pinned image may have an outdated agent", ()
   const ownerReferences = [{ apiVersion: 'db.example/v1', kind: 'Cluster', name: 'db', uid: '1', controller: true }];
   const found = ['1.24.3', '1.25.0'].map((tag) => {
     const annotations = { 'sidecar.istio.io/status': '{}', 'sidecar.istio.io/proxyImage': `istio/proxyv2:${tag}` };
-    const pods = [
+    const running = [
       { metadata: { namespace: 'shop', name: 'db-0', labels: { 'istio.io/rev': 'a' }, annotations, ownerReferences } },
     ];
-    return podFacts({ pods, replicaSets: [], kinds: [] }).operatorPods?.[0]?.hasOutdatedAgent;
+    return podFacts({ pods: running, replicaSets: [], kinds: [] }).operatorPods?.[0]?.hasOutdatedAgent;
   });
   assert.deepEqual(found, [true, undefined]);
 });

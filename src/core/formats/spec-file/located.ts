@@ -135,6 +135,6 @@ function hintOf({ values, code, expected, errors, path }: Issue, node: SpecNode,
 function textHint(text: string, [{ pattern, examples } = {}]: readonly JsonObject[]): string {
   const needsMore = typeof pattern === 'string' && !new RegExp(pattern).test(text) && Array.isArray(examples);
   return needsMore
-    ? `write a value such as ${examples.join(' or ')}`
+    ? `write a value such as ${examples.filter((each) => typeof each === 'string').join(' or ')}`
     : 'quote the text, because YAML reads it as something else';
 }

@@ -15,6 +15,7 @@ import { findItem } from './find-item.ts';
 import { foldMembers } from './fold-members.ts';
 import { type Mutator, type PatchOperation, pointerOf, type Remark, type Verdict } from './mutator.ts';
 import type { State, Subject } from './subject.ts';
+import { hasTwoHandlers } from './two-handlers.ts';
 
 export type Failure = Extract<Verdict, { kind: 'fails' }>;
 
@@ -139,8 +140,7 @@ function addOperation(
   const { value } = operation;
   const isNew = present === undefined || present === null;
   if (!isNew || typeof value !== 'object') return addLeaf(tree, path, { kind: 'set', value }, mutator);
-  for (const [place, leaf] of leavesOf(value, path, handlers))
-    addLeaf(tree, place, { kind: 'set', value: leaf }, mutator);
+  for (const [place, leaf] of leavesOf(value, path)) addLeaf(tree, place, { kind: 'set', value: leaf }, mutator);
   return undefined;
 }
 
@@ -160,7 +160,7 @@ function addItem(
 }
 
 function addLeaf(tree: ChangeWithin, path: readonly string[], change: Change, mutator: Mutator): void {
-  if (!addChange(tree, path, change)) {
+  if (!addChange(tree, path, change) || hasTwoHandlers(tree, path)) {
     const message = `mutator "${mutator.name}" changes /${path.join('/')}, which another mutator changes too`;
     if (mutator.origin === undefined) throw new InvariantError(message);
     throw new UsageError(`${message} (${mutator.origin})`, { hint: 'leave the place to one of them' });
@@ -169,15 +169,10 @@ function addLeaf(tree: ChangeWithin, path: readonly string[], change: Change, mu
 
 type Leaf = readonly [path: readonly string[], value: Value];
 
-/** These maps may have only one kind of handler, so two mutators must not both fill them. */
-const handlers = ['preStop', 'postStart', 'livenessProbe', 'readinessProbe', 'startupProbe'];
-
-/** @param whole the keys of maps that count as leaves */
-function leavesOf(value: Value, path: readonly string[], whole: readonly string[] = []): readonly Leaf[] {
+function leavesOf(value: Value, path: readonly string[]): readonly Leaf[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, value]];
   const members = Object.entries(value);
-  if (members.length === 0 || whole.includes(path.at(-1) ?? '')) return [[path, value]];
-  return members.flatMap(([key, inner]) => leavesOf(inner, [...path, key], whole));
+  return members.length === 0 ? [[path, value]] : members.flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
 }
 
 /** Every path that an operation writes must be in the mutator's scope. It may create missing parents. @throws InvariantError, UsageError */

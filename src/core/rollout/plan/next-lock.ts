@@ -35,8 +35,7 @@ export function nextLock(input: NextLockInput): NextLock {
   const after = createResolver(to);
   const before = from === undefined ? undefined : createResolver(from);
   const assignments = inventory.namespaces.map(({ name }) => after.resolve(name));
-  const meshed = meshedNames(inventory);
-  const assigned = assignments.flatMap((one) => (one.kind === 'assigned' && meshed.has(one.namespace) ? one : []));
+  const assigned = assignments.filter((one) => one.kind === 'assigned');
   const context: Context = {
     input,
     after,
@@ -44,6 +43,7 @@ export function nextLock(input: NextLockInput): NextLock {
     renamed: renamedBuckets({ from, to, before }, assignments),
     old: bucketsByName(from),
     listed: new Set(inventory.namespaces.map(({ name }) => name)),
+    meshed: meshedNames(inventory),
     buckets: new Map(assigned.map(({ namespace, bucket }) => [namespace, bucket])),
   };
   const entries = bucketsOf(to).map((bucket) => nextBucket(bucket, context));
@@ -70,7 +70,9 @@ interface Context {
   readonly renamed: ReturnType<typeof renamedBuckets>;
   /** The names of the inventory. */
   readonly listed: ReadonlySet<string>;
-  /** The bucket of each name of the inventory that has one, and can have proxies. */
+  /** Those that can have proxies. */
+  readonly meshed: ReadonlySet<string>;
+  /** The bucket of each name of the inventory that has one. */
   readonly buckets: ReadonlyMap<string, string>;
 }
 
@@ -105,6 +107,11 @@ function exchangesNames(former: Ownership, present: Ownership): boolean {
   return moved.some(([name]) => givers.has(present.names.get(name) ?? ''));
 }
 
+/** A name of the lock stays, because it may have proxies that this inventory does not show, for example in another cluster. */
+function takesShare(name: string, owned: Ownership, { meshed, input }: Context): boolean {
+  return meshed.has(name) || (owned.names.has(name) && input.forget !== true);
+}
+
 function nextBucket(bucket: Bucket, context: Context): NextBucket {
   const { input, after, listed, buckets } = context;
   const owned = firstOwners(bucket, context);
@@ -119,7 +126,7 @@ function nextBucket(bucket: Bucket, context: Context): NextBucket {
       locked: { runs, names: new Map(kept.map((name) => [name, remembered.get(name) ?? ''])) },
       unknown,
     };
-  const present = [...listed].filter((name) => buckets.get(name) === bucket.name);
+  const present = [...listed].filter((name) => buckets.get(name) === bucket.name && takesShare(name, owned, context));
   const names = new Map(
     [...present, ...kept].map((name) => [name, owned.names.get(name) ?? ownerOf(owned.runs, after.slotOf(name)) ?? '']),
   );

@@ -413,6 +413,12 @@ test('next lock: namespaces without sidecars get no share of an exact bucket', (
   const namespaces = names.slice(0, 10).map((name, index) => ({ name, labels: index < 2 ? new Map() : disabled }));
   const { lock } = nextLock({ to: side(two, undefined, exact), inventory: { namespaces, workloads: [] } });
   assert.deepEqual([...(lock.get('production')?.names.values() ?? [])].sort(), ['1-24-5', '1-25-2']);
+  const next = {
+    to: side(two, lock, exact),
+    inventory: { namespaces: namespaces.map(({ name }) => ({ name, labels: disabled })), workloads: [] },
+  };
+  const sizeWith = (forget: boolean) => nextLock({ ...next, forget }).lock.get('production')?.names.size;
+  assert.deepEqual([sizeWith(false), sizeWith(true)], [2, 0]);
 });
 
 test('plan: without an inventory, a new exclusion may change something', () => {

@@ -2,7 +2,7 @@
 import { injectedRevision, revisionKey } from '../../workload/index.ts';
 import { startKey, startValue } from './bridge.ts';
 import { type Pod, proxyOf, proxyStatusOf } from './pod.ts';
-import { addressKey, type Destination, isOriginal, type MoveRecord, recordKey, recordOf } from './record.ts';
+import { addressKey, type Destination, isDrained, isOriginal, type MoveRecord, recordKey, recordOf } from './record.ts';
 
 export type Metadata = Readonly<Record<'labels' | 'annotations', Readonly<Record<string, string | null>>>>;
 
@@ -124,6 +124,7 @@ function withCall(pod: Pod, call?: string): string {
 
 /** Records that this container of the pod's own proxy has to restart before it is used again. The bridge has started. */
 export function drainedMetadata(pod: Pod): object {
-  const record = { ...recordOf(pod), drained: proxyStatusOf(pod)?.containerID };
+  const ofEarlierContainer = isDrained(pod) ? {} : { restartsMs: undefined };
+  const record = { ...recordOf(pod), ...ofEarlierContainer, drained: proxyStatusOf(pod)?.containerID };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }

@@ -257,7 +257,7 @@ for (const [what, changes, nowMs, expected] of [
   ['starts', { isNew: true, isReady: false }, 5000, 'wait'],
   ["runs before the pod's status shows it", { isPending: true }, 5000, 'wait'],
   ['has no image', { isPending: true, isReady: false, problem: 'ErrImagePull' }, 5000, 'restart'],
-  ['does not get ready', { isNew: true, isReady: false }, 91_000, 'restart'],
+  ['does not get ready', { isNew: true, isReady: false }, 61_000, 'restart'],
 ] as const)
   test(`if the proxy that an earlier call has restarted ${what}, the next step is ${expected}`, () => {
     const { own } = podWithOldProxy();

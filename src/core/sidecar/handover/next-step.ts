@@ -35,8 +35,11 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
 
 /** An earlier call has restarted the pod's own proxy. The old one was closed, so an open one is its successor, whatever the pod's status says. */
 function awaitEarlierRestart(own: ProxyFacts, clock: Clock): Step | undefined {
-  const isStarting = own.isOpen && own.problem === undefined && (own.isPending === true || own.isNew);
-  if (!isStarting || !isWithin('call', clock.policy.graceMs + clock.policy.startMs, clock)) return undefined;
+  const { graceMs, startMs } = clock.policy;
+  const since = clock.began.has('earlier-restart') ? 'earlier-restart' : 'call';
+  const isStarting =
+    own.isPending === true ? isWithin('call', graceMs + startMs, clock) : own.isNew && isWithin(since, startMs, clock);
+  if (!isStarting || !own.isOpen || own.problem !== undefined) return undefined;
   return { kind: 'wait', until: "the pod's own proxy is ready" };
 }
 

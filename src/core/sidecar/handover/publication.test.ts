@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Pod, publicationStep, recordKey } from './index.ts';
+import { drainedMetadata, isRestartPending, type Pod, publicationStep, recordKey } from './index.ts';
 
 /** A ready pod whose own proxy is drained. */
 function podWith(restartsMs: readonly number[]): Pod {
@@ -24,4 +24,13 @@ for (const [when, restartsMs, restart, isNew, hasSettled, expected] of [
 ] as const)
   test(`the step for published Services is ${expected ?? 'none'} if ${when}`, () => {
     assert.equal(publicationStep(podWith(restartsMs), { restart, isNew, hasSettled }), expected);
+  });
+
+for (const [containerID, expected] of [
+  ['old', true],
+  ['next', false],
+] as const)
+  test(`after the ${containerID} container is drained, the last restart ${expected ? 'is' : 'is not'} pending`, () => {
+    const pod = { ...podWith([1]), status: { containerStatuses: [{ name: 'istio-proxy', containerID }] } };
+    assert.equal(isRestartPending({ ...pod, metadata: { ...pod.metadata, ...drainedMetadata(pod) } }), expected);
   });

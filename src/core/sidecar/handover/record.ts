@@ -1,6 +1,5 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
 import { asList, type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
-import { parseTimestamp } from '../../std/rfc3339.ts';
 import { movedProxyKey, moverKey } from '../../workload/index.ts';
 import { hasRunningBridge, type Pod, proxyStatusOf } from './pod.ts';
 
@@ -27,7 +26,7 @@ export interface MoveRecord {
   readonly isRescue?: true;
   /** The ID of a container of the pod's own proxy that has been drained. It has to restart before it is used again. */
   readonly drained?: string;
-  /** When handovers restarted the pod's own proxy; old times may be missing. */
+  /** When a handover last restarted the pod's own proxy. It is removed when the next container is drained. */
   readonly restartsMs?: readonly number[];
 }
 
@@ -73,8 +72,7 @@ export function isDrained(pod: Pod): boolean {
 
 /** Whether a call has ordered the restart of the pod's own proxy, and the old container still runs, for example during its preStop hook. */
 export function isRestartPending(pod: Pod): boolean {
-  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt) ?? 0;
-  return isDrained(pod) && (recordOf(pod)?.restartsMs?.at(-1) ?? 0) > startedMs;
+  return isDrained(pod) && recordOf(pod)?.restartsMs !== undefined;
 }
 
 /** Whether no proxy serves the pod: its own one is closed, and the kubelet does not restart a bridge. */
