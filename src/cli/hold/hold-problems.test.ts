@@ -131,6 +131,8 @@ for (const [what, spec, status, annotations, expected] of [
 ] as const)
   test(`a hold on a classic revision finds ${expected[0] ?? 'nothing'} for a labelled pod ${what}`, async () => {
     const { metadata, ...rest } = injectedPod('b-2');
+    if (what.includes('keeps'))
+      rest.spec = { ...rest.spec, initContainers: [...(rest.spec.initContainers ?? []), { name: 'wait' }] };
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'own', controller: true }];
     const items = [{ ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } }];
     const created = (body: unknown) =>

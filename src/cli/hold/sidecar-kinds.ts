@@ -30,6 +30,7 @@ export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly
   const found = await inBatches([...byOwner], async ([owner, pod]) => {
     const needsEarly = !isNative && mayNeedNativeSidecar((path) => valueAt(asObject(pod), path));
     const certain = await readDependence(cluster, pod, hold, isNative);
+    if (certain === 'kept') return [];
     const problems = certain.length === 0 && needsEarly ? [initContainerProblem(revision)] : certain;
     return problems.map((each) => ({ ...each, path: `${namespace}/${owner}` }));
   });
@@ -49,8 +50,8 @@ async function readDependence(cluster: ApiServer, pod: Pod, { namespace, revisio
   if (problems.length === 0) return [];
   // Krispr keeps the kind of sidecar for only some pods. Fairway's injector accepts a pod's own proxy with both kinds.
   const found = await dryRunTemplate(cluster, namespace, asObject(body));
-  if (typeof found !== 'string' && (dependence === 'hook' || dependence === 'native' || nativeSidecarKey in found))
-    return [];
+  if (typeof found !== 'string' && nativeSidecarKey in found) return 'kept';
+  if (typeof found !== 'string' && (dependence === 'hook' || dependence === 'native')) return [];
   // A quota can reject the dry run too.
   const isCertain = typeof found !== 'string' || /is invalid: .*(?:istio-proxy|preStop)/.test(found);
   return problems.map((each): Problem => ({ ...each, severity: isCertain ? 'error' : 'warning' }));
