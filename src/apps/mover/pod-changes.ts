@@ -5,6 +5,7 @@ import {
   drainedMetadata,
   finishedMetadata,
   isOriginal,
+  isRestartPending,
   type Metadata,
   movedMetadata,
   type Pod,
@@ -65,6 +66,8 @@ export class PodChanges {
         return await this.#recover(pod);
       case 'drain':
       case 'close':
+        // The old proxy is drained already, and the request could reach its successor.
+        if (step.proxy === proxyName && isRestartPending(pod)) return;
         if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
         return await retire(this.#pod, step.kind, adminPortOf(step.proxy));
       case 'end':

@@ -38,7 +38,8 @@ export async function restartProxy(
   const list = proxyListOf(pod) ?? 'containers';
   // Without this request, which old agents do not know, the agent drains again for 5 s before it ends.
   // A starting proxy must not get it: its startup probe would never pass, and the kubelet would then ignore the new image.
-  if (await isClosed(client)) await client.request('POST', statusPort, '/drain').catch(() => undefined);
+  if (!isRestartPending(pod) && (await isClosed(client)))
+    await client.request('POST', statusPort, '/drain').catch(() => undefined);
   const isSame = proxyOf(pod)?.image === image;
   const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;
   const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');

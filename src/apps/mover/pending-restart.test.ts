@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { recordKey } from '../../core/sidecar/handover/index.ts';
+import { Claim } from './claim.ts';
+import type { PodMove } from './move-context.ts';
+import { PodChanges } from './pod-changes.ts';
+import { PodClient } from './pod-client.ts';
+
+for (const [restartsMs, isSent] of [
+  [[], true],
+  [[1], false],
+] as const)
+  for (const step of [{ kind: 'drain', proxy: 'istio-proxy' }, { kind: 'restart' }] as const)
+    test(`the step ${step.kind} ${isSent ? 'drains the proxy' : 'does not drain a proxy whose restart is pending'}`, async () => {
+      const proxy = { revision: 'a', image: 'a' };
+      const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs });
+      const pod = {
+        metadata: { name: 'web', annotations: { [recordKey]: record } },
+        spec: { containers: [{ name: 'istio-proxy', image: 'a' }] },
+        status: { containerStatuses: [{ name: 'istio-proxy', containerID: 'old' }] },
+      };
+      const methods: string[] = [];
+      const podHttp = ({ method }: { readonly method: string }) => {
+        methods.push(method);
+        return Promise.resolve({ status: 200, body: 'listener_manager.listener_stopped: 1\n' });
+      };
+      const cluster = { send: () => Promise.resolve({ status: 200, body: pod }), follow: () => assert.fail() };
+      const move: PodMove = {
+        namespace: 'shop',
+        name: 'web',
+        destination: { revision: 'b', image: 'b', address: '' },
+        injected: pod,
+      };
+      const client = new PodClient({ cluster, podHttp }, move);
+      await new PodChanges(client, new Claim(client), move, () => 2).act(step, pod);
+      assert.equal(methods.includes('POST'), isSent);
+    });
