@@ -122,19 +122,20 @@ for (const [sidecar, count] of [
   });
 
 const [ownProxy, job] = [{ initContainers: [{ name: 'istio-proxy' }] }, { restartPolicy: 'Never', containers: [] }];
-for (const [what, spec, status, annotations, expected] of [
+for (const [what, spec, status, annotations, expected, labels = { 'istio.io/rev': 'b-2' }] of [
+  ['without a label whose own native proxy is rejected', ownProxy, 422, {}, ['error sidecar-kind'], {}],
   ['whose own native proxy is rejected', ownProxy, 422, {}, ['error sidecar-kind']],
   ['whose own native proxy is accepted', ownProxy, 201, {}, []],
   ['whose Jobs exceed a quota', job, 403, {}, ['warning sidecar-kind']],
   ['whose Jobs get a classic sidecar', job, 201, {}, ['error sidecar-kind']],
   ['whose Jobs Krispr keeps native', job, 201, { 'sidecar.istio.io/nativeSidecar': 'true' }, []],
 ] as const)
-  test(`a hold on a classic revision finds ${expected[0] ?? 'nothing'} for a labelled pod ${what}`, async () => {
+  test(`a hold on a classic revision finds ${expected[0] ?? 'nothing'} for a pod ${what}`, async () => {
     const { metadata, ...rest } = injectedPod('b-2');
-    if (what.includes('keeps'))
+    if ('sidecar.istio.io/nativeSidecar' in annotations)
       rest.spec = { ...rest.spec, initContainers: [...(rest.spec.initContainers ?? []), { name: 'wait' }] };
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'own', controller: true }];
-    const items = [{ ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'b-2' }, ownerReferences } }];
+    const items = [{ ...rest, metadata: { ...metadata, labels, ownerReferences } }];
     const created = (body: unknown) =>
       JSON.stringify(body).includes('ownerReferences')
         ? {

@@ -24,7 +24,7 @@ export function hasOutdatedAgent(at: Reader): boolean {
   return findContainerPath(at, hasHook) !== undefined;
 }
 
-/** The same for a pod whose hooks are not known. */
+/** Whether the pod names a proxy image whose agent would exit if the pod had HTTP or TCP hooks. */
 export function mayHaveOutdatedAgent(at: Reader): boolean {
   const image = pinnedImage(at);
   return image !== undefined && !supports({ image }, 'lifecycleHook', 'istio') && rewritesHandlers(at);

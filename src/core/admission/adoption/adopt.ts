@@ -76,9 +76,9 @@ function adoptionOf(
   ];
   const newPods = [...templates, ...operatorPods, ...ofKrispr];
   const unpinned = withPinnedAgents(nextStep(progress), newPods, change, facts);
-  const all = [...templates, ...relabelled];
-  const unguarded = facts.isPolicy === true ? all : templates;
-  const first = withRejections(withSidecarKinds(unpinned, all, change, facts), unguarded, change, facts);
+  const withRelabelled = [...templates, ...relabelled];
+  const unguarded = facts.isPolicy === true ? withRelabelled : templates;
+  const first = withRejections(withSidecarKinds(unpinned, withRelabelled, change, facts), unguarded, change, facts);
   const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;

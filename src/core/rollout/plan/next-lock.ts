@@ -70,7 +70,7 @@ interface Context {
   readonly renamed: ReturnType<typeof renamedBuckets>;
   /** The names of the inventory. */
   readonly listed: ReadonlySet<string>;
-  /** Those that can have proxies. */
+  /** The namespaces that can have sidecars or VMs. */
   readonly meshed: ReadonlySet<string>;
   /** The bucket of each name of the inventory that has one. */
   readonly buckets: ReadonlyMap<string, string>;

@@ -59,7 +59,7 @@ function withoutResolved(spec: Pod['spec']): unknown {
 
 /**
  * Whether the image that the pod was created with comes from the repository of its present proxy, or of Istio's init container, which no move changes.
- * Who may write annotations must not choose any other image.
+ * Otherwise an account that can write the pod's annotations could choose any image.
  */
 export function isFromSameRepository(pod: Pod): boolean {
   const repositoryOf = (image = ''): string => image.replace(/@.*/s, '').replace(/:[^/:]*$/, '');
