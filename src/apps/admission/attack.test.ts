@@ -1,10 +1,11 @@
 // Sends invalid and hostile requests to the whole server over TLS. It must answer as an API server expects, allow no
 // pod that it did not read, and keep running.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { Agent, request as httpsRequest } from 'node:https';
 import { connect as connectTcp } from 'node:net';
 import { after, before, test } from 'node:test';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import * as fc from 'fast-check';
 import { defaultConfigText, defaultValuesText } from '../../core/sidecar/inject/index.ts';
 import { issue, newAuthority } from './authority.ts';
@@ -24,8 +25,10 @@ before(async () => {
   const cluster = fakeCluster(() => ({ status: 404, body: {} }));
   const at = { host: '127.0.0.1', port: 0 };
   const quiet = (): void => {};
+  // On a busy machine, the time limit would end the long bodies before the limits that are tested here.
+  const times = { pollMs: 60_000, drainDelayMs: 0, drainDeadlineMs: 1000, bodyMs: 600_000 };
   server = await serveAdmission(
-    { listen: at, metrics: at, instance: 'test', pollMs: 60_000, drainDelayMs: 0, drainDeadlineMs: 1000 },
+    { listen: at, metrics: at, instance: 'test', ...times },
     {
       ruleFiles: () => Promise.resolve({ 'rollouts.yml': 'production: {b-2: 100}\n' }),
       certificate: () => Promise.resolve(certificate),
@@ -256,13 +259,18 @@ test('unfinished bodies share 64 MiB: beyond that the oldest connections close, 
   const head = `POST /krispr HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${length + 10}\r\n\r\n`;
   const body = Buffer.alloc(length, 0x20);
   const closed: number[] = [];
-  const attackers = Array.from({ length: 13 }, (_, i) => {
-    const socket = connectTls({ host: 'localhost', port: server.port, ca: authority.cert }, () => {
-      socket.write(head);
-      socket.write(body);
-    });
-    return socket.on('error', () => {}).on('close', () => closed.push(i));
-  });
+  const attackers: TLSSocket[] = [];
+  for (let i = 0; i < 13; i++) {
+    const socket = connectTls({ host: 'localhost', port: server.port, ca: authority.cert });
+    attackers.push(socket.on('error', () => {}).on('close', () => closed.push(i)));
+    // The server sends a ticket when it has finished the handshake, which has a time limit too.
+    await once(socket, 'session');
+  }
+  assert.equal((await send({ body: review() })).status, 200);
+  for (const socket of attackers) {
+    socket.write(head);
+    socket.write(body);
+  }
   while (closed.length < 3) assert.equal((await send({ body: review() })).status, 200);
   assert.equal(closed.length, 3);
   const text = await (await fetch(`http://127.0.0.1:${server.metricsPort}/metrics`)).text();

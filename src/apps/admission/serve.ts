@@ -56,6 +56,8 @@ export interface AdmissionSettings {
   readonly drainDelayMs: number;
   /** How long open requests may take after that. */
   readonly drainDeadlineMs: number;
+  /** Replaces the time for the body of a request. */
+  readonly bodyMs?: number;
 }
 
 export interface RunningAdmission {
@@ -120,6 +122,7 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
       certificate: ports.certificate,
       onRequest: (request, response) => answerRequest(request, response, context),
       onCut: (because) => metrics.cut.inc({ because }),
+      bodyMs: settings.bodyMs,
       pollMs,
       metrics,
       log,

@@ -36,7 +36,7 @@ export interface ListenOptions {
   /** Called when a connection closes because of a limit. */
   readonly onCut?: (because: 'connections' | 'pipelining' | 'input' | 'certificate') => void;
   /** Replaces the time for the body of a request. */
-  readonly bodyMs?: number;
+  readonly bodyMs?: number | undefined;
 }
 
 /** An API server opens one for each review that it waits for. Each needs up to 100 KB. */
