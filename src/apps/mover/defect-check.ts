@@ -21,6 +21,8 @@ export class DefectCheck {
 
   /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. It is not compared with a bridge of another revision. */
   async checkOwn(own: ProxyFacts, bridges: readonly ProxyFacts[]): Promise<ProxyFacts> {
+    // A late request for the old container can reach the new one, because both have the same port.
+    if (own.isNew && serves(own) && own.isDraining === true) this.#found.set(own.name, 'its own proxy is draining');
     const defect = await this.#find(
       own,
       bridges.find((each) => each.isNew && serves(each)),

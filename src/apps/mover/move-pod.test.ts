@@ -37,6 +37,15 @@ test('an old proxy that crashes in the trial is closed again before its restart'
   assert.deepEqual(steps.filter((key) => key !== 'wait').slice(1, 6), [...closing, ...closing, 'restart']);
 });
 
+test('the bridge stays if the restarted proxy is draining, and the next call restarts that one again', async () => {
+  const pod = new SimulatedPod({ isDrainLate: true });
+  const because = 'a second proxy serves the pod, because after the restart its own proxy is draining';
+  assert.deepEqual(await movePod(pod.context(), pod.move, () => {}), { kind: 'stopped', because });
+  assert.deepEqual(pod.open, [bridgeAdminPort]);
+  const { kind } = await movePod(pod.context(), pod.move, () => {});
+  assert.deepEqual([kind, pod.open, pod.starts], ['done', [ownAdminPort], 3]);
+});
+
 const isNew = (image: string | undefined): boolean => image === 'proxyv2:new';
 const applications: readonly (readonly [what: string, faults: Faults, expected: string])[] = [
   ['gets ready slowly', { isUnready: (nowMs, image) => isNew(image) && nowMs < 60_000 }, 'done new'],

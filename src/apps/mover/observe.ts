@@ -77,10 +77,11 @@ export class Observer {
   async #proxy({ name, image }: Container, status: ContainerStatus | undefined): Promise<ProxyFacts> {
     const envoy = status?.state?.running === undefined ? undefined : await this.#envoy(name, status);
     const { isReady = false, isOpen = true, hasRejected = false, wasSlow = false, silentMs } = envoy ?? {};
+    const isDraining = envoy?.isDraining === true;
     const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic.read(name, silentMs === undefined);
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
-    const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, wasSlow, silentMs };
+    const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, wasSlow, isDraining, silentMs };
     return { name, isNew, ...state, readyMs: this.#readyMs(status, isReady), ...traffic, problem: problemOf(status) };
   }
 

@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { recordKey } from '../../core/sidecar/handover/index.ts';
+import { drainedAnnotations } from '../../core/sidecar/handover/testing/pod.ts';
 import { Claim } from './claim.ts';
 import type { PodMove } from './move-context.ts';
 import { PodChanges } from './pod-changes.ts';
 import { PodClient } from './pod-client.ts';
 
-for (const [restartsMs, isSent] of [
-  [[], true],
-  [[1], false],
+for (const [restartedMs, isSent] of [
+  [undefined, true],
+  [1, false],
 ] as const)
   for (const step of [{ kind: 'drain', proxy: 'istio-proxy' }, { kind: 'restart' }] as const)
     test(`the step ${step.kind} ${isSent ? 'drains the proxy' : 'does not drain a proxy whose restart is pending'}`, async () => {
-      const proxy = { revision: 'a', image: 'a' };
-      const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs });
+      const annotations = drainedAnnotations(restartedMs);
       const pod = {
-        metadata: { name: 'web', annotations: { [recordKey]: record } },
+        metadata: { name: 'web', annotations },
         spec: { containers: [{ name: 'istio-proxy', image: 'a' }] },
         status: { containerStatuses: [{ name: 'istio-proxy', containerID: 'old' }] },
       };

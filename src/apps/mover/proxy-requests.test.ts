@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { proxyOf } from '../../core/sidecar/handover/index.ts';
-import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { drainedAnnotations, injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
@@ -65,15 +65,14 @@ test('only a repeated restart leaves the agent running during a sleep hook', asy
   const pod = injectedPod('a');
   Object.assign(proxyOf(pod) ?? {}, { lifecycle: { preStop: { sleep: { seconds: 60 } } } });
   const status = { containerStatuses: [{ name: 'istio-proxy', containerID: 'old' }] };
-  for (const [restartsMs, quits] of [
-    [[], true],
-    [[1], false],
+  for (const [restartedMs, quits] of [
+    [undefined, true],
+    [1, false],
   ] as const) {
-    const proxy = { revision: 'a', image: 'a' };
-    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs });
+    const annotations = drainedAnnotations(restartedMs);
     const drained = {
       ...pod,
-      metadata: { ...pod.metadata, annotations: { 'fairway.dev/moved-proxy': record } },
+      metadata: { ...pod.metadata, annotations },
       status,
     };
     const paths: string[] = [];
@@ -92,10 +91,9 @@ for (const [observedGeneration, quits] of [
   [undefined, false],
 ] as const)
   test(`a Job's classic proxy ${quits ? 'ends' : 'stays'} if the kubelet has seen generation ${observedGeneration} of 2`, async () => {
-    const proxy = { revision: 'a', image: 'a' };
-    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs: [1] });
+    const annotations = drainedAnnotations(1);
     const pod = {
-      metadata: { name: 'job', generation: 2, annotations: { 'fairway.dev/moved-proxy': record } },
+      metadata: { name: 'job', generation: 2, annotations },
       spec: { restartPolicy: 'Never', containers: [{ name: 'istio-proxy' }] },
       status: {
         conditions: [{ type: 'ContainersReady', status: 'True', ...(observedGeneration && { observedGeneration }) }],

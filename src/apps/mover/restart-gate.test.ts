@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { drainedAnnotations } from '../../core/sidecar/handover/testing/pod.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import { RestartGate } from './restart-gate.ts';
 
@@ -13,17 +14,14 @@ async function changesFor(
   isReady: boolean,
   bridge: object = { running: {} },
   how?: 'failed' | 'interrupted',
-  restartsMs: readonly number[] = [],
+  restartedMs?: number,
 ): Promise<readonly string[]> {
   const patched: string[] = [];
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
   const name = 'fairway-proxy-1';
   const containerStatuses = [{ name: 'istio-proxy', containerID: 'old' }];
   const status = { conditions, containerStatuses, ephemeralContainerStatuses: [{ name, state: bridge }] };
-  const proxy = { revision: 'a', image: 'a' };
-  const annotations = {
-    'fairway.dev/moved-proxy': JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs }),
-  };
+  const annotations = drainedAnnotations(restartedMs);
   const after = {
     metadata: { ...pod.metadata, annotations },
     spec: { ...pod.spec, ephemeralContainers: [{ name }] },
@@ -55,7 +53,7 @@ test('a Service publishes its only pod until that is ready, or has no bridge', a
 });
 
 test('an interrupted move leaves a ready pod published only if it has ordered the restart', async () => {
-  assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted', [1]), ['web true', 'locked true']);
+  assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted', 1), ['web true', 'locked true']);
   assert.deepEqual(await changesFor(true, { running: {} }, 'interrupted'), ['web true', 'locked true', 'web false']);
 });
 
@@ -207,7 +205,7 @@ for (const [what, isOwn, expected] of [
   test(`after ten minutes, a pod that waits for ${what} gets: ${expected}`, async () => {
     let nowMs = 0;
     const other = (): Pod => {
-      const record = { revision: 'b', image: 'b', from: { revision: 'a', image: 'a' }, restartsMs: [nowMs] };
+      const record = { revision: 'b', image: 'b', from: { revision: 'a', image: 'a' }, restartedMs: nowMs };
       return replica('web-2', { annotations: { 'fairway.dev/moved-proxy': JSON.stringify(record) } }, unready);
     };
     const send = ({ path }: ClusterRequest) =>
@@ -228,10 +226,9 @@ for (const [list, containerID, nowMs, expected] of [
   ['initContainerStatuses', 'old', 200_000, 'now'],
 ] as const)
   test(`${nowMs} ms after another call has restarted a ready replica with the ${containerID} proxy in ${list}: ${expected}`, async () => {
-    const proxy = { revision: 'a', image: 'a' };
-    const record = JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartsMs: [1] });
+    const annotations = drainedAnnotations(1);
     const other = {
-      metadata: { ...pod.metadata, name: 'web-2', annotations: { 'fairway.dev/moved-proxy': record } },
+      metadata: { ...pod.metadata, name: 'web-2', annotations },
       spec: { terminationGracePeriodSeconds: 120 },
       status: { ...pod.status, [list]: [{ name: 'istio-proxy', containerID, restartCount: 0 }] },
     };

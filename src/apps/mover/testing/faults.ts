@@ -24,6 +24,8 @@ export interface Faults {
   readonly isRejected?: boolean;
   /** The pod's own proxy does not get ready after a restart. */
   readonly isOwnBroken?: boolean;
+  /** The pod's own proxy gets a request to drain after its first restart. */
+  readonly isDrainLate?: boolean;
   /** The other pods of the namespace. With them, a Service selects the pod. */
   readonly others?: readonly Pod[];
   /** The application has a readiness probe with Kubernetes' defaults. */

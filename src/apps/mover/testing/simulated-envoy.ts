@@ -4,6 +4,7 @@ import type { Faults } from './faults.ts';
 
 export interface Envoy {
   isOpen: boolean;
+  readonly isDraining: boolean;
   readonly address: string;
   readonly startedMs: number;
 }
@@ -11,7 +12,7 @@ export interface Envoy {
 const bootMs = 1000;
 
 export function envoyAnswer(
-  { address, startedMs, isOpen }: Envoy,
+  { address, startedMs, isOpen, isDraining }: Envoy,
   path: string,
   faults: Faults,
   nowMs: number,
@@ -23,10 +24,14 @@ export function envoyAnswer(
   if (path.startsWith('/clusters')) return `${host}::rq_active::${active}\n${host}::rq_total::${total}\n`;
   if (!path.startsWith('/stats') || nowMs - startedMs < bootMs) return '';
   const clusters = faults.isRejected === true && address === 'istiod-new:15012' ? 'rejected' : 'success';
-  const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.state: 0\n`;
+  const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.live: ${isDraining ? 0 : 1}\nserver.state: 0\n`;
   return isOpen ? ready : `${ready}listener_manager.listener_stopped: 3\n`;
 }
 
 export function running(name: string, start: number, image = ''): ContainerStatus {
   return { name, image, containerID: `${name}-${start}`, ready: true, state: { running: {} } };
+}
+
+export function unpulled(name: string): ContainerStatus {
+  return { name, state: { waiting: { reason: 'ErrImagePull' } } };
 }

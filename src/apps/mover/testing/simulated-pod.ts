@@ -18,7 +18,7 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import type { Faults } from './faults.ts';
 import { merged } from './merged.ts';
-import { type Envoy, envoyAnswer, running } from './simulated-envoy.ts';
+import { type Envoy, envoyAnswer, running, unpulled } from './simulated-envoy.ts';
 
 const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' } } };
 const ownAdminPort = 15000;
@@ -144,8 +144,7 @@ export class SimulatedPod {
     const started = (this.#object.spec.ephemeralContainers ?? []).slice(this.bridges);
     for (const { name, image } of started) {
       const isMissing = image === this.#faults.missingImage;
-      const waiting = { name, state: { waiting: { reason: 'ErrImagePull' } } };
-      this.#statuses.bridges.push(isMissing ? waiting : running(name, 1, image));
+      this.#statuses.bridges.push(isMissing ? unpulled(name) : running(name, 1, image));
       if (!isMissing) this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address);
     }
     if (imageOf(this.#object) !== before) this.#kubelet.seesAtMs = this.#nowMs + (this.#faults.kubeletLag?.ms ?? 0);
@@ -171,7 +170,8 @@ export class SimulatedPod {
   }
 
   #start(port: number, address: string): void {
-    this.#envoys.set(port, { isOpen: true, address, startedMs: this.#nowMs });
+    const isDraining = this.#faults.isDrainLate === true && port === ownAdminPort && this.starts === 2;
+    this.#envoys.set(port, { isOpen: true, isDraining, address, startedMs: this.#nowMs });
   }
 
   #end(name: string, exitCode: number): void {

@@ -12,11 +12,13 @@ export interface EnvoyFacts {
   readonly hasRejected: boolean;
   /** Whether a worker thread has ever needed more than 200 ms for one pass of its event loop, usually for lack of CPU time. */
   readonly wasSlow: boolean;
+  /** Whether its health check was failed. It then ends each HTTP connection after one response, and fails its readiness probe. */
+  readonly isDraining: boolean;
 }
 
 const names = [
   'listener_manager.(listener_stopped|workers_started)',
-  'server.(state|worker_[0-9]+.watchdog_miss)',
+  'server.(live|state|worker_[0-9]+.watchdog_miss)',
   '(cluster_manager.cds|listener_manager.lds).update_(success|rejected)',
 ];
 
@@ -41,7 +43,9 @@ export function readEnvoy(text: string): EnvoyFacts {
   const hasRejected =
     has('listener_manager.workers_started') && ['cluster_manager.cds', 'listener_manager.lds'].some(isRejected);
   const wasSlow = [...values.keys()].some((name) => name.endsWith('.watchdog_miss') && has(name));
-  return { isReady: ready, isOpen: !has('listener_manager.listener_stopped'), hasRejected, wasSlow };
+  // `server.state` follows only seconds later.
+  const isDraining = values.get('server.live') === 0;
+  return { isReady: ready, isOpen: !has('listener_manager.listener_stopped'), hasRejected, wasSlow, isDraining };
 }
 
 /** Istio switches the statistics of listeners off, but not those of hosts. */

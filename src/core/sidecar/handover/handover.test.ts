@@ -319,7 +319,7 @@ test('a tenth of the pods of a Service restart their proxies at the same time', 
 });
 
 test('a proxy that another call has just restarted counts too', () => {
-  const record = JSON.stringify({ revision: 'a', image: 'b', from: { revision: 'c', image: 'd' }, restartsMs: [1000] });
+  const record = JSON.stringify({ revision: 'a', image: 'b', from: { revision: 'c', image: 'd' }, restartedMs: 1000 });
   const metadata = { name: 'web-2', labels: { app: 'web' }, annotations: { [recordKey]: record } };
   const other = injectedPod('1-25-2', { metadata, status: { conditions: [] } });
   const options = { pods: [old, other], services: [service], restarting: new Set<string>() };
@@ -453,8 +453,8 @@ test('a record that a pod’s owner has written with other types is ignored', ()
     recordOf(injectedPod('1-25-2', { metadata: { name: 'a', annotations: { [recordKey]: JSON.stringify(text) } } }));
   for (const invalid of [{}, { ...record, from: null }, { ...record, image: 5 }])
     assert.equal(read(invalid), undefined);
-  assert.deepEqual(read({ ...record, restartsMs: 5, drained: {} }), record);
-  assert.deepEqual(read({ ...record, restartsMs: ['x', 7] })?.restartsMs, [7]);
+  assert.deepEqual(read({ ...record, restartedMs: '5', drained: {} }), record);
+  assert.deepEqual(read({ ...record, restartedMs: 7 })?.restartedMs, 7);
 });
 
 test('a move that was interrupted after it closed the proxy can continue, although the pod is not ready', () => {

@@ -125,7 +125,7 @@ function withCall(pod: Pod, call?: string): string {
 /** Records that this container of the pod's own proxy has to restart before it is used again. The bridge has started. */
 export function drainedMetadata(pod: Pod): object {
   // If another container is drained now, the recorded restart is over.
-  const restartsMs = isDrained(pod) ? recordOf(pod)?.restartsMs : undefined;
-  const record = { ...recordOf(pod), restartsMs, drained: proxyStatusOf(pod)?.containerID };
+  const restartedMs = isDrained(pod) ? recordOf(pod)?.restartedMs : undefined;
+  const record = { ...recordOf(pod), restartedMs, drained: proxyStatusOf(pod)?.containerID };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }

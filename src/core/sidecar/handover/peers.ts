@@ -58,7 +58,7 @@ const restartMs = 60_000;
 
 /** Whether another call, maybe of another machine, has restarted its proxy just now. During the proxy's preStop hook, the pod is still ready. */
 function isRestarting(pod: Pod, nowMs: number): boolean {
-  const last = recordOf(pod)?.restartsMs?.at(-1);
+  const last = recordOf(pod)?.restartedMs;
   if (last === undefined) return false;
   const { terminationGracePeriodSeconds: graceSeconds = 30 } = pod.spec;
   const ageMs = Math.abs(nowMs - last);

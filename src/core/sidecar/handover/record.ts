@@ -1,5 +1,5 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
-import { asList, type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
+import { type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
 import { movedProxyKey, moverKey } from '../../workload/index.ts';
 import { hasRunningBridge, type Pod, proxyStatusOf } from './pod.ts';
 
@@ -27,7 +27,7 @@ export interface MoveRecord {
   /** The ID of a container of the pod's own proxy that has been drained. It has to restart before it is used again. */
   readonly drained?: string;
   /** When a handover last restarted the pod's own proxy. It is removed when the next container is drained. */
-  readonly restartsMs?: readonly number[];
+  readonly restartedMs?: number;
 }
 
 interface Annotated {
@@ -42,7 +42,7 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
   const [fromRevision, fromImage] = [textAt(from, 'revision'), textAt(from, 'image')];
   if (revision === undefined || image === undefined || fromRevision === undefined || fromImage === undefined)
     return undefined;
-  const restarts = asList(data['restartsMs']).filter((time) => typeof time === 'number');
+  const { restartedMs } = data;
   return {
     revision,
     image,
@@ -53,7 +53,7 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
     },
     ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained'), previous: previousIn(data) }),
     ...(data['isRescue'] === true ? { isRescue: true } : {}),
-    ...(restarts.length === 0 ? {} : { restartsMs: restarts }),
+    ...(typeof restartedMs === 'number' ? { restartedMs } : {}),
   };
 }
 
@@ -72,7 +72,7 @@ export function isDrained(pod: Pod): boolean {
 
 /** Whether a call has ordered the restart of the pod's own proxy, and the old container still runs, for example during its preStop hook. */
 export function isRestartPending(pod: Pod): boolean {
-  return isDrained(pod) && recordOf(pod)?.restartsMs !== undefined;
+  return isDrained(pod) && recordOf(pod)?.restartedMs !== undefined;
 }
 
 /** Whether no proxy serves the pod: its own one is closed, and the kubelet does not restart a bridge. */

@@ -169,6 +169,6 @@ export function restartedMetadata(pod: Pod, nowMs: number): object {
   const { previous, ...before } = recordOf(pod) ?? {};
   // A later call compares images to find out whether the proxy has restarted. With equal images, only a missing `previous` shows that.
   const isKept = previous?.image !== recordOf(pod)?.image;
-  const record = { ...before, ...(isKept && { previous }), restartsMs: [nowMs] };
+  const record = { ...before, ...(isKept && { previous }), restartedMs: nowMs };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }

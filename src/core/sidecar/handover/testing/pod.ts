@@ -1,5 +1,6 @@
 // An injected pod for tests, with the fields that a handover reads.
 import type { Container, Pod } from '../pod.ts';
+import { recordKey } from '../record.ts';
 
 export function injectedPod(revision: string, { metadata, spec, status }: Partial<Pod> = {}): Pod {
   return {
@@ -39,4 +40,10 @@ function proxy(revision: string): Container {
       { name: 'istio-token', mountPath: '/var/run/secrets/tokens' },
     ],
   };
+}
+
+/** The annotations of a pod whose proxy, with the container ID `old`, is drained. */
+export function drainedAnnotations(restartedMs?: number): Record<string, string> {
+  const proxy = { revision: 'a', image: 'a' };
+  return { [recordKey]: JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartedMs }) };
 }
