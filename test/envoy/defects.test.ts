@@ -99,3 +99,14 @@ test('a host that a gateway lacks is reported', timeLimit, async (t) => {
   assert.match((await findDefect({ old, fresh })) ?? '', /does not serve shop\.test,/);
   assert.equal(await findDefect({ old: fresh, fresh: old }), undefined);
 });
+
+test('a backend that a gateway lacks is reported', timeLimit, async (t) => {
+  const name = 'outbound|80||web.team';
+  const [route, backend] = [routes('80', name), [cluster(name), endpoints(name, [1])]];
+  const { read: old } = await startEnvoy(t, '1.40.0', route, ...backend);
+  for (const rest of [backend, [route]]) {
+    const { read: fresh } = await startEnvoy(t, '1.40.0', ...rest);
+    assert.match((await findDefect({ old, fresh })) ?? '', /no requests to outbound\|80\|\|web\.team,/);
+    assert.equal(await findDefect({ old: fresh, fresh: old }), undefined);
+  }
+});

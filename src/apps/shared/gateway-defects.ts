@@ -1,4 +1,4 @@
-// Finds ports and hosts that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
+// Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { has, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
 
@@ -16,6 +16,9 @@ const hostLists = [
 const hostPattern = /^ *"(?!\*"|outbound_\.)([^":]{1,256})",?$/gm;
 /** The virtual host of routes without a hostname is named `*:PORT`, and that of a port without routes `blackhole:PORT`. */
 const anyHost: Query = [routesPath, /^ *"name": "(\*:\d{1,5})",?$/gm];
+const backendPattern = /^ *"(?:cluster|name)": "(outbound\|.{1,256})",?$/gm;
+const routedBackends: Query = [routesPath, backendPattern];
+const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh }: Proxies): Promise<string | undefined> {
@@ -24,7 +27,7 @@ export async function findGatewayDefect({ old, fresh }: Proxies): Promise<string
   if (port !== undefined)
     return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;
   const host = await findHost({ old, fresh });
-  if (host === undefined) return undefined;
+  if (host === undefined) return await findBackendDefect({ old, fresh });
   return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes`;
 }
 
@@ -36,11 +39,20 @@ async function findHost({ old, fresh }: Proxies): Promise<string | undefined> {
   return await findLost({ old, fresh }, anyHost);
 }
 
-async function findLost({ old, fresh }: Proxies, hosts: Query): Promise<string | undefined> {
-  const missing = await without(await namesOf(old, hosts), fresh, hosts);
+/** Teams can share a host. The names of their routes differ between versions of Istio, but those of their backends do not. */
+async function findBackendDefect(proxies: Proxies): Promise<string | undefined> {
+  const used = await namesOf(proxies.old, routedBackends);
+  const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
+  if (lost === undefined) return undefined;
+  return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes`;
+}
+
+/** @param names those to look for. Default: all that the old proxy has */
+async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
+  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
   // It may have been deleted, or have arrived, since the first request.
-  const [host] = await without(missing.difference(await without(missing, old, hosts)), fresh, hosts);
-  return host;
+  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
+  return name;
 }
 
 /** Passes only the items of the lists with this name. */

@@ -14,6 +14,8 @@ const named = '  "name": "a"\n';
 const host = '  "dns": "a.test"\n';
 const list = (field: string, ...items: string[]): string =>
   ` "${field}": [\n${items.map((item) => `  "${item}"`).join(',\n')}\n ],\n "other": [\n  "b.test"\n ]\n`;
+const backend = '  "cluster": "outbound|80||web.team"\n';
+const withBackend = { route_configs: backend, active_clusters: backend.replace('cluster', 'name') };
 const silent: ReadAdmin = () => Promise.reject(new Error('no answer'));
 
 for (const [what, old, fresh, expected] of [
@@ -68,6 +70,10 @@ for (const [what, old, fresh, expected] of [
     { route_configs: '  "name": "blackhole:80",\n' },
     /does not serve \*:80,/,
   ],
+  ['the new gateway lacks a route', withBackend, { ...withBackend, route_configs: '' }, /no requests to .*web\.team,/],
+  ['the new gateway lacks its backend', withBackend, { route_configs: backend }, /no requests to .*web\.team,/],
+  ['both gateways lack its backend', { route_configs: backend }, { route_configs: backend }, /^none$/],
+  ['the new gateway lacks an unused backend', { ...withBackend, route_configs: '' }, {}, /^none$/],
   ['the new sidecar lacks a port', { '/listeners': 'virtualInbound::0.0.0.0:15006\na::0.0.0.0:80\n' }, {}, /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
