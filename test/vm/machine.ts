@@ -116,6 +116,15 @@ export class Machine {
     await until('another daemon', () => this.daemon !== killed);
   }
 
+  /** Ends the daemon, and runs `mxagent stop` as the unit does at a shutdown. */
+  async shutDown(): Promise<void> {
+    this.#hasEnded = true;
+    this.daemon?.kill('SIGTERM');
+    await until('the end of the daemon', () => this.daemon?.signalCode !== null);
+    const stop = this.inside.start(...this.mxagent, 'stop');
+    await until('the end of the proxies', () => stop.exitCode === 0);
+  }
+
   /** Kills the agent of the proxy that serves, and waits for another one. Its Envoy continues. */
   async killAgent(): Promise<void> {
     const [proxy] = this.status().proxies;

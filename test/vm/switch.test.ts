@@ -37,7 +37,14 @@ test('five machines with different versions of Envoy upgrade, go back and reject
   }
   assert.deepEqual(readRules(), oldRules);
   await assertNothingLost(t, client);
+  await Promise.all(machines.map(assertStops));
 });
+
+async function assertStops(machine: Machine): Promise<void> {
+  assert.match(machine.inside.run(...machine.mxagent, 'stop').output, /mxagent runs/);
+  await machine.shutDown();
+  assert.deepEqual([machine.status().proxies, machine.rules()], [[], []]);
+}
 
 /** The version is that of the revision, and a change of the listeners cuts requests no earlier than with Istio's package. */
 function assertSettings(machine: Machine, version: string): void {

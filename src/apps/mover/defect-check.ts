@@ -1,7 +1,7 @@
 // Checks once for each new proxy of a pod that it can replace the one that serves.
 import { type ProxyFacts } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
+import { findInPlaceDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
 
 export class DefectCheck {
@@ -35,7 +35,7 @@ export class DefectCheck {
     if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name))
       this.#found.set(
         name,
-        await findDefect({ old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) }),
+        await findInPlaceDefect({ old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) }),
       );
     return this.#found.get(name);
   }

@@ -1,6 +1,6 @@
 // Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { has, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
+import { findLost, has, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
 
 const openPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 
@@ -45,14 +45,6 @@ async function findBackendDefect(proxies: Proxies): Promise<string | undefined> 
   const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
   if (lost === undefined) return undefined;
   return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes`;
-}
-
-/** @param names those to look for. Default: all that the old proxy has */
-async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
-  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
-  // It may have been deleted, or have arrived, since the first request.
-  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
-  return name;
 }
 
 /** Passes only the items of the lists with this name. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findDefect, type ReadAdmin } from './proxy-defects.ts';
+import { findDefect, findInPlaceDefect, type ReadAdmin } from './proxy-defects.ts';
 
 /** The keys are parts of paths. test/envoy/defects.test.ts uses the answers of a real Envoy. */
 function envoy(answers: Readonly<Record<string, string>>): ReadAdmin {
@@ -101,3 +101,16 @@ test('a network filter whose Wasm module is not loaded is a defect', async () =>
   assert.match((await findDefect({ old, fresh: envoy({ ecds_filters }) })) ?? '', /Wasm module/);
   assert.equal(await findDefect({ old, fresh: old }), undefined);
 });
+
+for (const [address, isLost] of [
+  ['240.240.109.147:5432', true],
+  ['[2001:2::f0f0:3]:5432', true],
+  ['10.96.0.7:5432', false],
+] as const)
+  test(`a sidecar without a listener on ${address} has ${isLost ? 'a' : 'no'} defect in the same pod, and none in a new pod`, async () => {
+    const old = envoy({ '/listeners': `virtualInbound::0.0.0.0:15006\na::${address}\n` });
+    const fresh = envoy({ '/listeners': 'a::240.240.0.3:5432\n' });
+    assert.equal((await findInPlaceDefect({ old, fresh }))?.includes(address) === true, isLost);
+    assert.equal(await findInPlaceDefect({ old, fresh: old }), undefined);
+    assert.equal(await findDefect({ old, fresh }), undefined);
+  });

@@ -1,6 +1,7 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
+import { findAddressDefect } from './address-defects.ts';
 import { findGatewayDefect } from './gateway-defects.ts';
 import { has, namesOf, type Proxies, type Query, type ReadAdmin, scan, without } from './read-admin.ts';
 
@@ -48,9 +49,17 @@ const uses = {
 export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
-export async function findDefect({ old: read, fresh }: Proxies): Promise<string | undefined> {
-  const old: ReadAdmin = (path, onLines) => read(path, onLines).catch(() => undefined);
-  return await firstOf(findLostConfiguration({ old, fresh }), findLostModule({ old, fresh }));
+export async function findDefect(proxies: Proxies): Promise<string | undefined> {
+  return await firstOf(findLostConfiguration(lenient(proxies)), findLostModule(lenient(proxies)));
+}
+
+/** `findDefect` for two proxies of one pod. */
+export async function findInPlaceDefect(proxies: Proxies): Promise<string | undefined> {
+  return await firstOf(findDefect(proxies), findAddressDefect(lenient(proxies)));
+}
+
+function lenient({ old, fresh }: Proxies): Proxies {
+  return { old: (path, onLines) => old(path, onLines).catch(() => undefined), fresh };
 }
 
 /** For a new proxy that is ready. */

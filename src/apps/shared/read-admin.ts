@@ -35,6 +35,17 @@ export async function without(names: ReadonlySet<string>, read: ReadAdmin, query
   return left;
 }
 
+/**
+ * The first name that only the old proxy has.
+ * @param names those to look for. Default: all that the old proxy has
+ */
+export async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
+  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
+  // It may have been deleted, or have arrived, since the first request.
+  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
+  return name;
+}
+
 export async function scan(read: ReadAdmin, [path, names]: Query, onName: (name: string) => unknown): Promise<void> {
   await read(path, (text) => {
     for (const [, name = ''] of text.matchAll(names)) onName(name);

@@ -11,6 +11,7 @@ import { Daemon } from './daemon.ts';
 import type { Folders } from './layout.ts';
 import { findRunning } from './running.ts';
 import { readDiskError, readPin, readState, writePin } from './state-file.ts';
+import { stopMachine } from './stop-machine.ts';
 import { notifySystemd } from './systemd.ts';
 import { tagReader, tagSources } from './tag.ts';
 import { tryVersion } from './trial.ts';
@@ -86,6 +87,7 @@ const usage = `Usage: mxagent COMMAND
   status           Print the state as JSON
   pin REVISION     Use this revision instead of the tag
   unpin            Use the tag again
+  stop             End the proxy and remove the interception rules, when the daemon has ended
 `;
 const usageError = 2;
 const alreadyRuns = 3;
@@ -96,6 +98,7 @@ const commands: Readonly<Record<string, (call: Call) => Promise<number> | number
   status,
   pin: ({ revision, ...call }) => pin(call, revision),
   unpin: (call) => pin(call, undefined),
+  stop,
   try: tryInNamespaces,
 };
 
@@ -132,6 +135,16 @@ async function run({ settings, folders, env, self, openStore, context }: Call): 
   const versions = store === '' ? localVersions(folders, host) : openStore({ store, rootFile, cacheFolder });
   const readTag = tagReader({ source: settings.tagSource, file: settings.tagFile, key: settings.tagKey }, host);
   return await new Daemon({ folders, self, versions, readTag, tagEveryMs, caAddress }, context).run();
+}
+
+async function stop({ folders, context: { host } }: Call): Promise<number> {
+  if (claimFolder(host, folders) !== undefined) {
+    host.printError('error: mxagent runs, and would start another proxy; run `systemctl stop mxagent` first');
+    return alreadyRuns;
+  }
+  const problem = await stopMachine(host, folders);
+  if (problem !== undefined) host.printError(`error: cannot remove the interception rules: ${problem}`);
+  return problem === undefined ? 0 : unavailable;
 }
 
 /** Returns the PID of another daemon. The lock is a file of root, because any user could take the name of an abstract socket. */

@@ -71,6 +71,23 @@ test("mxagent's unit reads Istio's settings as a shell does", () => {
   assert.deepEqual(stdout.match(/^[AB]=.*/gm)?.sort(), ['A=1', 'B=1,22']);
 });
 
+for (const [state, expected] of [
+  ['stopping', 'stop\n'],
+  ['running', ''],
+  ['degraded', ''],
+])
+  test(`mxagent's unit ${expected === '' ? 'keeps' : 'ends'} the proxies if the system is ${state}`, () => {
+    const unit = readFileSync('deploy/vm/mxagent.service', 'utf8')
+      .replaceAll('\\\n', ' ')
+      .replaceAll('$$', () => '$');
+    const [, command = ''] = /^ExecStopPost=(.*)$/m.exec(unit) ?? [];
+    const local = command
+      .replace('systemctl is-system-running', `echo ${state}; false`)
+      .replace('/usr/bin/mxagent', 'echo');
+    const { status, stdout } = spawnSync('/bin/sh', ['-c', local], { env: {}, encoding: 'utf8' });
+    assert.deepEqual([status, stdout], [0, expected]);
+  });
+
 for (const unit of ['mxagent', 'fairway-agent'])
   test(`${unit}.service resolves names without nscd, whose queries are intercepted`, () => {
     assert.match(

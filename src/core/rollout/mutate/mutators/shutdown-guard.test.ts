@@ -52,6 +52,14 @@ test('a container without a preStop gets a sleep, and the pod the time for it', 
   assert.match(text, /name: web # the shop/);
 });
 
+test('the annotation of an earlier run does not count if the grace period is too short for it', () => {
+  const annotated = deployment('', '\n      terminationGracePeriodSeconds: 10').replace(
+    '  template:\n',
+    "  template:\n    metadata: {annotations: {fairway.dev/shutdown-guard: '15'}}\n",
+  );
+  assert.match(run(annotated, { seconds: 15 }).text, /terminationGracePeriodSeconds: 25/);
+});
+
 test('a second run changes nothing, also after another container came', () => {
   const once = run(deployment('')).text;
   assert.equal(run(once).text, once);
@@ -102,6 +110,14 @@ const untouched: readonly (readonly [name: string, text: string, setting: Settin
     { revisionOf: () => ({ kind: 'outside', namespace: 'shop', reason: 'excluded', pattern: 'shop' }) },
     'guard-no-proxy',
   ],
+  [
+    'a grace period that is a placeholder',
+    deployment('', '\n      terminationGracePeriodSeconds: $GRACE'),
+    {},
+    'guard-placeholder',
+  ],
+  ['a hook that is a placeholder', deployment('\n        lifecycle: {preStop: $HOOK}'), {}, undefined],
+  ['a lifecycle that is a placeholder', deployment('\n        lifecycle: $HOOKS'), {}, undefined],
   ['another bucket', deployment(''), { buckets: ['staging'] }, 'guard-bucket'],
   ['an old Kubernetes', deployment(''), { kubernetesMinor: 29 }, 'guard-kubernetes'],
   ['a patch without a selector', deployment('').replace(/ {2}selector.*\n/, ''), {}, 'guard-patch'],

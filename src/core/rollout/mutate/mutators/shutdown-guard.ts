@@ -4,11 +4,12 @@
 import type { Value } from '../../../formats/manifest/index.ts';
 import type { Problem } from '../../../std/errors.ts';
 import { asObject, objectAt } from '../../../std/json.ts';
-import { nativeSidecarKey, pinnedImage, proxyName, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
+import { nativeSidecarKey, pinnedImage, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
+import { carriesProxy, containersOf, hasPreStop, isMap, isProxy, isUnguarded } from './guarded-containers.ts';
 import { guardedDrain, type Proxies } from './guarded-drain.ts';
 import type { RevisionOf } from './revision-label.ts';
 import { skipsPatch } from './skips-patch.ts';
@@ -33,6 +34,7 @@ export interface ShutdownGuardOptions {
 
 const [shortestSeconds, longestSeconds] = [5, 15];
 const defaultGraceSeconds = 30;
+const gracePath = ['spec', 'terminationGracePeriodSeconds'];
 const jobs: ReadonlySet<string> = new Set(['Job', 'CronJob']);
 
 export function shutdownGuard(options: ShutdownGuardOptions): Mutator {
@@ -62,14 +64,28 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   if (options.buckets !== undefined && (bucket === undefined || !options.buckets.includes(bucket))) {
     return skips('guard-bucket', `bucket ${bucket ?? 'unknown'} is not guarded`);
   }
-  if (graceOf(subject) <= shortestSeconds)
-    return skips('guard-grace', `a grace period of ${graceOf(subject)} s is meant to be short`);
-  if (kubernetesMinor < sleepActionMinor) {
-    const message = `Kubernetes 1.${kubernetesMinor} has no sleep action (1.${sleepActionMinor} has): requests may be lost at the end of a pod`;
-    return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
-  }
+  const impossible = skipsGrace(subject) ?? skipsKubernetes(kubernetesMinor);
+  if (impossible !== undefined) return impossible;
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
   return skipsPatch(subject) ?? { kind: 'applies', remarks };
+}
+
+function skipsGrace(subject: Subject): Verdict | undefined {
+  const grace = subject.at('template', gracePath) ?? defaultGraceSeconds;
+  if (typeof grace === 'number')
+    return grace > shortestSeconds
+      ? undefined
+      : skips('guard-grace', `a grace period of ${grace} s is meant to be short`);
+  const message = 'terminationGracePeriodSeconds is not a number, so the shutdown guard cannot raise it';
+  const hint = 'run `mutate` after placeholders are replaced, or give each container a preStop hook';
+  const remark = { severity: 'warning', code: 'guard-placeholder', message, hint } as const;
+  return containersOf(subject, 'containers').some(isUnguarded) ? { kind: 'skips', remark } : undefined;
+}
+
+function skipsKubernetes(minor: number): Verdict | undefined {
+  if (minor >= sleepActionMinor) return undefined;
+  const message = `Kubernetes 1.${minor} has no sleep action (1.${sleepActionMinor} has): requests may be lost at the end of a pod`;
+  return { kind: 'skips', remark: { severity: 'warning', code: 'guard-kubernetes', message } };
 }
 
 function skipsKind(subject: Subject): Verdict | undefined {
@@ -113,10 +129,10 @@ function annotationOf(subject: Subject, key: string): string {
   return textOf(subject.at('template', ['metadata', 'annotations', key])) ?? '';
 }
 
-/** What an earlier run has added to the grace period. */
+/** What an earlier run has added to the grace period. If that is too short for it, its owner has set it since. */
 function addedSeconds(subject: Subject): number {
   const annotation = annotationOf(subject, guardAnnotation);
-  return /^\d{1,4}$/.test(annotation) ? Number(annotation) : 0;
+  return /^\d{1,4}$/.test(annotation) && Number(annotation) < graceOf(subject) ? Number(annotation) : 0;
 }
 
 /** Whether the pods belong to a Job: only those may have another restartPolicy than Always (batch/v1, validation of restartPolicy). */
@@ -126,25 +142,8 @@ function endsByItself(subject: Subject): boolean {
 }
 
 function graceOf(subject: Subject): number {
-  const grace = subject.at('template', ['spec', 'terminationGracePeriodSeconds']);
+  const grace = subject.at('template', gracePath);
   return typeof grace === 'number' ? grace : defaultGraceSeconds;
-}
-
-function containersOf(subject: Subject, list: 'containers' | 'initContainers'): readonly Record<string, Value>[] {
-  const containers = subject.at('template', ['spec', list]);
-  return Array.isArray(containers) ? containers.filter(isMap) : [];
-}
-
-function isMap(value: unknown): value is Record<string, Value> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function isProxy(container: Record<string, Value>): boolean {
-  return container['name'] === proxyName;
-}
-
-function carriesProxy(subject: Subject): boolean {
-  return containersOf(subject, 'containers').some(isProxy) || containersOf(subject, 'initContainers').some(isProxy);
 }
 
 function operationsFor(subject: Subject, setting: number | 'auto'): readonly PatchOperation[] {
@@ -161,18 +160,9 @@ function operationsFor(subject: Subject, setting: number | 'auto'): readonly Pat
   const grace = graceOf(subject) + Math.max(0, seconds - raised);
   return [
     ...hooks,
-    ...setMember(subject, 'template', ['spec', 'terminationGracePeriodSeconds'], grace),
+    ...setMember(subject, 'template', gracePath, grace),
     ...setMember(subject, 'template', ['metadata', 'annotations', guardAnnotation], String(Math.max(seconds, raised))),
   ];
-}
-
-function isUnguarded(container: Record<string, Value>): boolean {
-  return !isProxy(container) && !hasPreStop(container);
-}
-
-function hasPreStop(container: Record<string, Value>): boolean {
-  const { lifecycle } = container;
-  return isMap(lifecycle) && isMap(lifecycle['preStop']);
 }
 
 /** `auto` is the time until the readiness probe of the slowest container fails, within the limits. */
