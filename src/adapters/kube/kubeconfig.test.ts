@@ -81,6 +81,14 @@ test('a login program that fails silently is named in the error', async () => {
   await assert.rejects(config.applyToHTTPSOptions({}), /login program of the kubeconfig failed/);
 });
 
+test('an expired ID token is named in the error', async () => {
+  const token = ['{}', '{"exp":1}', ''].map((part) => Buffer.from(part).toString('base64url')).join('.');
+  const config = { 'id-token': token, 'client-id': 'a', 'refresh-token': 'b', 'idp-issuer-url': 'https://idp.test' };
+  write('oidc', 'one', 'oidc', { 'auth-provider': { name: 'oidc', config } });
+  const loaded = await loadKubeconfig({ kubeconfig: path('oidc') });
+  await assert.rejects(loaded.applyToHTTPSOptions({}), /ID token of the kubeconfig has expired/);
+});
+
 test('the prompt of a login program that waits is shown', async (t) => {
   const script = `echo 'enter ABC' >&2; for i in $(seq 600); do [ -e ${path('entered')} ] && exit 1; sleep 0.1; done`;
   write('waits', 'one', 'waits', { exec: { apiVersion: 'v', command: 'sh', args: ['-c', script] } });

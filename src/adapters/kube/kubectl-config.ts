@@ -19,7 +19,10 @@ export class KubectlConfig extends KubeConfig {
     super();
     // The library has no option for this.
     const { authenticators } = this as unknown as { readonly authenticators: readonly object[] };
-    for (const each of authenticators) if ('execFn' in each) each.execFn = spawnWithPrompt;
+    for (const each of authenticators) {
+      if ('execFn' in each) each.execFn = spawnWithPrompt;
+      if ('getClient' in each) each.getClient = refuseRenewal;
+    }
   }
 
   override loadFromFile(path: string): void {
@@ -41,6 +44,13 @@ export class KubectlConfig extends KubeConfig {
     const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };
     Object.assign((options.headers ??= {}), user?.headers, authorization);
   }
+}
+
+/** The library's renewal of OIDC tokens fails. It would also use up the refresh token that kubectl needs, because it does not save the next one. */
+function refuseRenewal(): never {
+  throw new Error(
+    'the ID token of the kubeconfig has expired; renew it with any kubectl command for this context, or use a login program such as kubelogin',
+  );
 }
 
 const promptAfterMs = 2000;

@@ -3,10 +3,10 @@ import {
   hasMemoryLimit,
   hasRunningBridge,
   isDrained,
+  isGateway,
   type MemoryUse,
   type Pod,
   proxyName,
-  proxyOf,
   readProxySize,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -23,7 +23,7 @@ export async function askProxySize(client: PodClient, pod: Pod): Promise<MemoryU
 
 /** A closed Envoy keeps its UDP sockets, and rejects new connections on them. A move that has begun is finished. */
 export async function askQuicObstacle(client: PodClient, pod: Pod): Promise<string | undefined> {
-  if (proxyOf(pod)?.args?.includes('router') !== true || hasRunningBridge(pod) || isDrained(pod)) return undefined;
+  if (!isGateway(pod) || hasRunningBridge(pod) || isDrained(pod)) return undefined;
   const hasQuic = /^udp_/m.test(await ask(client, '/listeners'));
   return hasQuic ? 'it serves HTTP/3, and would accept no such connections while its old proxy drains' : undefined;
 }

@@ -2,13 +2,16 @@
 import { type ProxyFacts } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { findInPlaceDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
+import type { PodMove } from './move-context.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
 
 export class DefectCheck {
   readonly #ports: PodPorts;
+  readonly #isRescue: boolean | undefined;
   readonly #found = new Map<string, string | undefined>();
 
-  constructor(ports: PodPorts) {
+  constructor(ports: PodPorts, { isRescue }: Pick<PodMove, 'isRescue'>) {
+    this.#isRescue = isRescue;
     this.#ports = ports;
   }
 
@@ -32,11 +35,10 @@ export class DefectCheck {
 
   async #find(fresh: ProxyFacts, old: ProxyFacts | undefined): Promise<string | undefined> {
     const { name } = fresh;
-    if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name))
-      this.#found.set(
-        name,
-        await findInPlaceDefect({ old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) }),
-      );
+    if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name)) {
+      const proxies = { old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) };
+      this.#found.set(name, await findInPlaceDefect({ ...proxies, isRescue: this.#isRescue }));
+    }
     return this.#found.get(name);
   }
 }

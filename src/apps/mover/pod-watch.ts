@@ -27,7 +27,7 @@ export class PodWatch {
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
-    this.#defects = new DefectCheck(ports);
+    this.#defects = new DefectCheck(ports, move);
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {

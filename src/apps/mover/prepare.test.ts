@@ -335,6 +335,11 @@ const classic = (image: string) => ({
 const [init = { name: '' }] = old.spec.initContainers ?? [];
 for (const [what, spec, expected] of [
   ['captures DNS', { containers: [capturing] }, /^bridge-stays: .*DNS queries/],
+  [
+    'is a gateway with that variable',
+    { containers: [{ ...capturing, args: ['proxy', 'router'] }] },
+    /^(?!.*bridge-stays)/,
+  ],
   ['keeps the image of a classic sidecar in a Job', classic(destination.image), /^bridge-stays: .*restartPolicy Never/],
   ['changes the image of a classic sidecar in a Job', classic('proxyv2:a-1'), /^$/],
 ] as const)

@@ -2,21 +2,24 @@
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
+import type { Proxies } from '../shared/read-admin.ts';
 import { readAdminOf } from './defect-check.ts';
 import { type Access, PodClient, type PodName } from './pod-client.ts';
 
 /** After these, a proxy that cannot be reached counts as good, because some clusters forbid port forwarding. */
 const mostAttempts = 4;
 
+type OldPod = PodName & Pick<Proxies, 'isRescue'>;
+
 export class SuccessorCheck {
   readonly #access: Access;
-  readonly #old: PodName;
+  readonly #old: OldPod;
   /** By the name of the new pod. */
   readonly #attempts = new Map<string, number>();
   /** Why the last attempt has failed, by the name of the new pod. */
   readonly #errors = new Map<string, string>();
 
-  constructor(access: Access, old: PodName) {
+  constructor(access: Access, old: OldPod) {
     this.#access = access;
     this.#old = old;
   }
@@ -31,7 +34,8 @@ export class SuccessorCheck {
   async check(pod: PodName): Promise<string | undefined> {
     this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
     try {
-      const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod) });
+      const { isRescue } = this.#old;
+      const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod), isRescue });
       this.#errors.delete(pod.name);
       if (defect === undefined) this.#attempts.set(pod.name, mostAttempts);
       return defect;

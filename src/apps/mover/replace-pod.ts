@@ -41,6 +41,7 @@ interface OldPod {
   readonly to: string | undefined;
   /** Undo the replacement that has begun. */
   readonly isRecalled?: boolean | undefined;
+  readonly isRescue?: boolean | undefined;
 }
 
 interface Wanted {

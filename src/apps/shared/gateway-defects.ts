@@ -21,13 +21,14 @@ const routedBackends: Query = [routesPath, backendPattern];
 const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
-export async function findGatewayDefect({ old, fresh }: Proxies): Promise<string | undefined> {
+export async function findGatewayDefect({ old, fresh, isRescue }: Proxies): Promise<string | undefined> {
   if (await has(old, ['/listeners', /^(virtual(?:In|Out)bound)::/gm])) return undefined;
   const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
   if (port !== undefined)
     return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;
   const host = await findHost({ old, fresh });
-  if (host === undefined) return await findBackendDefect({ old, fresh });
+  // The route of one team must not keep all others on a bad revision.
+  if (host === undefined) return isRescue === true ? undefined : await findBackendDefect({ old, fresh });
   return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes`;
 }
 

@@ -114,3 +114,7 @@ for (const [address, isLost] of [
     assert.equal(await findInPlaceDefect({ old, fresh: old }), undefined);
     assert.equal(await findDefect({ old, fresh }), undefined);
   });
+
+test('a lost backend does not stop the way back of a gateway', async () => {
+  assert.equal(await findInPlaceDefect({ old: envoy(withBackend), fresh: envoy({}), isRescue: true }), undefined);
+});

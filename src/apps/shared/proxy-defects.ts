@@ -58,8 +58,8 @@ export async function findInPlaceDefect(proxies: Proxies): Promise<string | unde
   return await firstOf(findDefect(proxies), findAddressDefect(lenient(proxies)));
 }
 
-function lenient({ old, fresh }: Proxies): Proxies {
-  return { old: (path, onLines) => old(path, onLines).catch(() => undefined), fresh };
+function lenient(proxies: Proxies): Proxies {
+  return { ...proxies, old: (path, onLines) => proxies.old(path, onLines).catch(() => undefined) };
 }
 
 /** For a new proxy that is ready. */

@@ -7,6 +7,8 @@ export type ReadAdmin = (path: string, onLines: (text: string) => void) => Promi
 export interface Proxies {
   readonly old: ReadAdmin;
   readonly fresh: ReadAdmin;
+  /** The change is a way back, a rollback or a hold. */
+  readonly isRescue?: boolean | undefined;
 }
 
 /** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */

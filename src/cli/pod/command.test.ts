@@ -3,7 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { Command } from 'commander';
 import { capture } from '../testing/capture.ts';
+import { withKubeletFlags } from './shared/kubelet-flags.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'fairway-pod-'));
 after(() => rmSync(cwd, { recursive: true }));
@@ -107,6 +109,12 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
     /^aliases.yaml:1:1: error: .*too many aliases and merge keys \[too-many-aliases\]\n {2}hint: /,
   ],
 ];
+
+test('a repeated --feature-gates adds to the first', () => {
+  const flags = ['--feature-gates', 'ContainerStopSignals=true', '--feature-gates', 'EnvFiles=false'];
+  const { featureGates } = withKubeletFlags(new Command()).parse(flags, { from: 'user' }).opts();
+  assert.deepEqual(featureGates, { ContainerStopSignals: true, EnvFiles: false });
+});
 
 for (const [args, stderr] of invalid) {
   test(`pod ${args.join(' ')} is an error`, async () => {

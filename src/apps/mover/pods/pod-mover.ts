@@ -155,8 +155,9 @@ export class PodMover {
 
   async #replace(move: Move, to: string | undefined, { signal }: MoveOptions): Promise<MoveResult> {
     const { namespace, pod, isRecalled } = move;
+    const old = { namespace, ...pod, to, isRecalled, isRescue: isUrgent(move) };
     const sleep = (ms: number): Promise<void> => this.#context.sleep(ms).then(() => signal.throwIfAborted());
-    const outcome = await replacePod({ ...this.#context, sleep }, { namespace, ...pod, to, isRecalled });
+    const outcome = await replacePod({ ...this.#context, sleep }, old);
     if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
     if (outcome.kind === 'failed') return failed('replace', outcome.because);
     if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };

@@ -49,8 +49,8 @@ export function parseDuration(text: string): number {
   return ms;
 }
 
-/** Parses `A=true,B=false`. The error for an ungateNames gate suggests the most similar one. */
-export function parseGates(text: string): Partial<Gates> {
+/** Parses `A=true,B=false`. A repeated flag adds to the earlier one. The error for an unknown gate suggests the most similar one. */
+function parseGates(text: string, earlier: Partial<Gates> | undefined): Partial<Gates> {
   const entries = text
     .split(',')
     .filter((part) => part !== '')
@@ -59,7 +59,7 @@ export function parseGates(text: string): Partial<Gates> {
       if (!['true', 'false'].includes(value)) throw new InvalidArgumentError(`${part}: write NAME=true or NAME=false.`);
       return [gateName(name), value === 'true'] as const;
     });
-  return Object.fromEntries(entries);
+  return { ...earlier, ...Object.fromEntries(entries) };
 }
 
 function gateName(name: string): string {

@@ -60,6 +60,7 @@ export {
   hasEnded,
   hasRunningBridge,
   isDeleted,
+  isGateway,
   isOver,
   isPodReady,
   type Pod,

@@ -128,6 +128,10 @@ export function proxyOf({ spec }: Pod): Container | undefined {
   return [...(spec.initContainers ?? []), ...spec.containers].find(({ name }) => name === proxyName);
 }
 
+export function isGateway(pod: Pod): boolean {
+  return proxyOf(pod)?.args?.includes('router') === true;
+}
+
 export function proxyStatusOf({ status = {} }: Pod): ContainerStatus | undefined {
   const all = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   return all.find(({ name }) => name === proxyName);

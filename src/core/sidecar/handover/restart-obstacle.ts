@@ -1,7 +1,7 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
 import { parseGoBool } from '../../std/go-bool.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
+import { isGateway, type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
 import { recordOf } from './record.ts';
 import { variableOf } from './variables.ts';
 
@@ -42,7 +42,8 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const strict = strictProbe(pod, restartSeconds);
   if (strict !== undefined) return strict;
-  if (isSwitchedOn(pod, 'ISTIO_META_DNS_CAPTURE'))
+  // A gateway gets the variable from the mesh configuration too, but ignores it.
+  if (isSwitchedOn(pod, isGateway(pod) ? 'ISTIO_META_ENABLE_DNS_SERVER' : 'ISTIO_META_DNS_CAPTURE'))
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
   return undefined;
 }

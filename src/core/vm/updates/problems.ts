@@ -32,7 +32,8 @@ export function machineProblem(machine: Machine, { name, nowMs, target }: Group)
 }
 
 function hintFor(machine: Machine): string {
-  if (!hasFailedRollback(machine)) return 'run `mxagent status` on the machine';
+  if (!hasFailedRollback(machine))
+    return 'run `mxagent status` on the machine; to repeat a failed upgrade, set its tag to the revision that it runs';
   const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
   return `remove the cause${unpin}; the mover repeats the rollback`;
 }
