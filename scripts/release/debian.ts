@@ -12,6 +12,7 @@ const files = [
   ['DEBIAN/postinst', 'deploy/vm/postinst', '755'],
   ['DEBIAN/prerm', 'deploy/vm/prerm', '755'],
   ['etc/mxagent/mxagent.env', 'deploy/vm/mxagent.env', '600'],
+  ['usr/lib/systemd/system/istio.service.d/mxagent.conf', 'deploy/vm/istio-override.conf', '644'],
   ['usr/lib/systemd/system/mxagent.service', 'deploy/vm/mxagent.service', '644'],
   ['usr/share/doc/mxagent/copyright', 'LICENSE', '644'],
 ] as const;

@@ -116,6 +116,9 @@ test('the Debian package installs the program of its unit, keeps changed setting
   run('dpkg', install);
   const [, program = ''] = /exec (\S+) run/.exec(read(root, 'usr/lib/systemd/system/mxagent.service')) ?? [];
   assert.match(run(join(root, program), ['--help']), /^Usage: mxagent/);
+  const [, target] = /^WantedBy=(.*)$/m.exec(read(root, 'usr/lib/systemd/system/mxagent.service')) ?? [];
+  const override = read(root, 'usr/lib/systemd/system/istio.service.d/mxagent.conf');
+  assert.ok(override.includes(`=!/etc/systemd/system/${target}.wants/mxagent.service\n`), override);
   writeFileSync(join(root, 'etc/mxagent/mxagent.env'), 'MXAGENT_TAG_SOURCE=gce\n');
   run('dpkg', install);
   assert.equal(read(root, 'etc/mxagent/mxagent.env'), 'MXAGENT_TAG_SOURCE=gce\n');

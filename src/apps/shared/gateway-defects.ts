@@ -45,7 +45,7 @@ async function findBackendDefect(proxies: Proxies): Promise<string | undefined> 
   const used = await namesOf(proxies.old, routedBackends);
   const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
   if (lost === undefined) return undefined;
-  return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes`;
+  return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
 }
 
 /** Passes only the items of the lists with this name. */

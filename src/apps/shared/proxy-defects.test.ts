@@ -118,3 +118,12 @@ for (const [address, isLost] of [
 test('a lost backend does not stop the way back of a gateway', async () => {
   assert.equal(await findInPlaceDefect({ old: envoy(withBackend), fresh: envoy({}), isRescue: true }), undefined);
 });
+
+test('a Wasm module that only the new Envoy cannot download is a defect', async () => {
+  const [v8, fetch_failures] = ['wasm.envoy.wasm.runtime.v8.active: 3\n', 'wasm.remote_load_fetch_failures: 1\n'];
+  const defect = (old: Record<string, string>, fresh: Record<string, string>) =>
+    findDefect({ old: envoy(old), fresh: envoy(fresh) });
+  assert.match((await defect({ v8 }, { v8, fetch_failures })) ?? '', /Wasm module/);
+  assert.match((await defect({ v8, fetch_failures }, { fetch_failures })) ?? '', /Wasm module/);
+  assert.equal(await defect({ v8, fetch_failures }, { v8, fetch_failures }), undefined);
+});

@@ -149,8 +149,15 @@ const maxServers = 2000;
 async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
   if (!(await runsWasm(old))) return undefined;
   const count = await countLostModules(fresh);
-  if (count === 0 || count <= (await countLostModules(old))) return undefined;
+  const hasLost = count > 0 && count > (await countLostModules(old));
+  if (!hasLost && !(await hasLostDownload({ old, fresh }))) return undefined;
   return 'the new proxy cannot download or load a Wasm module that the old one runs; its log says why';
+}
+
+/** Envoy itself downloads the modules of filters in listeners. The old proxy's failure may be long ago. */
+async function hasLostDownload({ old, fresh }: Proxies): Promise<boolean> {
+  const failures = counted('wasm.remote_load_fetch_failures');
+  return (await has(fresh, failures)) && !((await has(old, failures)) && (await runsWasm(fresh)));
 }
 
 export function runsWasm(read: ReadAdmin): Promise<boolean> {

@@ -63,6 +63,10 @@ test('plan: without workloads in the inventory, their number is shown as unknown
   const still = await capture(['plan', '--from', 'rollouts.yml', '--manifests', 'pod.yaml'], { cwd });
   assert.match(still.stdout, /^Nothing moves: 1 namespace stays where it is\./);
   assert.doesNotMatch(still.stdout, /Done by/);
+  const clones = 'apiVersion: apps.kruise.io/v1alpha1\nkind: CloneSet\nmetadata: {name: a, namespace: shop-1}\n';
+  writeFileSync(join(cwd, 'clones.yaml'), `${clones}spec: {template: {spec: {containers: [{name: a, image: a}]}}}\n`);
+  const unknown = await capture(['plan', '--manifests', 'pod.yaml', 'clones.yaml'], { cwd });
+  assert.match(unknown.stderr, /clones\.yaml:1: warning: .*\[unknown-kind\]/);
 });
 
 for (const clusters of ['', 'clusters: {eu: {}, us: {}}\n'])

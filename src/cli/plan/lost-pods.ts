@@ -1,5 +1,5 @@
-// The warnings of `fairway mutate` that need all manifests, before anything is changed: objects that select pods by their old revision, and
-// kustomizations that replace namespaces.
+// The warnings of `fairway mutate` that limit a plan: objects that select pods by their old revision, kustomizations that replace namespaces or
+// labels, and workloads of unknown kinds.
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import type { Inventory } from '../../core/rollout/inventory/index.ts';
 import {
@@ -22,6 +22,9 @@ interface Planned {
   readonly namespace: string | undefined;
 }
 
+/** The plan does not count these workloads, or promises a move that does not happen. */
+const unplanned: ReadonlySet<string> = new Set(['unknown-kind', 'rendered-label']);
+
 export function lostPodProblems(sources: readonly Source[], { to, inventory, namespace }: Planned): readonly Problem[] {
   const { resolve } = createResolver(to);
   const labels = new Map(inventory.namespaces.map((each) => [each.name, Object.fromEntries(each.labels)]));
@@ -38,10 +41,12 @@ export function lostPodProblems(sources: readonly Source[], { to, inventory, nam
     krispr: { revisionOf, isTag: tagTest([to], inventory) },
   });
   const rendered = renderedNamespaces(streams, { kinds, namespace, revisionOf });
-  return sources.flatMap((source, i) =>
-    [...(lost[i] ?? []), ...(rendered[i] ?? [])].map((remark) => ({
-      ...findingOf(remark, source),
-      severity: 'warning' as const,
-    })),
+  return streams.flatMap(({ source, result }, i) =>
+    [...result.remarks.filter(({ code }) => unplanned.has(code)), ...(lost[i] ?? []), ...(rendered[i] ?? [])].map(
+      (remark) => ({
+        ...findingOf(remark, source),
+        severity: 'warning' as const,
+      }),
+    ),
   );
 }

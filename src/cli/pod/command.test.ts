@@ -27,6 +27,7 @@ const files: Readonly<Record<string, string>> = {
   'number.yaml': 'kind: ConfigMap\nmetadata: {name: a}\ndata: {version: 1.10}\n',
   'broken.yaml': `${pod.replace('livenessProbe: {', 'livenessProbe: {successThreshold: 2, ')}      readinessprobe: {}\n`,
   'two.yaml': `${pod}---\n${pod.replace('name: web', 'name: api')}---\nkind: Service\n`,
+  'twins.yaml': `${pod}---\n${pod.replace('name: web', 'name: web\n  namespace: b')}`,
   'list.yaml': JSON.stringify({
     kind: 'List',
     items: [
@@ -67,6 +68,7 @@ const invalid: readonly (readonly [args: readonly string[], stderr: RegExp])[] =
   [['simulate', 'none.yaml'], /^error: there is no none.yaml/],
   [['simulate', 'service.yaml'], /neither a pod nor a workload/],
   [['simulate', 'two.yaml'], /several pods: web, api\n {2}hint: choose one with --name/],
+  [['simulate', 'twins.yaml', '--name', 'web'], /several pods: default\/web, b\/web\n/],
   [['simulate', 'two.yaml', '--name', 'x'], /no pod x\n {2}hint: there are: web, api/],
   [['simulate', 'syntax.yaml'], /^syntax.yaml:\d+:\d+: error: .*\[yaml-invalid\]/],
   [

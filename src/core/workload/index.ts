@@ -99,10 +99,12 @@ export {
   breaksAgent,
   brokenAgentText,
   hasOutdatedAgent,
+  keepsUnsupportedProbers,
   mayHaveOutdatedAgent,
   overridesKey,
   pinnedImage,
   pinnedImageOf,
+  unsupportedProbersText,
 } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';

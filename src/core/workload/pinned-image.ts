@@ -1,7 +1,7 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
-import { type JsonValue, parseObject, valueAt } from '../std/json.ts';
-import { startsForwardingHooks, supports } from './agent-version.ts';
+import { asList, asObject, type JsonValue, parseObject, textAt, valueAt } from '../std/json.ts';
+import { probersVariable, startsForwardingHooks, supports, unsupportedProbers } from './agent-version.ts';
 import { injectionStatusKey } from './labels.ts';
 import { findContainerPath, ownProxyPath, proxyName, type Reader, rewritesHandlers } from './own-proxy.ts';
 
@@ -34,6 +34,21 @@ export function mayHaveOutdatedAgent(at: Reader): boolean {
 export function breaksAgent(at: Reader, versions: Parameters<typeof startsForwardingHooks>[0]): boolean {
   return startsForwardingHooks(versions) && hasOutdatedAgent(at);
 }
+
+/** Whether a pod that was injected in a file has entries in its proxy that the agent of this version exits with. istiod changes only the image. */
+export function keepsUnsupportedProbers(at: Reader, version: string | undefined): boolean {
+  const proxy = { image: `proxyv2:${version}` };
+  const path = version === undefined || supports(proxy, 'lifecycleHook', 'istio') ? undefined : ownProxyPath(at);
+  if (path === undefined || pinnedImage(at) !== undefined) return false;
+  const variable = asList(at([...path, 'env']))
+    .map(asObject)
+    .find(({ name }) => name === probersVariable);
+  return unsupportedProbers(proxy, textAt(variable ?? {}, 'value')).length > 0;
+}
+
+/** The words for `keepsUnsupportedProbers`. */
+export const unsupportedProbersText =
+  'its injected proxy forwards hooks or probes with which the agent of that revision exits; inject its manifest again';
 
 const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 'tcpSocket'].map((kind) => [hook, kind]));
 

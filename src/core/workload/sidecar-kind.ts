@@ -11,6 +11,7 @@ import {
   type Reader,
   rewritesHandlers,
 } from './own-proxy.ts';
+import { isBelowProxyLimits } from './proxy-limits.ts';
 
 /** By reason: whether pods need a native sidecar, what the template has, and what happens with the other kind. */
 const dependences = {
@@ -18,6 +19,7 @@ const dependences = {
   hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
   native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
   early: [true, 'an init container has a startup probe or postStart hook that needs the proxy', 'its pods never start'],
+  limits: [true, 'its pods have lower limits than a proxy has by default', 'the API server may reject its pods'],
   job: [true, 'its pods belong to Jobs', 'the proxy keeps them running, so no Job completes'],
 } as const;
 
@@ -26,7 +28,11 @@ export type KindDependence = keyof typeof dependences;
 /** Why the pod depends on a kind of sidecar. Source of `injected`, `hook` and `native`: Istio's `reapplyOverwrittenContainers`. */
 export function sidecarKindDependence(at: Reader): KindDependence | undefined {
   if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return undefined;
-  return ofOwnProxy(at) ?? (needsProxyEarly(at) ? 'early' : undefined) ?? (leavesProxyRunning(at) ? 'job' : undefined);
+  const own = ofOwnProxy(at);
+  if (own !== undefined) return own;
+  if (needsProxyEarly(at)) return 'early';
+  if (leavesProxyRunning(at)) return 'job';
+  return isBelowProxyLimits(at) ? 'limits' : undefined;
 }
 
 function ofOwnProxy(at: Reader): KindDependence | undefined {

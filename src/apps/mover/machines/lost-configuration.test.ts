@@ -13,9 +13,9 @@ for (const [what, app, target, expected] of [
   ['an upgrade waits for a policy of the old revision', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
   ['an upgrade does not wait for the policy of another workload', 'web', '1-3', 'begin'],
   ['an upgrade does not wait for the policy of a pod', 'pod', '1-3', 'begin'],
-  ['a rollback waits for no policy', 'vm', '1-1', 'begin'],
+  ['a rollback only names the policy', 'vm', '1-1', 'begin shop/AuthorizationPolicy/deny'],
   ['an upgrade waits if the configuration cannot be read', 'unread', '1-3', 'shop'],
-  ['a rollback does not wait if the configuration cannot be read', 'unread', '1-1', 'begin'],
+  ['a rollback does not wait if the configuration cannot be read', 'unread', '1-1', 'begin shop'],
   ['an upgrade without the tag waits too', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
   ['a pause does not hide the policy', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
 ] as const)
@@ -35,7 +35,7 @@ for (const [what, app, target, expected] of [
     const machines = withLost([own], [entry], rules, await readConfigurations([own], rules, read));
     const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
-    assert.deepEqual([...begun, ...problems.map(({ path }) => path)], [expected]);
+    assert.equal([...begun, ...problems.map(({ path }) => path)].join(' '), expected);
   });
 
 for (const [name, paths] of [

@@ -58,6 +58,11 @@ for (const [what, changes, expected] of [
     assert.deepEqual([kind, recordOf(pod)?.revision, pod.open], ['moved', expected, [15000]]);
   });
 
+test('the result names the revision of an earlier move that was finished first', async () => {
+  const { move } = await stoppedUpgrade();
+  assert.deepEqual(await move({ reason: 'interrupted', to: 'third' }), { kind: 'moved', way: 'in-place', to: 'new' });
+});
+
 test('a move that cannot continue because the mover has lost its rights is reported as failed', async () => {
   const { move, rights } = await stoppedUpgrade();
   rights.mayPatch = false;

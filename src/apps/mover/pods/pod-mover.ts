@@ -97,7 +97,8 @@ export class PodMover {
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
       choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
-    if (choice.kind === 'in-place') return await this.#inPlaceOrFirst(client, choice.move, options);
+    if (choice.kind === 'in-place')
+      return withRevision(await this.#inPlaceOrFirst(client, choice.move, options), choice.move, wanted);
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
   }
@@ -176,4 +177,8 @@ async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Prom
 
 function failed(way: Way, because: string): MoveResult {
   return { kind: 'failed', way, because, remedy: failureRemedy };
+}
+
+function withRevision(result: MoveResult, { destination: { revision: to } }: PodMove, wanted: string): MoveResult {
+  return result.kind === 'moved' && to !== wanted ? { ...result, to } : result;
 }

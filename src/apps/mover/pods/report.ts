@@ -23,7 +23,7 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
   const { namespace, kind, name, uid, pod, to } = move;
   const message =
     result.kind === 'moved'
-      ? `${pod.name} has moved to revision ${to} (${result.way})${remarkOf(result)}`
+      ? `${pod.name} has moved to revision ${result.to ?? to} (${result.way})${remarkOf(result)}`
       : `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`;
   const regarding = { namespace, kind, name, uid };
   await sendEvent(context, { component: 'mover', action: 'Move', ...events[result.kind], message, regarding });

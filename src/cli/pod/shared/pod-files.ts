@@ -45,9 +45,9 @@ export async function loadPods(paths: readonly string[], io: Io, server: ApiServ
 
 /** The only pod, or the one with this name. @throws UsageError if there is none, or more than one */
 export function onePod(pods: readonly PodFile[], name: string | undefined): PodFile {
-  const found = name === undefined ? pods : pods.filter(({ manifest }) => manifest.metadata.name === name);
+  const found = name === undefined ? pods : pods.filter((each) => [shortName(each), fullName(each)].includes(name));
   const [first, second] = found;
-  const names = pods.map(({ manifest }) => manifest.metadata.name).join(', ');
+  const names = pods.map(new Set(pods.map(shortName)).size === pods.length ? shortName : fullName).join(', ');
   if (first === undefined)
     throw new UsageError(
       pods.length === 0 ? 'the file holds neither a pod nor a workload with a pod template' : `there is no pod ${name}`,
@@ -60,6 +60,9 @@ export function onePod(pods: readonly PodFile[], name: string | undefined): PodF
     throw new UsageError(`the file holds several pods: ${names}`, { hint: 'choose one with --name' });
   return first;
 }
+
+const shortName = ({ manifest }: PodFile): string => manifest.metadata.name;
+const fullName = (pod: PodFile): string => `${pod.manifest.metadata.namespace ?? 'default'}/${shortName(pod)}`;
 
 interface Source extends ManifestSource {
   readonly template: Template;

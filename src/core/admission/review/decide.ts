@@ -23,7 +23,7 @@
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned } from '../../rollout/spec/index.ts';
-import { brokenAgentText, versionOfRevision } from '../../workload/index.ts';
+import { versionOfRevision } from '../../workload/index.ts';
 import { ageMs, lastDeploy } from './deploy-age.ts';
 import { type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
@@ -50,7 +50,7 @@ function withRoutes(pod: NewPod, context: Context): Verdict | undefined {
   if (label === undefined || pod.harmOf?.(label)?.harmsOwnLabel !== true) return undefined;
   if (versionOf(label) === undefined || context.served?.tags.has(label) === true) return undefined;
   const verdict = selectionOf(pod, context.selectors) === undefined ? avoidHarm(pod, context, label) : undefined;
-  return verdict?.kind === 'label' && pod.breaksWith?.(verdict.revision) !== true ? verdict : undefined;
+  return verdict?.kind === 'label' && pod.breaksWith?.(verdict.revision) === undefined ? verdict : undefined;
 }
 
 function decideByRules(pod: NewPod, context: Context): Verdict {
@@ -93,7 +93,8 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
       because: 'unserved',
       note: `no injector serves revision ${label}: using ${revision}`,
     });
-  if (pod.breaksWith?.(revision) === true) return leave('pinned-image', `label not changed: ${brokenAgentText}`);
+  const breaks = pod.breaksWith?.(revision);
+  if (breaks !== undefined) return leave('pinned-image', `label not changed: ${breaks}`);
   const limitMs = rules.remutateAfterMs(bucket, label);
   if (limitMs === 0) return setLabel(pod, context, revision, { because: 'forced' });
   const deploy = lastDeploy(pod.owners(), nowMs);

@@ -253,6 +253,22 @@ for (const [label, image, lifecycle, expected] of [
     assert.equal(summary(reviewKrispr(review({ object }), { ...context, rules }, 0)), `decided ${expected}`);
   });
 
+for (const [to, path, expected] of [
+  ['1-24-6', '/app-lifecycle/app/prestopz', 'leave pinned-image'],
+  ['1-24-6', '/app-health/app/readyz', 'label forced'],
+  ['1-25-2', '/app-lifecycle/app/prestopz', 'label forced'],
+] as const)
+  test(`an injected pod whose proxy forwards ${path}, on its way to ${to}: ${expected}`, () => {
+    const env = [{ name: 'ISTIO_KUBE_APP_PROBERS', value: JSON.stringify({ [path]: { httpGet: { port: 80 } } }) }];
+    const metadata = { labels: { 'istio.io/rev': '1-26-0' }, annotations: { 'sidecar.istio.io/status': '{}' } };
+    const object = {
+      metadata,
+      spec: { containers: [{ name: 'app' }, { name: 'istio-proxy', image: 'p:1.26.0', env }] },
+    };
+    const rules = { ...context.rules, assignmentOf: () => assigned('shop', to), remutateAfterMs: () => 0 };
+    assert.equal(summary(reviewKrispr(review({ object }), { ...context, rules }, 0)), `decided ${expected}`);
+  });
+
 for (const [annotations, labels, isNative] of [
   [{}, {}, true],
   [{ 'inject.istio.io/templates': 'sidecar,spire' }, {}, false],

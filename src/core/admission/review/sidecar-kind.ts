@@ -31,7 +31,7 @@ export function keepSidecarKind(pod: Subject, revision: string, context: Context
   const reason = sidecarKindDependence((at) => pod.at('template', at));
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
   if (reason === undefined || !mustKeep(reason, { label, revision }, context)) return { patch: [], warnings: [] };
-  const isGuess = reason === 'job' || reason === 'early';
+  const isGuess = reason === 'job' || reason === 'early' || reason === 'limits';
   if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
   const warnings =
     reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];

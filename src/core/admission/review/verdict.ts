@@ -19,8 +19,8 @@ export interface Rules {
 export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
-  /** Whether the agent in its pinned image starts with its label, but not with this revision. */
-  readonly breaksWith?: (revision: string) => boolean;
+  /** Why its agent starts with its label, but not with this revision; undefined if it starts. */
+  readonly breaksWith?: (revision: string) => string | undefined;
   /** Whether an injector selects it with its own labels, or with this revision. */
   readonly isInjected?: (revision?: string) => boolean;
   readonly harmOf?: (revision: string) => Harm | undefined;

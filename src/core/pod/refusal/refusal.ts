@@ -2,6 +2,7 @@
 
 import type { JsonObject } from '../../std/json.ts';
 import { formatQuantity } from '../../std/quantity.ts';
+import { resourceAnnotations } from '../../std/resource-annotations.ts';
 import {
   type PodResource,
   type PolicyOptions,
@@ -54,18 +55,13 @@ function invalidFields({ before, after }: Injection, version: PolicyOptions['ver
   return [...found.map(([, text]) => `the API server rejects the injected pod: ${text}`), ...fit];
 }
 
-const annotations = {
-  requests: { cpu: 'proxyCPU', memory: 'proxyMemory' },
-  limits: { cpu: 'proxyCPULimit', memory: 'proxyMemoryLimit' },
-};
-
 /** The proxy's resources that fit into those of the pod, as annotations of Istio. */
 function fittingResources(before: JsonObject): string {
   const left = remainingResources(before);
   const settings = (['requests', 'limits'] as const).flatMap((kind) =>
     Object.entries(left?.[kind] ?? {}).map(([name, amount]) => {
       const text = formatQuantity(amount, name === 'memory' ? 'binary' : 'decimal');
-      return `sidecar.istio.io/${annotations[kind][name as PodResource]}: "${text}"`;
+      return `sidecar.istio.io/${resourceAnnotations[kind][name as PodResource]}: "${text}"`;
     }),
   );
   return `the proxy fits into the pod's own resources with these annotations or less: ${settings.join(', ')}. Or raise spec.resources by what the proxy needs`;

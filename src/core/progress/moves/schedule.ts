@@ -16,8 +16,14 @@ import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } f
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
 export type MoveResult =
-  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. */
-  | { readonly kind: 'moved'; readonly way: Way; readonly staysBecause?: string; readonly uncheckedBecause?: string }
+  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. `to`: the revision, if the move has finished an earlier one. */
+  | {
+      readonly kind: 'moved';
+      readonly way: Way;
+      readonly to?: string;
+      readonly staysBecause?: string;
+      readonly uncheckedBecause?: string;
+    }
   /** `pauseMs`: no pod of the workload is tried for this time. */
   | ({
       readonly kind: 'failed' | 'refused';

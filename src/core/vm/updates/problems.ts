@@ -39,9 +39,20 @@ function hintFor(machine: Machine): string {
 }
 
 /** One for each object. */
+function lossesOf(machines: readonly Machine[]): readonly Problem[] {
+  return [...new Map(machines.flatMap(({ lost = [] }) => lost).map((each) => [each.path, each])).values()];
+}
+
+function rollbackLosses(back: readonly Machine[]): readonly UpdateProblem[] {
+  return lossesOf(back).map((each) => ({
+    ...each,
+    severity: 'warning',
+    message: `${each.message}; the rollback does not wait`,
+  }));
+}
+
 export function lostProblems({ name }: Group, pending: readonly Machine[]): readonly UpdateProblem[] {
-  const byObject = new Map(pending.flatMap(({ lost = [] }) => lost).map((each) => [each.path, each]));
-  return Array.from(byObject.values(), (each) => ({
+  return lossesOf(pending).map((each) => ({
     ...each,
     stuckGroup: name,
     message: `${each.message}; the updates of ${name} wait`,
@@ -76,6 +87,10 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly U
 
 /** @param back the machines that have to go back */
 export function rollbackProblems(group: Group, back: readonly Machine[]): readonly UpdateProblem[] {
+  return [...rollbackLosses(back), ...rollbackHealthProblems(group, back)];
+}
+
+function rollbackHealthProblems(group: Group, back: readonly Machine[]): readonly UpdateProblem[] {
   if (back.length > 0 && !group.machines.some(({ isHealthy }) => isHealthy)) return [withoutEntries(group)];
   const broken = group.machines.filter((each) => isBroken(each, group));
   if (broken.length < limitOf(group) || !back.some(({ isHealthy }) => isHealthy)) return [];

@@ -16,6 +16,8 @@ const specs = {
     restartPolicy: 'Never',
   },
   server: { containers: [app] },
+  small: { containers: [app], resources: { limits: { cpu: 1, memory: '2Gi' } } },
+  large: { containers: [app], resources: { limits: { cpu: 2, memory: '1Gi' } } },
 };
 
 for (const [spec, from, to, annotation, kubernetesMinor] of [
@@ -39,6 +41,9 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['hook', '1-26-0', 'canary', 'false'],
   ['hook', '1-26-0', 'canary', undefined, 32],
   ['sql', '1-27-0', '1-26-0', 'true'],
+  ['small', '1-27-0', '1-26-0', 'true'],
+  ['small', '1-25-2', '1-26-0', undefined],
+  ['large', '1-27-0', '1-26-0', undefined],
   ['server', '1-27-0', '1-26-0', undefined],
 ] as const)
   test(`${spec} from ${from || 'no label'} to ${to} on Kubernetes 1.${kubernetesMinor ?? 33} needs ${annotation ? `nativeSidecar: ${annotation}` : 'no annotation'}`, () => {
