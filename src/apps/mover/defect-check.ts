@@ -1,5 +1,5 @@
 // Checks once for each new proxy of a pod that it can replace the one that serves.
-import { type ProxyFacts } from '../../core/sidecar/handover/index.ts';
+import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { findInPlaceDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { PodMove } from './move-context.ts';
@@ -37,7 +37,8 @@ export class DefectCheck {
     const { name } = fresh;
     if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name)) {
       const proxies = { old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) };
-      this.#found.set(name, await findInPlaceDefect({ ...proxies, isRescue: this.#isRescue }));
+      const own = readAdminOf(this.#ports, proxyName);
+      this.#found.set(name, await findInPlaceDefect({ ...proxies, isRescue: this.#isRescue }, own));
     }
     return this.#found.get(name);
   }

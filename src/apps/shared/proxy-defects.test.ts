@@ -112,6 +112,7 @@ for (const [address, isLost] of [
     const fresh = envoy({ '/listeners': 'a::240.240.0.3:5432\n' });
     assert.equal((await findInPlaceDefect({ old, fresh }))?.includes(address) === true, isLost);
     assert.equal(await findInPlaceDefect({ old, fresh: old }), undefined);
+    assert.equal(await findInPlaceDefect({ old, fresh }, fresh), undefined, 'only an earlier bridge has it');
     assert.equal(await findDefect({ old, fresh }), undefined);
   });
 

@@ -50,16 +50,17 @@ export const oldProxyPaths: readonly string[] = Object.values(queries).map(([pat
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect(proxies: Proxies): Promise<string | undefined> {
-  return await firstOf(findLostConfiguration(lenient(proxies)), findLostModule(lenient(proxies)));
+  const both = { ...proxies, old: lenient(proxies.old) };
+  return await firstOf(findLostConfiguration(both), findLostModule(both));
 }
 
-/** `findDefect` for two proxies of one pod. */
-export async function findInPlaceDefect(proxies: Proxies): Promise<string | undefined> {
-  return await firstOf(findDefect(proxies), findAddressDefect(lenient(proxies)));
+/** `findDefect` for two proxies of one pod. `own` is the proxy that the injector added. */
+export async function findInPlaceDefect(proxies: Proxies, own = proxies.old): Promise<string | undefined> {
+  return await firstOf(findDefect(proxies), findAddressDefect({ ...proxies, old: lenient(proxies.old) }, lenient(own)));
 }
 
-function lenient(proxies: Proxies): Proxies {
-  return { ...proxies, old: (path, onLines) => proxies.old(path, onLines).catch(() => undefined) };
+function lenient(read: ReadAdmin): ReadAdmin {
+  return (path, onLines) => read(path, onLines).catch(() => undefined);
 }
 
 /** For a new proxy that is ready. */

@@ -97,14 +97,13 @@ export { endsProxy, namesGatewayTemplate, proxyName } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export {
   breaksAgent,
+  brokenAgentReason,
   brokenAgentText,
   hasOutdatedAgent,
-  keepsUnsupportedProbers,
   mayHaveOutdatedAgent,
   overridesKey,
   pinnedImage,
   pinnedImageOf,
-  unsupportedProbersText,
 } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';

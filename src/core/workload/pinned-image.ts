@@ -35,8 +35,17 @@ export function breaksAgent(at: Reader, versions: Parameters<typeof startsForwar
   return startsForwardingHooks(versions) && hasOutdatedAgent(at);
 }
 
+/** Why the agent of a pod starts with an istiod of the version `from`, but not with one of `to`. */
+export function brokenAgentReason(
+  at: Reader,
+  versions: Parameters<typeof startsForwardingHooks>[0],
+): string | undefined {
+  if (breaksAgent(at, versions)) return brokenAgentText;
+  return keepsUnsupportedProbers(at, versions.to) ? unsupportedProbersText : undefined;
+}
+
 /** Whether a pod that was injected in a file has entries in its proxy that the agent of this version exits with. istiod changes only the image. */
-export function keepsUnsupportedProbers(at: Reader, version: string | undefined): boolean {
+function keepsUnsupportedProbers(at: Reader, version: string | undefined): boolean {
   const proxy = { image: `proxyv2:${version}` };
   const path = version === undefined || supports(proxy, 'lifecycleHook', 'istio') ? undefined : ownProxyPath(at);
   if (path === undefined || pinnedImage(at) !== undefined) return false;
@@ -46,8 +55,7 @@ export function keepsUnsupportedProbers(at: Reader, version: string | undefined)
   return unsupportedProbers(proxy, textAt(variable ?? {}, 'value')).length > 0;
 }
 
-/** The words for `keepsUnsupportedProbers`. */
-export const unsupportedProbersText =
+const unsupportedProbersText =
   'its injected proxy forwards hooks or probes with which the agent of that revision exits; inject its manifest again';
 
 const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 'tcpSocket'].map((kind) => [hook, kind]));

@@ -1,10 +1,8 @@
 // The API server compares the limits of a pod with those of each container, but not with those of a native sidecar.
-import { parseQuantity } from '../std/quantity.ts';
-import { resourceAnnotations } from '../std/resource-annotations.ts';
-import { namesGatewayTemplate, ownProxyPath, type Reader } from './own-proxy.ts';
 
-/** Those of Istio's charts. */
-const defaultLimits = { cpu: '2', memory: '1Gi' };
+import { defaultProxyResources, resourceAnnotations } from '../std/proxy-resources.ts';
+import { parseQuantity } from '../std/quantity.ts';
+import { namesGatewayTemplate, ownProxyPath, type Reader } from './own-proxy.ts';
 
 /** Whether `spec.resources` has a lower limit than the proxy that Istio's template adds by default. */
 export function isBelowProxyLimits(at: Reader): boolean {
@@ -14,7 +12,9 @@ export function isBelowProxyLimits(at: Reader): boolean {
   const names = Object.values(resourceAnnotations).flatMap((each) => Object.values(each));
   const hasDefaults = names.every((name) => annotation(name) === undefined);
   return (['cpu', 'memory'] as const).some((resource) => {
-    const ofProxy = amountOf(hasDefaults ? defaultLimits[resource] : annotation(resourceAnnotations.limits[resource]));
+    const ofProxy = amountOf(
+      hasDefaults ? defaultProxyResources.limits[resource] : annotation(resourceAnnotations.limits[resource]),
+    );
     const ofPod = amountOf(at(['spec', 'resources', 'limits', resource]));
     return ofProxy !== undefined && ofPod !== undefined && ofPod < ofProxy;
   });

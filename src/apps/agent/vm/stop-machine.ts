@@ -1,4 +1,4 @@
-// Takes the machine out of the mesh, when it shuts down or mxagent is removed. istiod would need half a minute to notice a proxy that has lost its network.
+// Takes the machine out of the mesh, for example when it shuts down. istiod would need half a minute to notice a proxy that has lost its network.
 import { revisionOfRules } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { pause } from '../pause.ts';

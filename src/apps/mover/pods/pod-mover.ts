@@ -156,7 +156,8 @@ export class PodMover {
 
   async #replace(move: Move, to: string | undefined, { signal }: MoveOptions): Promise<MoveResult> {
     const { namespace, pod, isRecalled } = move;
-    const old = { namespace, ...pod, to, isRecalled, isRescue: isUrgent(move) };
+    // An interrupted replacement may be an upgrade, so it gets all checks.
+    const old = { namespace, ...pod, to, isRecalled, isRescue: isUrgent(move) && move.reason !== 'interrupted' };
     const sleep = (ms: number): Promise<void> => this.#context.sleep(ms).then(() => signal.throwIfAborted());
     const outcome = await replacePod({ ...this.#context, sleep }, old);
     if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
@@ -180,5 +181,5 @@ function failed(way: Way, because: string): MoveResult {
 }
 
 function withRevision(result: MoveResult, { destination: { revision: to } }: PodMove, wanted: string): MoveResult {
-  return result.kind === 'moved' && to !== wanted ? { ...result, to } : result;
+  return result.kind !== 'later' && to !== wanted ? { ...result, to } : result;
 }

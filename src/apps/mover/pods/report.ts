@@ -20,10 +20,11 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
   log[ending === 'failed' ? 'error' : 'info']({ ...logFields(move), result: ending, ...details }, 'move has ended');
   if (result.kind === 'later' || (result.kind === 'moved' && move.reason === 'bridged')) return;
   metrics.countMove({ way: result.way, result: result.kind, durationMs: nowMs() - move.beganMs });
-  const { namespace, kind, name, uid, pod, to } = move;
+  const { namespace, kind, name, uid, pod } = move;
+  const { to = move.to } = result;
   const message =
     result.kind === 'moved'
-      ? `${pod.name} has moved to revision ${result.to ?? to} (${result.way})${remarkOf(result)}`
+      ? `${pod.name} has moved to revision ${to} (${result.way})${remarkOf(result)}`
       : `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`;
   const regarding = { namespace, kind, name, uid };
   await sendEvent(context, { component: 'mover', action: 'Move', ...events[result.kind], message, regarding });

@@ -123,6 +123,13 @@ for (const [name, revision, pod, expected] of held)
     );
   });
 
+test('a hold keeps a served label if the agent would not start', () => {
+  const context = { rules, served, holds: holdsOn('1-25-2'), nowMs: now };
+  const labelled = (label: string) => summary(decide({ ...current, label, breaksWith: () => 'it exits' }, context));
+  assert.equal(labelled('1-24-5'), 'leave pinned-image !');
+  assert.match(labelled('gone'), /held/);
+});
+
 test('a hold is ignored while the injectors are unknown', () => {
   assert.equal(
     summary(decide(current, { rules, served: undefined, holds: holdsOn('1-19-0'), nowMs: now })),

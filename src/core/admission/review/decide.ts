@@ -74,8 +74,18 @@ function decideByRules(pod: NewPod, context: Context): Verdict {
 }
 
 function decideHeld(pod: NewPod, context: Context, hold: Hold): Verdict {
-  if (pod.label === hold.revision) return leave('current');
-  return setLabel(pod, context, hold.revision, { because: 'held', note: describeHold(hold) });
+  const { label } = pod;
+  if (label === hold.revision) return leave('current');
+  const mayStay = label !== undefined && isServed(label, context);
+  return (
+    (mayStay ? keepForAgent(pod, hold.revision) : undefined) ??
+    setLabel(pod, context, hold.revision, { because: 'held', note: describeHold(hold) })
+  );
+}
+
+function keepForAgent(pod: NewPod, revision: string): Verdict | undefined {
+  const reason = pod.breaksWith?.(revision);
+  return reason === undefined ? undefined : leave('pinned-image', `label not changed: ${reason}`);
 }
 
 type LabelledPod = NewPod & { readonly label: string };
@@ -93,8 +103,8 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
       because: 'unserved',
       note: `no injector serves revision ${label}: using ${revision}`,
     });
-  const breaks = pod.breaksWith?.(revision);
-  if (breaks !== undefined) return leave('pinned-image', `label not changed: ${breaks}`);
+  const kept = keepForAgent(pod, revision);
+  if (kept !== undefined) return kept;
   const limitMs = rules.remutateAfterMs(bucket, label);
   if (limitMs === 0) return setLabel(pod, context, revision, { because: 'forced' });
   const deploy = lastDeploy(pod.owners(), nowMs);

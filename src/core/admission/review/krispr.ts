@@ -10,15 +10,7 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import {
-  breaksAgent,
-  brokenAgentText,
-  keepsUnsupportedProbers,
-  revisionKey,
-  textMap,
-  unsupportedProbersText,
-  versionOfRevision,
-} from '../../workload/index.ts';
+import { brokenAgentReason, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
@@ -122,10 +114,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
 
 function breakTest(pod: Subject, label: string | undefined, { versionOf = versionOfRevision }: ReviewContext['rules']) {
   const at = (path: readonly string[]) => pod.at('template', path);
-  return (revision: string) => {
-    if (breaksAgent(at, { from: versionOf(label ?? ''), to: versionOf(revision) })) return brokenAgentText;
-    return keepsUnsupportedProbers(at, versionOf(revision)) ? unsupportedProbersText : undefined;
-  };
+  return (revision: string) => brokenAgentReason(at, { from: versionOf(label ?? ''), to: versionOf(revision) });
 }
 
 const unchanged = { patch: [], remarks: [] };

@@ -1,8 +1,8 @@
 // Why the API server rejects a pod after containers were added to it, although it accepted the original.
 
 import type { JsonObject } from '../../std/json.ts';
+import { resourceAnnotations } from '../../std/proxy-resources.ts';
 import { formatQuantity } from '../../std/quantity.ts';
-import { resourceAnnotations } from '../../std/resource-annotations.ts';
 import {
   type PodResource,
   type PolicyOptions,

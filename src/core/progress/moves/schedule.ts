@@ -28,6 +28,7 @@ export type MoveResult =
   | ({
       readonly kind: 'failed' | 'refused';
       readonly way: Way;
+      readonly to?: string;
       readonly because: string;
       readonly pauseMs?: number | undefined;
     } & Pick<Stop, 'remedy' | 'cause'>)

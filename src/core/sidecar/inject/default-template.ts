@@ -1,5 +1,6 @@
 // Fairway's injection template and its values, for revisions without their own. Hooks, the drain deadline and the order
 // of containers are not part of the template: lifecycle.ts and order.ts set them.
+import { defaultProxyResources } from '../../std/proxy-resources.ts';
 
 /** The injector's configuration with the template `sidecar`. */
 export const defaultConfigText = (): string => `policy: enabled
@@ -41,7 +42,7 @@ export function defaultValuesText({ image, discovery, revision }: DefaultValues)
         excludeInboundPorts: '',
         includeOutboundPorts: '',
         excludeOutboundPorts: '',
-        resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } },
+        resources: defaultProxyResources,
       },
     },
     pilot: { cni: { enabled: false } },

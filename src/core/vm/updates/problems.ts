@@ -32,8 +32,9 @@ export function machineProblem(machine: Machine, { name, nowMs, target }: Group)
 }
 
 function hintFor(machine: Machine): string {
+  const retry = `; to try again, set the tag ${tagKeys.revision} to the machine's current revision`;
   if (!hasFailedRollback(machine))
-    return 'run `mxagent status` on the machine; to repeat a failed upgrade, set its tag to the revision that it runs';
+    return `run \`mxagent status\` on the machine${updateOf(machine) === 'failed' ? retry : ''}`;
   const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
   return `remove the cause${unpin}; the mover repeats the rollback`;
 }

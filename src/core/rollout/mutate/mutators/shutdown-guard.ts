@@ -129,7 +129,7 @@ function annotationOf(subject: Subject, key: string): string {
   return textOf(subject.at('template', ['metadata', 'annotations', key])) ?? '';
 }
 
-/** What an earlier run has added to the grace period. If that is too short for it, its owner has set it since. */
+/** What an earlier run has added to the grace period. 0 if the grace period is not longer than that, because the owner has then changed it. */
 function addedSeconds(subject: Subject): number {
   const annotation = annotationOf(subject, guardAnnotation);
   return /^\d{1,4}$/.test(annotation) && Number(annotation) < graceOf(subject) ? Number(annotation) : 0;
