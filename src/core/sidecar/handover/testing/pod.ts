@@ -44,6 +44,6 @@ function proxy(revision: string): Container {
 
 /** The annotations of a pod whose proxy, with the container ID `old`, is drained. */
 export function drainedAnnotations(restartedMs?: number): Record<string, string> {
-  const proxy = { revision: 'a', image: 'a' };
-  return { [recordKey]: JSON.stringify({ ...proxy, from: proxy, drained: 'old', restartedMs }) };
+  const own = { revision: 'a', image: 'a' };
+  return { [recordKey]: JSON.stringify({ ...own, from: own, drained: 'old', restartedMs }) };
 }
