@@ -477,6 +477,13 @@ test('with --revision, a fairway.yaml is reported', async () => {
     assert.match((await capture([...command, 'a.yaml'], { cwd })).stderr, /fleet-ignored/);
 });
 
+test('a fairway.yml that links to a missing file is an error', async () => {
+  const cwd = folderWith({ 'a.yaml': labelled, 'rollouts.yml': 'production: {1-25-2: 100}\n' });
+  symlinkSync('nowhere/fairway.yml', join(cwd, 'fairway.yml'));
+  const { code, stderr } = await capture(['mutate', 'a.yaml'], { cwd });
+  assert.deepEqual([code, /cannot read fairway\.yml: it is a link/.test(stderr)], [2, true]);
+});
+
 test('a list of namespaces is an error if it is empty or has only names', async () => {
   for (const list of ['', 'namespace/shop', '["shop"]']) {
     const cwd = folderWith({ 'a.yaml': labelled, list });

@@ -1,6 +1,6 @@
 // Reads text files that a flag or an argument names; `-` is standard input.
 import { createReadStream } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { readFile, readlink, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
@@ -45,10 +45,19 @@ async function readBytes(path: string, io: Io): Promise<Uint8Array | undefined> 
     return bytes;
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return await refuseLink(path, io);
     if (code === 'EISDIR') throw new UsageError(`cannot read ${path}: it is a folder`, { cause, hint: 'name a file' });
     throw systemFailure(cause, `read ${path}`);
   }
+}
+
+/** A link without its target, as into a submodule that was not checked out, must not count as an optional file that is absent. */
+async function refuseLink(path: string, io: Io): Promise<undefined> {
+  const target = await readlink(resolve(io.cwd, path)).catch(() => undefined);
+  if (target === undefined) return undefined;
+  throw new UsageError(`cannot read ${path}: it is a link to a file that does not exist`, {
+    hint: 'restore that file, or remove the link',
+  });
 }
 
 const readOnce = new WeakSet<Io>();
