@@ -157,3 +157,23 @@ for (const [what, spec, status, annotations, expected, labels = { 'istio.io/rev'
       expected,
     );
   });
+
+for (const isInTemplate of [true, false])
+  test(`a hold before 1.25 ${isInTemplate ? 'names a' : 'names no'} workload whose ${isInTemplate ? 'template' : 'running pod'} has a forwarded hook`, async () => {
+    const env = [{ name: 'ISTIO_KUBE_APP_PROBERS', value: '{"/app-lifecycle/app/prestopz": {"httpGet": {}}}' }];
+    const { metadata } = injectedPod('1-25-2');
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'web', controller: true }];
+    const pod = { metadata: { ...metadata, ownerReferences }, spec: { containers: [{ name: 'istio-proxy', env }] } };
+    const body = { spec: { template: isInTemplate ? pod : {} } };
+    const answer: Cluster['send'] = ({ method, path }) =>
+      Promise.resolve({
+        status: 200,
+        body: method === 'POST' ? pod : { ...body, items: path.includes('/pods') ? [pod] : [] },
+      });
+    const hold = { namespace: 'shop', revision: '1-24-6', untilMs: 1, because: '' };
+    const problems = await readHoldProblems({ send: answer } as Cluster, hold);
+    assert.equal(
+      problems.some(({ message }) => message.includes('StatefulSet/web do not follow the hold: its injected')),
+      isInTemplate,
+    );
+  });

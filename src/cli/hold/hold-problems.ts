@@ -7,6 +7,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
+  brokenAgentReason,
   controllerKey,
   gatewayNameKey,
   labelGatewaysArguments,
@@ -15,8 +16,10 @@ import {
   ownerOf,
   proxyRevision,
   qualifiedKind,
+  type Reader,
   revisionKey,
   revisionName,
+  versionOfRevision,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
@@ -26,6 +29,7 @@ import { customInjectionOfPod } from '../shared/pods.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
+import { readTemplate } from './read-template.ts';
 import { readSidecarKindProblems } from './sidecar-kinds.ts';
 
 /** It sees only the objects that the account may list. */
@@ -35,16 +39,14 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
+  const gateways = pods.filter((pod) => namesGatewayTemplate(readerOf(pod)));
   const ignoring = [
     ...gatewayProblems(pods, hold),
     ...operatorProblems(pods, hold),
     ...(await readUnlabelled(cluster, all, hold)),
+    ...(await readKeptAgents(cluster, pods, hold)),
     ...(await readSidecarKindProblems(cluster, pods, hold)),
-    ...(await readGatewayProblems(
-      cluster,
-      pods.filter((pod) => namesGatewayTemplate(readerOf(pod))),
-      hold,
-    )),
+    ...(await readGatewayProblems(cluster, gateways, hold)),
     ...(
       await readTemplateRejections(
         cluster,
@@ -102,6 +104,25 @@ async function readUnlabelled(
   const message = `new pods of ${listNames(found.flat())} do not follow the hold, because they lack the label ${revisionKey}`;
   const hint = `deploy them with the label ${revisionKey}=${revision}`;
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
+}
+
+/** Krispr keeps the label of a pod whose agent would not start. istiod also adds forwarded hooks to running pods, so the template decides. */
+async function readKeptAgents(cluster: Cluster, pods: readonly Pod[], { namespace, revision }: Hold) {
+  const reasonOf = (pod: Pod, at: Reader) =>
+    brokenAgentReason(at, {
+      from: versionOfRevision(proxyRevision(pod.metadata) ?? ''),
+      to: versionOfRevision(revision),
+    });
+  const suspects = pods.filter((pod) => reasonOf(pod, readerOf(pod)) !== undefined);
+  const byOwner = new Map(suspects.map((pod) => [controllerKey(pod.metadata), pod]));
+  const found = await inBatches([...byOwner], async ([owner, pod]): Promise<readonly Problem[]> => {
+    const template = await readTemplate(cluster, pod, namespace);
+    const reason = template && reasonOf(pod, template.at);
+    const message = `new pods of ${owner} do not follow the hold: ${reason}`;
+    const hint = `deploy it with a proxy that is made for ${revision}`;
+    return reason === undefined ? [] : [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
+  });
+  return found.flat();
 }
 
 function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {

@@ -1,6 +1,5 @@
 // Finds the workloads that may not work with the held revision's kind of sidecar.
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { watchedTypes } from '../../core/rollout/reach/index.ts';
 import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
@@ -9,7 +8,6 @@ import {
   initContainerProblem,
   mayNeedNativeSidecar,
   nativeSidecarKey,
-  ownerOf,
   revisionKey,
   sidecarKindDependence,
   sidecarKindProblems,
@@ -17,6 +15,7 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunPod, dryRunTemplate } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
+import { readTemplate } from './read-template.ts';
 
 /** @param pods those that have another revision */
 export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly Pod[], hold: Hold) {
@@ -37,19 +36,14 @@ export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly
   return found.flat();
 }
 
-/** A running pod does not show what its template had. */
 async function readDependence(cluster: ApiServer, pod: Pod, { namespace, revision }: Hold, isNative: boolean) {
-  const owner = ownerOf(pod);
-  const type = watchedTypes.find(({ kind }) => kind === owner?.kind);
-  if (type === undefined) return [];
-  const root = type.group === '' ? '/api' : `/apis/${type.group}`;
-  const path = `${root}/${type.version}/namespaces/${namespace}/${type.plural}/${encodeURIComponent(owner?.name ?? '')}`;
-  const { body } = await cluster.send({ method: 'GET', path });
-  const dependence = sidecarKindDependence((at) => valueAt(asObject(body), ['spec', 'template', ...at]));
+  const template = await readTemplate(cluster, pod, namespace);
+  if (template === undefined) return [];
+  const dependence = sidecarKindDependence(template.at);
   const problems = sidecarKindProblems(dependence, { wasNative: !isNative, isNative }, revision);
   if (problems.length === 0) return [];
   // Krispr keeps the kind of sidecar for only some pods. Fairway's injector accepts a pod's own proxy with both kinds.
-  const found = await dryRunTemplate(cluster, namespace, asObject(body));
+  const found = await dryRunTemplate(cluster, namespace, template.controller);
   if (typeof found !== 'string' && nativeSidecarKey in found) return 'kept';
   if (typeof found !== 'string' && (dependence === 'hook' || dependence === 'native')) return [];
   // A quota can reject the dry run too.

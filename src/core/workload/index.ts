@@ -93,7 +93,7 @@ export {
   nativeSidecarKey,
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
-export { endsProxy, namesGatewayTemplate, proxyName } from './own-proxy.ts';
+export { endsProxy, namesGatewayTemplate, proxyName, type Reader } from './own-proxy.ts';
 export { controllerKey, controllerReference } from './owner.ts';
 export {
   breaksAgent,

@@ -7,14 +7,16 @@ import { namesGatewayTemplate, ownProxyPath, type Reader } from './own-proxy.ts'
 /** Whether `spec.resources` has a lower limit than the proxy that Istio's template adds by default. */
 export function isBelowProxyLimits(at: Reader): boolean {
   if (at(['spec', 'resources', 'limits']) === undefined) return false;
-  if (ownProxyPath(at) !== undefined || namesGatewayTemplate(at)) return false;
+  if (namesGatewayTemplate(at)) return false;
+  const own = ownProxyPath(at);
   const annotation = (name: string) => at(['metadata', 'annotations', `sidecar.istio.io/${name}`]);
   const names = Object.values(resourceAnnotations).flatMap((each) => Object.values(each));
   const hasDefaults = names.every((name) => annotation(name) === undefined);
   return (['cpu', 'memory'] as const).some((resource) => {
-    const ofProxy = amountOf(
-      hasDefaults ? defaultProxyResources.limits[resource] : annotation(resourceAnnotations.limits[resource]),
-    );
+    const injected = hasDefaults
+      ? defaultProxyResources.limits[resource]
+      : annotation(resourceAnnotations.limits[resource]);
+    const ofProxy = amountOf((own && at([...own, 'resources', 'limits', resource])) ?? injected);
     const ofPod = amountOf(at(['spec', 'resources', 'limits', resource]));
     return ofProxy !== undefined && ofPod !== undefined && ofPod < ofProxy;
   });

@@ -126,6 +126,8 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
   ['a sleep hook before native sidecars', withKinds('never', 'auto', 'hook'), ['sidecar-kind', 'native-sidecars']],
   ['a sleep hook after istiod has changed to native sidecars', withKinds('always', 'auto', 'hook'), ['sidecar-kind']],
   ['a sleep hook with classic sidecars', withKinds('never', 'never', 'hook'), []],
+  ['low limits with classic sidecars', withKinds('never', 'never', 'limits'), []],
+  ['low limits before classic sidecars', withKinds('auto', 'never', 'limits'), ['sidecar-kind', 'native-sidecars']],
   ['a Job before classic sidecars', withKinds('auto', 'never', 'job'), ['sidecar-kind', 'native-sidecars']],
   [
     'an init container before classic sidecars',

@@ -50,7 +50,8 @@ function findingsOf(
 }
 
 /**
- * `before` are the revisions that its pods may have had so far. They matter only for Jobs, many of which end a classic proxy in a script.
+ * `before` are the revisions that its pods may have had so far. They matter only for Jobs, many of which end a classic proxy in a script,
+ * and for limits, because a mesh can give its proxies lower ones.
  * Other pods that run prove nothing, because the setting of their istiod may have changed since.
  */
 function ofKind(
@@ -61,7 +62,8 @@ function ofKind(
   if (kindDependence === undefined) return [];
   const needed = needsNativeSidecar(kindDependence);
   const revision = next.find((each) => kinds.get(each) === !needed);
-  const wasNative = kindDependence === 'job' ? before.some((each) => kinds.get(each)) : needed;
+  const wasNative =
+    kindDependence === 'job' || kindDependence === 'limits' ? before.some((each) => kinds.get(each)) : needed;
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 

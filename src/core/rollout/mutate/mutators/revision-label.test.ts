@@ -59,3 +59,13 @@ for (const [spec, codes] of [
     const result = mutateStream(byteText(toByteString(manifest)), { mutators: [revisionLabel({ revisionOf })] });
     assert.deepEqual([result.changed.length, result.remarks.map(({ code }) => code)], [1 - codes.length, codes]);
   });
+
+for (const [version, codes] of [
+  ['1.24.6', ['warning proxy-too-new']],
+  ['1.25.2', []],
+] as const)
+  test(`an injected proxy that forwards a hook gets ${codes.length} warnings with Istio ${version}`, () => {
+    const env = `[{name: ISTIO_KUBE_APP_PROBERS, value: '{"/app-lifecycle/a/prestopz": {"httpGet": {}}}'}]`;
+    const manifest = workload('apps/v1 Deployment').replace('[]', `[{name: istio-proxy, image: auto, env: ${env}}]`);
+    assert.deepEqual(remarks(manifest, { versionOf: () => version }), codes);
+  });

@@ -1,8 +1,7 @@
 // Sets the label `istio.io/rev` on the pod templates of workloads that are in the mesh.
 import { isNamespaceName } from '../../../std/object-name.ts';
 import {
-  breaksAgent,
-  brokenAgentText,
+  brokenAgentReason,
   controlPlaneNamespace,
   decidingPodFacts,
   defaultRevision,
@@ -232,11 +231,11 @@ function valueRemarks(subject: Subject, { revision, versionOf }: Settings): read
 
 function pinnedRemarks(subject: Subject, { revision, versionOf }: Settings): readonly Remark[] {
   const at = (to: readonly string[]) => subject.at('template', to);
-  return pinnedProblems(pinnedImage(at), revision, versionOf).map((problem) =>
-    breaksAgent(at, { from: undefined, to: versionOf(revision) })
-      ? { ...problem, message: `${problem.message}. Its pods may not start: ${brokenAgentText}` }
-      : problem,
-  );
+  const [pinned] = pinnedProblems(pinnedImage(at), revision, versionOf);
+  const reason = brokenAgentReason(at, { from: undefined, to: versionOf(revision) });
+  if (reason === undefined) return pinned === undefined ? [] : [pinned];
+  if (pinned !== undefined) return [{ ...pinned, message: `${pinned.message}. Its pods may not start: ${reason}` }];
+  return [warning('proxy-too-new', `its pods may not start with revision ${revision}: ${reason}`)];
 }
 
 /** The program that would have replaced it no longer decides about the revision. */

@@ -17,6 +17,8 @@ const specs = {
   },
   server: { containers: [app] },
   small: { containers: [app], resources: { limits: { cpu: 1, memory: '2Gi' } } },
+  auto: { containers: [app, proxy], resources: { limits: { cpu: 1 } } },
+  fitting: { containers: [app, { ...proxy, resources: { limits: { cpu: 1 } } }], resources: { limits: { cpu: 1 } } },
   large: { containers: [app], resources: { limits: { cpu: 2, memory: '1Gi' } } },
 };
 
@@ -43,6 +45,8 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['sql', '1-27-0', '1-26-0', 'true'],
   ['small', '1-27-0', '1-26-0', 'true'],
   ['small', '1-25-2', '1-26-0', undefined],
+  ['auto', '1-27-0', '1-26-0', 'true'],
+  ['fitting', '1-27-0', '1-26-0', undefined],
   ['large', '1-27-0', '1-26-0', undefined],
   ['server', '1-27-0', '1-26-0', undefined],
 ] as const)
