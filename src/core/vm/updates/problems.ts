@@ -93,7 +93,8 @@ export function rollbackProblems(group: Group, back: readonly Machine[]): readon
 
 function rollbackHealthProblems(group: Group, back: readonly Machine[]): readonly UpdateProblem[] {
   if (back.length > 0 && !group.machines.some(({ isHealthy }) => isHealthy)) return [withoutEntries(group)];
-  const broken = group.machines.filter((each) => isBroken(each, group));
+  // A machine can be unhealthy for a moment during its update.
+  const broken = group.machines.filter((each) => isBroken(each, group) && updateOf(each) !== 'running');
   if (broken.length < limitOf(group) || !back.some(({ isHealthy }) => isHealthy)) return [];
   const message = `the rollback waits, because machines have become unhealthy during it: ${namesOf(broken)}`;
   return [
