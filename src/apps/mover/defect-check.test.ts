@@ -5,17 +5,21 @@ import { DefectCheck } from './defect-check.ts';
 const serving = { isReady: true, isOpen: true, readyMs: 0, active: 0, quietMs: 0 };
 const own = { ...serving, name: 'istio-proxy', isNew: false };
 const bridge = { ...serving, name: 'fairway-proxy-1', isNew: true };
-const backend = ['route_configs', '  "cluster": "outbound|80||web.team"\n'] as const;
-const address = ['/listeners', 'virtualInbound::0.0.0.0:15006\na::240.240.0.1:5432\n'] as const;
+const backend = ['route_configs', '  "cluster": "outbound|80||web.team"\n', ''] as const;
+const address = [
+  '/listeners',
+  'virtualInbound::0.0.0.0:15006\na::240.240.0.1:5432\n',
+  'a::240.240.0.2:5432\n',
+] as const;
 
-for (const [what, [part, answer], isRescue, isDefect] of [
+for (const [what, [part, answer, ofBridge], isRescue, isDefect] of [
   ['a backend', backend, false, true],
   ['a backend', backend, true, false],
   ['an allocated address', address, true, true],
 ] as const)
   test(`a bridge that lacks ${what} ${isDefect ? 'stops' : 'does not stop'} ${isRescue ? 'a rescue' : 'an upgrade'}`, async () => {
     const ports = (_: string, port: number, path: string) =>
-      Promise.resolve(port === 15000 && path.includes(part) ? answer : '');
+      Promise.resolve(path.includes(part) ? (port === 15000 ? answer : ofBridge) : '');
     const { defect } = await new DefectCheck(ports, { isRescue }).check(bridge, own, [bridge]);
     assert.equal(defect !== undefined, isDefect);
   });

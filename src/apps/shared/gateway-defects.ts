@@ -1,8 +1,6 @@
 // Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { findLost, has, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
-
-const openPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
+import { has, namesOf, type Proxies, type Query, type ReadAdmin, wildcardPorts, without } from './read-admin.ts';
 
 const routesPath = '/config_dump?resource=dynamic_route_configs';
 
@@ -23,7 +21,7 @@ const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mas
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh, isRescue }: Proxies): Promise<string | undefined> {
   if (await has(old, ['/listeners', /^(virtual(?:In|Out)bound)::/gm])) return undefined;
-  const [port] = await without(await namesOf(old, openPorts), fresh, openPorts);
+  const [port] = await without(await namesOf(old, wildcardPorts), fresh, wildcardPorts);
   if (port !== undefined)
     return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;
   const host = await findHost({ old, fresh });
@@ -46,6 +44,17 @@ async function findBackendDefect(proxies: Proxies): Promise<string | undefined> 
   const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
   if (lost === undefined) return undefined;
   return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
+}
+
+/**
+ * The first name that only the old proxy has.
+ * @param names those to look for. Default: all that the old proxy has
+ */
+async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
+  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
+  // It may have been deleted, or have arrived, since the first request.
+  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
+  return name;
 }
 
 /** Passes only the items of the lists with this name. */

@@ -102,18 +102,26 @@ test('a network filter whose Wasm module is not loaded is a defect', async () =>
   assert.equal(await findDefect({ old, fresh: old }), undefined);
 });
 
-for (const [address, isLost] of [
-  ['240.240.109.147:5432', true],
-  ['[2001:2::f0f0:3]:5432', true],
-  ['10.96.0.7:5432', false],
+const sidecar = (istiod: string, ...addresses: readonly string[]): ReadAdmin =>
+  envoy({
+    '/listeners': ['virtualInbound::0.0.0.0:15006', ...addresses.map((each) => `a::${each}:5432`)].join('\n'),
+    '/server_info': `  "discoveryAddress": "${istiod}",\n`,
+  });
+
+for (const [before, after, isLost] of [
+  [['240.240.109.147'], ['240.240.0.3'], true],
+  [['[2001:2::f0f0:9]'], ['[2001:2::3]'], true],
+  [['0.0.0.0'], ['240.240.0.3'], true],
+  [['240.240.0.3'], ['0.0.0.0'], false],
+  [['240.240.0.3'], [], false],
+  [['0.0.0.0'], ['0.0.0.0', '240.240.0.3'], false],
+  [['10.96.0.7'], ['240.240.0.3'], false],
 ] as const)
-  test(`a sidecar without a listener on ${address} has ${isLost ? 'a' : 'no'} defect in the same pod, and none in a new pod`, async () => {
-    const old = envoy({ '/listeners': `virtualInbound::0.0.0.0:15006\na::${address}\n` });
-    const fresh = envoy({ '/listeners': 'a::240.240.0.3:5432\n' });
-    assert.equal((await findInPlaceDefect({ old, fresh }))?.includes(address) === true, isLost);
-    assert.equal(await findInPlaceDefect({ old, fresh: old }), undefined);
-    assert.equal(await findInPlaceDefect({ old, fresh }, fresh), undefined, 'only an earlier bridge has it');
-    assert.equal(await findDefect({ old, fresh }), undefined);
+  test(`listeners on [${after.join()}] instead of [${before.join()}] are ${isLost ? 'a' : 'no'} defect in the same pod`, async () => {
+    const [old, fresh] = [sidecar('a', ...before), sidecar('b', ...after)];
+    assert.equal((await findInPlaceDefect({ old, fresh }))?.includes('port 5432') === true, isLost);
+    assert.equal(await findInPlaceDefect({ old, fresh }, sidecar('b')), undefined, "it has the agent's istiod");
+    assert.equal(await findDefect({ old, fresh }), undefined, 'a new pod has its own agent');
   });
 
 test('a lost backend does not stop the way back of a gateway', async () => {
@@ -125,6 +133,9 @@ test('a Wasm module that only the new Envoy cannot download is a defect', async 
   const defect = (old: Record<string, string>, fresh: Record<string, string>) =>
     findDefect({ old: envoy(old), fresh: envoy(fresh) });
   assert.match((await defect({ v8 }, { v8, fetch_failures })) ?? '', /Wasm module/);
-  assert.match((await defect({ v8, fetch_failures }, { fetch_failures })) ?? '', /Wasm module/);
+  assert.match(
+    (await defect({ v8, fetch_failures }, { v8: v8.replace('3', '2'), fetch_failures })) ?? '',
+    /Wasm module/,
+  );
   assert.equal(await defect({ v8, fetch_failures }, { v8, fetch_failures }), undefined);
 });

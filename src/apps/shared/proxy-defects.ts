@@ -158,11 +158,19 @@ async function findLostModule({ old, fresh }: Proxies): Promise<string | undefin
 /** Envoy itself downloads the modules of filters in listeners. The old proxy's failure may be long ago. */
 async function hasLostDownload({ old, fresh }: Proxies): Promise<boolean> {
   const failures = counted('wasm.remote_load_fetch_failures');
-  return (await has(fresh, failures)) && !((await has(old, failures)) && (await runsWasm(fresh)));
+  if (!(await has(fresh, failures))) return false;
+  return !(await has(old, failures)) || (await countWasmMachines(fresh)) < (await countWasmMachines(old));
 }
 
+async function countWasmMachines(read: ReadAdmin): Promise<number> {
+  const [count = 0] = await namesOf(read, [wasmMachines[0], /^wasm\..{0,99}\.v8\.active: (\d{1,9})$/gm]);
+  return Number(count);
+}
+
+const wasmMachines = counted('wasm\\..{0,99}\\.v8\\.active');
+
 export function runsWasm(read: ReadAdmin): Promise<boolean> {
-  return has(read, counted('wasm\\..{0,99}\\.v8\\.active'));
+  return has(read, wasmMachines);
 }
 
 /**

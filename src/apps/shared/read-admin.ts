@@ -14,6 +14,9 @@ export interface Proxies {
 /** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
 export type Query = readonly [path: string, names: RegExp];
 
+/** The ports of listeners for all addresses. */
+export const wildcardPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
+
 export const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
 
 /** The pod is not trusted, and many pods move at the same time. */
@@ -35,17 +38,6 @@ export async function without(names: ReadonlySet<string>, read: ReadAdmin, query
   const left = new Set(names);
   if (left.size > 0) await scan(read, query, (name) => left.delete(name));
   return left;
-}
-
-/**
- * The first name that only the old proxy has.
- * @param names those to look for. Default: all that the old proxy has
- */
-export async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
-  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
-  // It may have been deleted, or have arrived, since the first request.
-  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
-  return name;
 }
 
 export async function scan(read: ReadAdmin, [path, names]: Query, onName: (name: string) => unknown): Promise<void> {
