@@ -9,7 +9,7 @@ import { readState } from './state-file.ts';
 
 /** As long as Istio's service drains. */
 const drainMs = 5000;
-const pollMs = 500;
+const pollMs = 100;
 /** Unlike SIGTERM, this keeps DNS and outbound connections. */
 const drainInbound = { method: 'POST', path: '/drain_listeners?inboundonly&graceful&skip_exit', timeoutMs: 2000 };
 
