@@ -21,6 +21,7 @@ before(() => {
   const run = spawnSync(
     process.execPath,
     [
+      '--import=./scripts/seed.ts',
       '--test',
       '--test-isolation=none',
       '--test-reporter=tap',
