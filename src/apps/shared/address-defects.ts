@@ -9,6 +9,7 @@ const controlPlane: Query = ['/server_info', /"discoveryAddress": "(.{1,256}?)"/
 export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promise<string | undefined> {
   const port = await findLostPort(proxies);
   if (port === undefined) return undefined;
+  // A proxy of the agent's own istiod has the same addresses as the agent.
   const ofAgent = await namesOf(own, controlPlane);
   if (ofAgent.size > 0 && (await without(ofAgent, proxies.fresh, controlPlane)).size === 0) return undefined;
   return `the new proxy expects another address than the pod's DNS has for a ServiceEntry with the port ${port}; set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods, or replace the pod`;
@@ -19,7 +20,7 @@ async function findLostPort({ old, fresh }: Proxies): Promise<string | undefined
   const dropped = portsOf(before.addresses.difference(after.addresses)).union(
     before.wildcards.difference(after.wildcards),
   );
-  // Without another address on that port, a wildcard serves the old one, or the ServiceEntry was deleted just now.
+  // A dropped listener counts only if its port has a new address. Otherwise a wildcard has replaced it, or its ServiceEntry was deleted.
   const [port] = portsOf(after.addresses.difference(before.addresses)).intersection(dropped);
   return port;
 }

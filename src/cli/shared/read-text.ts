@@ -51,7 +51,7 @@ async function readBytes(path: string, io: Io): Promise<Uint8Array | undefined> 
   }
 }
 
-/** A link without its target, as into a submodule that was not checked out, must not count as an optional file that is absent. */
+/** A broken link is an error even if the file is optional. It may lead into a submodule that was not checked out. */
 async function refuseLink(path: string, io: Io): Promise<undefined> {
   const target = await readlink(resolve(io.cwd, path)).catch(() => undefined);
   if (target === undefined) return undefined;

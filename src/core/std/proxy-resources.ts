@@ -1,6 +1,6 @@
 // The resources of a proxy.
 
-/** Those of Istio's charts. */
+/** The defaults of Istio's charts. */
 export const defaultProxyResources = {
   requests: { cpu: '100m', memory: '128Mi' },
   limits: { cpu: '2', memory: '1Gi' },

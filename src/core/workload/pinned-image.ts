@@ -35,7 +35,7 @@ export function breaksAgent(at: Reader, versions: Parameters<typeof startsForwar
   return startsForwardingHooks(versions) && hasOutdatedAgent(at);
 }
 
-/** Why the agent of a pod starts with an istiod of the version `from`, but not with one of `to`. */
+/** Why a pod's agent would not start after its istiod changes from the version `from` to `to`; undefined if it would start. */
 export function brokenAgentReason(
   at: Reader,
   versions: Parameters<typeof startsForwardingHooks>[0],
@@ -44,7 +44,7 @@ export function brokenAgentReason(
   return keepsUnsupportedProbers(at, versions.to) ? unsupportedProbersText : undefined;
 }
 
-/** Whether a pod that was injected in a file has entries in its proxy that the agent of this version exits with. istiod changes only the image. */
+/** A proxy that was injected in a file keeps its list of hooks and probes, because istiod changes only its image. An older agent may not support that list. */
 function keepsUnsupportedProbers(at: Reader, version: string | undefined): boolean {
   const proxy = { image: `proxyv2:${version}` };
   const path = version === undefined || supports(proxy, 'lifecycleHook', 'istio') ? undefined : ownProxyPath(at);
@@ -56,7 +56,7 @@ function keepsUnsupportedProbers(at: Reader, version: string | undefined): boole
 }
 
 const unsupportedProbersText =
-  'its injected proxy forwards hooks or probes with which the agent of that revision exits; inject its manifest again';
+  'its injected proxy forwards hooks or probes that the agent of that revision does not support; inject its manifest again';
 
 const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 'tcpSocket'].map((kind) => [hook, kind]));
 

@@ -19,7 +19,7 @@ export interface Rules {
 export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
-  /** Why its agent starts with its label, but not with this revision; undefined if it starts. */
+  /** Why its agent would not start with this revision; undefined if it would start. */
   readonly breaksWith?: (revision: string) => string | undefined;
   /** Whether an injector selects it with its own labels, or with this revision. */
   readonly isInjected?: (revision?: string) => boolean;

@@ -16,10 +16,11 @@ import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } f
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
 export type MoveResult =
-  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. `to`: the revision, if the move has finished an earlier one. */
+  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. */
   | {
       readonly kind: 'moved';
       readonly way: Way;
+      /** Set if the mover first had to finish an earlier move: the revision of that move. */
       readonly to?: string;
       readonly staysBecause?: string;
       readonly uncheckedBecause?: string;

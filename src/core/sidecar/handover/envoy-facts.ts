@@ -12,7 +12,7 @@ export interface EnvoyFacts {
   readonly hasRejected: boolean;
   /** Whether a worker thread has ever needed more than 200 ms for one pass of its event loop, usually for lack of CPU time. */
   readonly wasSlow: boolean;
-  /** Whether its health check was failed. It then ends each HTTP connection after one response, and fails its readiness probe. */
+  /** Whether it got the request `/healthcheck/fail`. It then ends each HTTP connection after one response, and fails its readiness probe. */
   readonly isDraining: boolean;
 }
 

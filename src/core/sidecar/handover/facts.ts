@@ -19,7 +19,7 @@ export interface ProxyFacts extends ImageFacts {
   readonly hasRejected?: boolean;
   /** Whether Envoy's workers have lagged, so that connections may wait to be accepted. */
   readonly wasSlow?: boolean;
-  /** Whether Envoy's health check was failed, as the step `drain` can do. */
+  /** Whether Envoy got the request `/healthcheck/fail`, which the step `drain` can send. */
   readonly isDraining?: boolean;
   /** Why it must not replace the other proxy although it got ready. A bridge then counts as having rejected its configuration. */
   readonly defect?: string;

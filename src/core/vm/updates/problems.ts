@@ -32,11 +32,13 @@ export function machineProblem(machine: Machine, { name, nowMs, target }: Group)
 }
 
 function hintFor(machine: Machine): string {
-  const retry = `; to try again, set the tag ${tagKeys.revision} to the machine's current revision`;
-  if (!hasFailedRollback(machine))
-    return `run \`mxagent status\` on the machine${updateOf(machine) === 'failed' ? retry : ''}`;
-  const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
-  return `remove the cause${unpin}; the mover repeats the rollback`;
+  if (hasFailedRollback(machine)) {
+    const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
+    return `remove the cause${unpin}; the mover repeats the rollback`;
+  }
+  const inspect = 'run `mxagent status` on the machine';
+  if (updateOf(machine) !== 'failed') return inspect;
+  return `${inspect}; to try again, set the tag ${tagKeys.revision} to the machine's current revision`;
 }
 
 /** One for each object. */

@@ -27,7 +27,7 @@ export function isUnguarded(container: Record<string, Value>): boolean {
   return !isProxy(container) && !hasPreStop(container);
 }
 
-/** A text is a placeholder that another tool replaces. */
+/** A string counts as a hook, because it is a placeholder that another tool replaces. */
 export function hasPreStop({ lifecycle }: Record<string, Value>): boolean {
   const hook = isMap(lifecycle) ? lifecycle['preStop'] : lifecycle;
   return isMap(hook) || typeof hook === 'string';
