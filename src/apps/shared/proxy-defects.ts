@@ -163,14 +163,14 @@ async function hasLostDownload({ old, fresh }: Proxies): Promise<boolean> {
 }
 
 async function countWasmMachines(read: ReadAdmin): Promise<number> {
-  const [count = 0] = await namesOf(read, [wasmMachines[0], /^wasm\..{0,99}\.v8\.active: (\d{1,9})$/gm]);
+  const [count = 0] = await namesOf(read, [counted(wasmGauge)[0], new RegExp(`^${wasmGauge}: (\\d{1,9})$`, 'gm')]);
   return Number(count);
 }
 
-const wasmMachines = counted('wasm\\..{0,99}\\.v8\\.active');
+const wasmGauge = 'wasm\\..{0,99}\\.v8\\.active';
 
 export function runsWasm(read: ReadAdmin): Promise<boolean> {
-  return has(read, wasmMachines);
+  return has(read, counted(wasmGauge));
 }
 
 /**

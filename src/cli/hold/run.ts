@@ -11,7 +11,7 @@ import {
   untilText,
 } from '../../core/rollout/hold/index.ts';
 import { dayMs } from '../../core/std/duration.ts';
-import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
 import { revisionNameProblem } from '../../core/std/revision-name.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
@@ -89,11 +89,21 @@ function reasonOf({ because }: SetFlags): string {
 async function revisionOf({ revision, config }: SetFlags, io: Io): Promise<string> {
   const problem = revisionNameProblem(revision);
   if (problem !== undefined) throw new UsageError(problem.message, { hint: problem.hint });
-  const { revisions } = await loadFleetFile({ config }, io);
-  if (revisions?.get(revision)?.retired !== true) return revision;
+  if (!(await isRetired(revision, config, io))) return revision;
   throw new UsageError(`fairway.yml marks the revision ${revision} as retired`, {
     hint: 'choose another with --revision',
   });
+}
+
+/** A hold is urgent, so a broken file in the current folder must not stop it. */
+async function isRetired(revision: string, config: string, io: Io): Promise<boolean> {
+  try {
+    return (await loadFleetFile({ config }, io)).revisions?.get(revision)?.retired === true;
+  } catch (error) {
+    if (!(error instanceof SpecError)) throw error;
+    writeLine(io.stderr, `warning: fairway.yml is invalid, so it is not known whether ${revision} is retired`);
+    return false;
+  }
 }
 
 export async function runList(flags: ListFlags, io: Io): Promise<void> {

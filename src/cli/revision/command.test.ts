@@ -290,6 +290,14 @@ test('revision retire writes a valid fairway.yml only when nothing uses the revi
   assert.match(held.stderr, /marks the revision 1-25-2 as retired/);
 });
 
+test('an invalid fairway.yml does not stop a hold', async () => {
+  const { cwd, file } = retiring();
+  writeFileSync(file, '<<<<<<< HEAD\n');
+  const env = { KUBECONFIG: join(cwd, 'missing') };
+  const { stderr } = await capture(['hold', '--revision', '1-25-2', '--because', 'x'], { cwd, env });
+  assert.match(stderr, /^warning: fairway.yml is invalid.*\nerror: .*kubeconfig/);
+});
+
 test('revision retire needs all clusters of fairway.yml', async () => {
   const { retire, file } = retiring();
   writeFileSync(file, 'clusters: {eu: {}, us: {}}\n');

@@ -21,6 +21,7 @@ import { withAccess } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
 import { readMore } from './read-more.ts';
+import { watch } from './watch.ts';
 import { withoutRepeats } from './without-repeats.ts';
 
 export interface StatusFlags extends StatesFlags {
@@ -37,19 +38,29 @@ const exitCodes = { finished: 0, 'on-time': 0, late: 1, unknown: 69 } as const;
 export async function runStatus(flags: StatusFlags, io: Io): Promise<void> {
   if (flags.labelCommands === true) return await printLabelCommands(flags, io);
   const nextStderr = withoutRepeats(io.stderr);
-  for (;;) {
-    const progress = withRemedyAccess(await readProgress(flags, { ...io, stderr: nextStderr() }), flags);
-    if (flags.output === 'json' || flags.output === 'yaml') await printData(io, flags.output, progress);
-    else
-      io.stdout.write(
-        statusText(progress, { isWide: flags.output === 'wide', columns: io.columns, nowMs: io.nowMs() }),
-      );
-    io.exitCode = exitCodes[progress.state];
-    if (flags.watch !== true || progress.state === 'finished') return;
-    const isReaderGone = io.stdout.readerGone?.then(() => true) ?? new Promise<never>(() => {});
-    if (await Promise.race([sleep(watchMs, false), isReaderGone])) return;
-    io.stdout.write('\n');
-  }
+  await watch({
+    poll: async () => {
+      const progress = withRemedyAccess(await readProgress(flags, { ...io, stderr: nextStderr() }), flags);
+      await printProgress(progress, flags, io);
+      io.exitCode = exitCodes[progress.state];
+      return flags.watch !== true || progress.state === 'finished';
+    },
+    pause: async () => {
+      const readerGone = io.stdout.readerGone?.then(() => false) ?? new Promise<never>(() => {});
+      const continues = await Promise.race([sleep(watchMs, true), readerGone]);
+      if (continues) io.stdout.write('\n');
+      return continues;
+    },
+    onFailure: ({ message }) => {
+      writeLine(io.stderr, `warning: ${message}; trying again`);
+      io.exitCode = exitCodes.unknown;
+    },
+  });
+}
+
+async function printProgress(progress: Progress, { output }: StatusFlags, io: Io): Promise<void> {
+  if (output === 'json' || output === 'yaml') return await printData(io, output, progress);
+  io.stdout.write(statusText(progress, { isWide: output === 'wide', columns: io.columns, nowMs: io.nowMs() }));
 }
 
 function withRemedyAccess(progress: Progress, { kubeconfig }: StatusFlags): Progress {

@@ -225,10 +225,14 @@ const terminalIsFinal: Property = (simulation) => {
   });
 };
 
-const terminalMeansEnded: Property = (simulation) => {
+const terminalMeansEnded: Property = (simulation, { spec }) => {
+  // In a new sandbox, init containers run again. The kubelet rejects each status in which one waits after it has completed
+  // (checkContainerStateTransition). TerminatePod then sets the phase Failed in the last accepted status.
+  const lost = simulation.inputs.some(([, received]) => received.kind === 'sandboxLost');
+  const mayBeStale = lost && spec.restartPolicy === 'OnFailure' && podContainers(spec).inits.length > 0;
   for (const { pod } of writes(simulation)) {
     if (pod.status.phase !== 'Failed' && pod.status.phase !== 'Succeeded') continue;
-    for (const { name, state } of containersOf(pod.status)) assert.equal(state.running, undefined, name);
+    for (const { name, state } of containersOf(pod.status)) assert.ok(mayBeStale || state.running === undefined, name);
     const isReady = pod.status.conditions.find(({ type }) => type === 'Ready');
     assert.notEqual(isReady?.status, 'True');
   }

@@ -1,5 +1,6 @@
 // The containers of a pod template, as the shutdown guard reads them.
 import type { Value } from '../../../formats/manifest/index.ts';
+import { isObject } from '../../../std/json.ts';
 import { proxyName } from '../../../workload/index.ts';
 import type { Subject } from '../subject.ts';
 
@@ -12,7 +13,7 @@ export function containersOf(
 }
 
 export function isMap(value: unknown): value is Record<string, Value> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isObject(value);
 }
 
 export function isProxy(container: Record<string, Value>): boolean {
