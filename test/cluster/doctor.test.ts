@@ -349,6 +349,13 @@ test('Krispr as a policy: missing parts and unsupported features are findings', 
   const spec = { replicas: 0, selector: { matchLabels: labels }, template };
   apply({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'late', namespace: 'shop' }, spec });
   assert.match(await stale(), /^the policy's tables lack the selector of shop\/Deployment\/late;/);
-  writeFileSync(path('rollouts.yml'), 'production: {a-1: 100}\n');
-  assert.match(await stale(), /tables are outdated/);
+  writeFileSync(path('fairway.yml'), 'admission: {unlabelled: {shop: label}}\n');
+  assert.doesNotMatch(await stale(), /outdated/, 'the edit is not deployed');
+  assert.match((await find('krispr-stale'))[0]?.message ?? '', /differ in admission.unlabelled/);
+  await install('--config', folder, '--mode', 'policy');
+  assert.match(await stale(), /shop has b-2, and should have b-2 also for unlabelled pods/);
+  assert.doesNotMatch(await stale(), /no replica/);
+  const silent = JSON.stringify({ spec: { renewTime: '2026-01-01T00:00:00.000000Z' } });
+  kubectl(['-n', 'fairway-system', 'patch', 'lease', 'fairway-admission-policy', '--type=merge', '-p', silent]);
+  assert.match(await stale(), /no replica of fairway-admission/);
 });

@@ -46,6 +46,7 @@ async function runInstance(ec2: EC2, tags: Tags, more: Partial<RunInstancesReque
     ImageId: 'ami-1',
     MinCount: 1,
     MaxCount: 1,
+    MetadataOptions: { InstanceMetadataTags: 'enabled' },
     TagSpecifications: [{ ResourceType: 'instance', Tags: list }],
     ...more,
   });
@@ -64,6 +65,15 @@ cloudContract('EC2', async () => {
       return Object.fromEntries((instance.Tags ?? []).map((tag) => [tag.Key ?? '', tag.Value ?? '']));
     },
   };
+});
+
+test('an instance that cannot read its tags has no revision until its first update', async () => {
+  const [ec2, cloud] = [new EC2({ region: 'us-west-2' }), ec2Cloud('us-west-2')];
+  const id = await runInstance(ec2, machineTags, { MetadataOptions: { InstanceMetadataTags: 'disabled' } });
+  const revisions = async () => (await cloud.list()).map(({ tags }) => tags[tagKeys.revision]);
+  assert.deepEqual(await revisions(), [undefined]);
+  await cloud.setTags(id, { [tagKeys.revision]: '1-25-2' }, new AbortController().signal);
+  assert.deepEqual(await revisions(), ['1-25-2']);
 });
 
 /** What the mxagent of each address reports. */

@@ -19,11 +19,7 @@ export function ec2Cloud(region: string, { pageSize = 1000, listMs = 300_000 } =
   return {
     list: async () => {
       const instances = await listInstances(client, pageSize, AbortSignal.timeout(listMs));
-      readingTags = new Set(
-        instances
-          .filter((each) => each.MetadataOptions?.InstanceMetadataTags === 'enabled')
-          .map((each) => each.InstanceId),
-      );
+      readingTags = new Set(instances.filter(readsTags).map((each) => each.InstanceId));
       return instances.map(machineOf);
     },
     setTags: async (id, tags, abortSignal) => {
@@ -51,11 +47,17 @@ async function listInstances(
   return instances;
 }
 
+function readsTags({ MetadataOptions }: Instance): boolean {
+  return MetadataOptions?.InstanceMetadataTags === 'enabled';
+}
+
+/** Omits a revision that the machine cannot read. The machine then gets an update, which switches the option on. */
 function machineOf(instance: Instance): CloudMachine {
+  const tags = (instance.Tags ?? []).filter(({ Key }) => Key !== tagKeys.revision || readsTags(instance));
   return {
     id: instance.InstanceId ?? '',
     zone: instance.Placement?.AvailabilityZone ?? '',
     address: instance.PrivateIpAddress ?? instance.Ipv6Address ?? '',
-    tags: Object.fromEntries((instance.Tags ?? []).map((tag) => [tag.Key ?? '', tag.Value ?? ''])),
+    tags: Object.fromEntries(tags.map((tag) => [tag.Key ?? '', tag.Value ?? ''])),
   };
 }

@@ -10,7 +10,7 @@ import {
   readProxySize,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { runsWasm } from '../shared/proxy-defects.ts';
+import { runsWasm } from '../shared/wasm-defects.ts';
 import { adminPortOf } from './observe.ts';
 import type { PodClient } from './pod-client.ts';
 

@@ -139,3 +139,15 @@ test('a Wasm module that only the new Envoy cannot download is a defect', async 
   );
   assert.equal(await defect({ v8, fetch_failures }, { v8, fetch_failures }), undefined);
 });
+
+test('a pod that accepts HBONE must continue to, but its successor need not', async () => {
+  const plain = 'virtualInbound::0.0.0.0:15006\n';
+  const [old, fresh] = [
+    envoy({ '/listeners': `${plain}connect_terminate::0.0.0.0:15008\n` }),
+    envoy({ '/listeners': plain }),
+  ];
+  assert.match((await findInPlaceDefect({ old, fresh })) ?? '', /does not accept HBONE/);
+  assert.equal(await findInPlaceDefect({ old, fresh: old }), undefined);
+  assert.equal(await findInPlaceDefect({ old: fresh, fresh: old }), undefined);
+  assert.equal(await findDefect({ old, fresh }), undefined);
+});

@@ -3,21 +3,22 @@ import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { findAddressDefect } from './address-defects.ts';
 import { findGatewayDefect } from './gateway-defects.ts';
-import { has, namesOf, type Proxies, type Query, type ReadAdmin, scan, without } from './read-admin.ts';
+import {
+  counted,
+  dumped,
+  has,
+  nameField,
+  namesOf,
+  others,
+  type Proxies,
+  type Query,
+  type ReadAdmin,
+  scan,
+  without,
+} from './read-admin.ts';
+import { findLostModule } from './wasm-defects.ts';
 
 export type { ReadAdmin };
-
-const counted = (filter: string): Query => [
-  `/stats?usedonly&filter=${encodeURIComponent(filter)}`,
-  new RegExp(`^(${filter}): [1-9]`, 'gm'),
-];
-const nameField = /^ *"name": "(.{1,256})",?$/gm;
-/** Envoy copies all resources that match, of every type. This omits Istio's clusters (`a|80||b`) and listeners (`0.0.0.0_80`). */
-const others = `&name_regex=${encodeURIComponent('[^|_]*|[^|]*\\D')}`;
-const dumped = (resource: string, mask: string, filter = others): Query => [
-  `/config_dump?resource=${resource}&mask=${mask}${filter}`,
-  nameField,
-];
 
 const queries = {
   rejectedClusters: counted('cluster_manager.cds.update_rejected'),
@@ -54,10 +55,19 @@ export async function findDefect(proxies: Proxies): Promise<string | undefined> 
   return await firstOf(findLostConfiguration(both), findLostModule(both));
 }
 
-/** `findDefect` for two proxies of one pod. `own` is the proxy that the injector added. */
+/** `findDefect` for two proxies of one pod or machine. `own` is the proxy that answers its DNS queries. */
 export async function findInPlaceDefect(proxies: Proxies, own = proxies.old): Promise<string | undefined> {
-  return await firstOf(findDefect(proxies), findAddressDefect({ ...proxies, old: lenient(proxies.old) }, lenient(own)));
+  const both = { ...proxies, old: lenient(proxies.old) };
+  return await firstOf(findDefect(proxies), findLostTunnel(both), findAddressDefect(both, lenient(own)));
 }
+
+/** A pod or WorkloadEntry keeps its label `networking.istio.io/tunnel`, so its callers continue to use HBONE. */
+async function findLostTunnel({ old, fresh }: Proxies): Promise<string | undefined> {
+  if (!(await has(old, tunnelListener)) || (await has(fresh, tunnelListener))) return undefined;
+  return 'the new proxy does not accept HBONE, which callers use; set PILOT_ENABLE_AMBIENT in its istiod, or replace the pod or machine';
+}
+
+const tunnelListener: Query = [queries.listener[0], /^(connect_terminate)::/gm];
 
 function lenient(read: ReadAdmin): ReadAdmin {
   return (path, onLines) => read(path, onLines).catch(() => undefined);
@@ -146,47 +156,6 @@ async function countCertificates(read: ReadAdmin) {
 }
 
 const maxServers = 2000;
-
-async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
-  if (!(await runsWasm(old))) return undefined;
-  const count = await countLostModules(fresh);
-  const hasLost = count > 0 && count > (await countLostModules(old));
-  if (!hasLost && !(await hasLostDownload({ old, fresh }))) return undefined;
-  return 'the new proxy cannot download or load a Wasm module that the old one runs; its log says why';
-}
-
-/** Envoy itself downloads the modules of filters in listeners. The old proxy's failure may be long ago. */
-async function hasLostDownload({ old, fresh }: Proxies): Promise<boolean> {
-  const failures = counted('wasm.remote_load_fetch_failures');
-  if (!(await has(fresh, failures))) return false;
-  return !(await has(old, failures)) || (await countWasmMachines(fresh)) < (await countWasmMachines(old));
-}
-
-async function countWasmMachines(read: ReadAdmin): Promise<number> {
-  const [count = 0] = await namesOf(read, [counted(wasmGauge)[0], new RegExp(`^${wasmGauge}: (\\d{1,9})$`, 'gm')]);
-  return Number(count);
-}
-
-const wasmGauge = 'wasm\\..{0,99}\\.v8\\.active';
-
-export function runsWasm(read: ReadAdmin): Promise<boolean> {
-  return has(read, counted(wasmGauge));
-}
-
-/**
- * An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. Envoy also lists a module that it
- * cannot load, but has no statistics for it. Old versions have them only for all modules together.
- */
-async function countLostModules(read: ReadAdmin): Promise<number> {
-  const counts = { RBAC: 0, Wasm: 0 };
-  const types = /\.(?:rbac|(?:http|network)\.wasm)\.v3\.(RBAC|Wasm)"/g;
-  // `resource` lists either the HTTP filters or the network filters. `mask` lists both, but is an error if there are none.
-  if (await has(read, [dumped('ecds_filters', 'ecds_filter.name')[0], /^(\{)/gm]))
-    await scan(read, [`/config_dump?mask=ecds_filters${others}`, types], (type) => counts[type as 'RBAC' | 'Wasm']++);
-  const { size } = await namesOf(read, ['/stats?filter=vm_reload$', /^wasm\.(.{1,256})\.vm_reload: /gm]);
-  const loaded = size === 0 && (await runsWasm(read)) ? counts.Wasm : size;
-  return counts.RBAC + Math.max(0, counts.Wasm - loaded);
-}
 
 function describe(kind: string, [name]: ReadonlySet<string>): string | undefined {
   return name && `the new Envoy lacks the ${kind} ${escapeControls(name)}, which the old one has; its log says why`;

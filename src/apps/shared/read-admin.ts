@@ -14,6 +14,18 @@ export interface Proxies {
 /** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
 export type Query = readonly [path: string, names: RegExp];
 
+export const counted = (filter: string): Query => [
+  `/stats?usedonly&filter=${encodeURIComponent(filter)}`,
+  new RegExp(`^(${filter}): [1-9]`, 'gm'),
+];
+export const nameField = /^ *"name": "(.{1,256})",?$/gm;
+/** Envoy copies all resources that match, of every type. This omits Istio's clusters (`a|80||b`) and listeners (`0.0.0.0_80`). */
+export const others = `&name_regex=${encodeURIComponent('[^|_]*|[^|]*\\D')}`;
+export const dumped = (resource: string, mask: string, filter = others): Query => [
+  `/config_dump?resource=${resource}&mask=${mask}${filter}`,
+  nameField,
+];
+
 /** The ports of listeners for all addresses. */
 export const wildcardPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 

@@ -2,16 +2,23 @@
 
 import type { PolicyFacts } from '../../core/admission/injectors/index.ts';
 import { policyName } from '../../core/admission/install/index.ts';
-import { type ClusterFacts, type PolicyTable, policyTable } from '../../core/admission/policy-table/index.ts';
+import {
+  type ClusterFacts,
+  type PolicyTable,
+  policyTable,
+  requestingSuffix,
+} from '../../core/admission/policy-table/index.ts';
 import { type OwnerRecord, type ReadRules, selectingKeys } from '../../core/admission/review/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { isPolicyBound, policyTablesOf } from '../shared/cluster-objects.ts';
+import { readDeployedRules, readPolicyLease } from '../shared/deployed-rules.ts';
 import { listIfServed, type Named } from '../shared/list-objects.ts';
 
 interface Known {
   readonly read: ReadRules | undefined;
   readonly facts: Omit<ClusterFacts, 'rules'>;
   readonly hasWebhook: boolean;
+  readonly nowMs: number;
 }
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -19,23 +26,25 @@ const admission = '/apis/admissionregistration.k8s.io/v1';
 /** Undefined if the policy is not installed, as in clusters before 1.36. */
 export async function readPolicy(
   cluster: ApiServer,
-  { read, facts, hasWebhook }: Known,
+  { read, facts, hasWebhook, nowMs }: Known,
 ): Promise<PolicyFacts | undefined> {
   const policies = await listIfServed(cluster, `${admission}/mutatingadmissionpolicies`);
   if (!(policies as readonly Named[] | undefined)?.some(isKrispr)) return undefined;
   const tables = await policyTablesOf(cluster);
-  const revisions = new Map(tables.flatMap((table) => Object.entries(table.revisions ?? {})));
-  const desired = read && policyTable({ ...facts, rules: read.rules });
+  const entries = new Map(tables.flatMap(entriesOf));
+  const selecting = [...facts.selecting].filter(({ namespace }) => entries.has(namespace));
+  const { rules } = (await readControllerRules(cluster)) ?? read ?? {};
+  const desired = rules === undefined || tables.length === 0 ? undefined : policyTable({ ...facts, rules });
+  const { renewedMs = nowMs } = (await readPolicyLease(cluster)) ?? {};
   return {
     name: policyName,
     isBound: await isPolicyBound(cluster),
     hasWebhook,
     tables: tables.length,
-    stale: desired === undefined || tables.length === 0 ? [] : staleEntries(revisions, desired.revisions),
-    unknownSelectors: unknownSelectors(
-      tables,
-      [...facts.selecting].filter(({ namespace }) => revisions.has(namespace)),
-    ),
+    isControllerDown: nowMs - renewedMs > longestSilenceMs,
+    stale: desired === undefined ? [] : staleEntries(entries, new Map(entriesOf(desired))),
+    unknownTags: [...facts.served.tags].filter((tag) => tables.some(({ tags = {} }) => !Object.hasOwn(tags, tag))),
+    unknownSelectors: unknownSelectors(tables, selecting),
     labelsUnlabelled: read?.fleet.unlabelled.some(({ action }) => action === 'label') === true,
     isGuardEnabled: read?.fleet.shutdownGuard !== undefined,
   };
@@ -52,12 +61,27 @@ function unknownSelectors(tables: readonly Partial<PolicyTable>[], owners: reado
     .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
 }
 
-function staleEntries(
-  stored: ReadonlyMap<string, string>,
-  desired: Readonly<Record<string, string>>,
-): PolicyFacts['stale'] {
-  const names = [...new Set([...stored.keys(), ...Object.keys(desired)])].sort((a, b) => (a < b ? -1 : 1));
+/** Much longer than the Lease, because this machine has another clock. */
+const longestSilenceMs = 120_000;
+
+/** The rules that the controller reads. Those of `--config` may have an edit that is not merged yet. */
+async function readControllerRules(cluster: ApiServer): Promise<ReadRules | undefined> {
+  const [only, other] = (await readDeployedRules(cluster, []))?.readings ?? [];
+  return only?.kind === 'valid' && other === undefined ? only.value : undefined;
+}
+
+/** The entry of each namespace, as messages show it. */
+function entriesOf({ revisions = {}, unlabelled = {}, held = {} }: Partial<PolicyTable>) {
+  return Object.entries(revisions).map(([namespace, revision]) => {
+    const isOptedIn = [namespace, namespace + requestingSuffix].some((key) => Object.hasOwn(unlabelled, key));
+    const hold = Object.hasOwn(held, namespace) ? ' by a hold' : '';
+    return [namespace, `${revision}${hold}${isOptedIn ? ' also for unlabelled pods' : ''}`] as const;
+  });
+}
+
+function staleEntries(stored: ReadonlyMap<string, string>, desired: ReadonlyMap<string, string>): PolicyFacts['stale'] {
+  const names = [...new Set([...stored.keys(), ...desired.keys()])].sort((a, b) => (a < b ? -1 : 1));
   return names
-    .map((namespace) => ({ namespace, stored: stored.get(namespace), desired: desired[namespace] }))
+    .map((namespace) => ({ namespace, stored: stored.get(namespace), desired: desired.get(namespace) }))
     .filter((each) => each.stored !== each.desired);
 }

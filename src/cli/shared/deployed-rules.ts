@@ -1,10 +1,12 @@
 // Reads the rules that Krispr's server has in a cluster. They differ from those of `--config` until an edit has arrived there.
 import type { Configuration } from '../../core/admission/injectors/index.ts';
-import { appName, configName, krisprConfigurationName } from '../../core/admission/install/index.ts';
+import { appName, configName, krisprConfigurationName, leaseNames } from '../../core/admission/install/index.ts';
 import { noRules, type ReadRules, readRules } from '../../core/admission/review/index.ts';
 import type { Parsed } from '../../core/formats/spec-file/index.ts';
-import { asList, asObject, textsAt, valueAt } from '../../core/std/json.ts';
+import { asList, asObject, objectAt, textAt, textsAt, valueAt } from '../../core/std/json.ts';
+import { parseRfc3339 } from '../../core/std/rfc3339.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { isPolicyBound } from './cluster-objects.ts';
 import { isForbidden, list, noneIfForbidden } from './list-objects.ts';
 
 export interface DeployedRules {
@@ -14,13 +16,14 @@ export interface DeployedRules {
   readonly readings: readonly Parsed<ReadRules>[];
 }
 
-/** Undefined if Krispr has no webhook, its server uses no ConfigMap, or the account may not list the ConfigMap. */
+/** Undefined if Krispr is not installed, its server uses no ConfigMap, or the account may not list the ConfigMap. */
 export async function readDeployedRules(
   cluster: ApiServer,
   configurations: readonly Configuration[],
 ): Promise<DeployedRules | undefined> {
   const krispr = configurations.find(({ metadata }) => metadata.name === krisprConfigurationName);
-  const namespace = krispr?.webhooks?.[0]?.clientConfig?.service?.namespace;
+  const namespace =
+    krispr?.webhooks?.[0]?.clientConfig?.service?.namespace ?? (await readPolicyLease(cluster))?.namespace;
   if (namespace === undefined) return undefined;
   const flagOf = await readServerFlags(cluster, namespace);
   // The chart's `existingConfigMap` gives the server another one.
@@ -37,6 +40,18 @@ export async function readDeployedRules(
   const clusters =
     used === undefined ? [undefined, ...(noRules(files).fleet.clusters?.keys() ?? [])] : [flagOf('cluster')];
   return { path, readings: clusters.map((each) => readRules(files, each)) };
+}
+
+/** The Lease of the controller of policy mode. Undefined in another mode, or if the account may not read it. */
+export async function readPolicyLease(cluster: ApiServer) {
+  if ((await isPolicyBound(cluster).catch(noneIfForbidden)) !== true) return undefined;
+  const path = `/apis/coordination.k8s.io/v1/leases?fieldSelector=metadata.name%3D${leaseNames.policy}`;
+  const leases = (await list(cluster, path).catch(noneIfForbidden)).map(asObject).map((lease) => ({
+    namespace: textAt(objectAt(lease, 'metadata'), 'namespace'),
+    renewedMs: parseRfc3339(textAt(objectAt(lease, 'spec'), 'renewTime') ?? ''),
+  }));
+  // Any team can create a Lease with this name in its own namespace.
+  return leases.length === 1 ? leases[0] : undefined;
 }
 
 /** Returns a function that looks up a flag of the server. */

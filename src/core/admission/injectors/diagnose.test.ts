@@ -329,6 +329,8 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     underPolicy({ hasWebhook: true, stale: [{ namespace: 'shop', stored: 'a-1', desired: undefined }] }),
     ['policy-stale', 'policy-no-age', 'policy-and-webhook'],
   ],
+  ['a policy whose controller is down', underPolicy({ isControllerDown: true }), ['policy-stale', 'policy-no-age']],
+  ['a tag that the policy does not know', underPolicy({ unknownTags: ['prod'] }), ['policy-stale', 'policy-no-age']],
   ['unlabelled pods, with a policy', underPolicy({ labelsUnlabelled: true }), ['policy-no-age', 'policy-gap']],
   ['a bare pod, with a policy', { ...underPolicy({}), barePods: ['shop/one'] }, ['policy-no-age']],
   [

@@ -8,6 +8,10 @@ export interface PolicyFacts {
   readonly isBound: boolean;
   readonly hasWebhook: boolean;
   readonly tables: number;
+  /** No replica has renewed the Lease for minutes. */
+  readonly isControllerDown?: boolean;
+  /** The revision tags that are missing in the tables. */
+  readonly unknownTags?: readonly string[];
   /** Namespaces whose entry in the tables differs from the one that the rules and the injectors give. */
   readonly stale: readonly {
     readonly namespace: string;
@@ -23,9 +27,8 @@ export interface PolicyFacts {
 }
 
 export function policyFindings(facts: PolicyFacts): readonly Problem[] {
-  return [noAgeRule, noGuard, restartGap, incomplete, policyAndWebhook, stale, unknownSelectors].flatMap((find) =>
-    find(facts),
-  );
+  const ofMode = [noAgeRule, noGuard, restartGap, incomplete, policyAndWebhook];
+  return [...ofMode, controllerDown, stale, unknownTags, unknownSelectors].flatMap((find) => find(facts));
 }
 
 function noAgeRule({ name: path }: PolicyFacts): Problem {
@@ -76,6 +79,19 @@ function stale({ name: path, stale: entries }: PolicyFacts): readonly Problem[] 
   const message = `the policy's tables are outdated for ${count}: ${namespace} has ${stored}, and should have ${desired}`;
   const hint = 'read the log of fairway-admission; it may use other files than --config';
   return [{ code: 'policy-stale', severity: 'error', path, message, hint }];
+}
+
+function controllerDown({ name: path, isControllerDown }: PolicyFacts): readonly Problem[] {
+  if (isControllerDown !== true) return [];
+  const message = "no replica of fairway-admission updates the policy's tables, so edits and holds have no effect";
+  const hint = 'check that its pods run, and read their logs';
+  return [{ code: 'policy-stale', severity: 'error', path, message, hint }];
+}
+
+function unknownTags({ name: path, unknownTags: tags = [] }: PolicyFacts): readonly Problem[] {
+  if (tags.length === 0) return [];
+  const message = `the policy's tables lack the revision tag ${listNames(tags)}, so the policy replaces it in new pods`;
+  return [{ code: 'policy-stale', severity: 'error', path, message, hint: 'read the log of fairway-admission' }];
 }
 
 function unknownSelectors({ name: path, unknownSelectors: keys }: PolicyFacts): readonly Problem[] {

@@ -1,0 +1,43 @@
+// Finds Wasm modules that a new proxy lacks. Envoy gets ready without them, and then rejects or allows all requests.
+import { counted, dumped, has, namesOf, others, type Proxies, type ReadAdmin, scan } from './read-admin.ts';
+
+export async function findLostModule({ old, fresh }: Proxies): Promise<string | undefined> {
+  if (!(await runsWasm(old))) return undefined;
+  const count = await countLostModules(fresh);
+  const hasLost = count > 0 && count > (await countLostModules(old));
+  if (!hasLost && !(await hasLostDownload({ old, fresh }))) return undefined;
+  return 'the new proxy cannot download or load a Wasm module that the old one runs; its log says why';
+}
+
+/** Envoy itself downloads the modules of filters in listeners. The old proxy's failure may be long ago. */
+async function hasLostDownload({ old, fresh }: Proxies): Promise<boolean> {
+  const failures = counted('wasm.remote_load_fetch_failures');
+  if (!(await has(fresh, failures))) return false;
+  return !(await has(old, failures)) || (await countWasmMachines(fresh)) < (await countWasmMachines(old));
+}
+
+async function countWasmMachines(read: ReadAdmin): Promise<number> {
+  const [count = 0] = await namesOf(read, [counted(wasmGauge)[0], new RegExp(`^${wasmGauge}: (\\d{1,9})$`, 'gm')]);
+  return Number(count);
+}
+
+const wasmGauge = 'wasm\\..{0,99}\\.v8\\.active';
+
+export function runsWasm(read: ReadAdmin): Promise<boolean> {
+  return has(read, counted(wasmGauge));
+}
+
+/**
+ * An agent that cannot download a module gives Envoy an RBAC filter that rejects or allows all requests. Envoy also lists a module that it
+ * cannot load, but has no statistics for it. Old versions have them only for all modules together.
+ */
+async function countLostModules(read: ReadAdmin): Promise<number> {
+  const counts = { RBAC: 0, Wasm: 0 };
+  const types = /\.(?:rbac|(?:http|network)\.wasm)\.v3\.(RBAC|Wasm)"/g;
+  // `resource` lists either the HTTP filters or the network filters. `mask` lists both, but is an error if there are none.
+  if (await has(read, [dumped('ecds_filters', 'ecds_filter.name')[0], /^(\{)/gm]))
+    await scan(read, [`/config_dump?mask=ecds_filters${others}`, types], (type) => counts[type as 'RBAC' | 'Wasm']++);
+  const { size } = await namesOf(read, ['/stats?filter=vm_reload$', /^wasm\.(.{1,256})\.vm_reload: /gm]);
+  const loaded = size === 0 && (await runsWasm(read)) ? counts.Wasm : size;
+  return counts.RBAC + Math.max(0, counts.Wasm - loaded);
+}
