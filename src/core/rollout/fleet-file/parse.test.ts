@@ -170,3 +170,11 @@ test('a pattern that can match no namespace is a warning', () => {
   const { kind, problems } = parseFleet('exclude: [Sandbox-.*, team_a, Team, sandbox-.*, team]');
   assert.deepEqual([kind, problems.map(({ code }) => code)], ['valid', Array(3).fill('pattern-matches-nothing')]);
 });
+
+test('in admission.unlabelled, a plain name wins, and a tie does not depend on the order', () => {
+  const rules = '{"team-.*": label, team-db: leave, ".*-prod": leave, "legacy-.*-old": leave, legacy-a-old: label}';
+  const parsed = parseFleet(`admission: {unlabelled: ${rules}}`);
+  assert.ok(parsed.kind === 'valid');
+  const actions = ['team-a', 'team-db', 'team-prod', 'legacy-a-old'].map(unlabelledAction(parsed.value));
+  assert.deepEqual(actions, ['label', 'leave', 'leave', 'label']);
+});

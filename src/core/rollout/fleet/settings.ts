@@ -12,10 +12,14 @@ export function remutateAfterMs(fleet: Fleet, bucket: string, revision: string):
   return Math.min(override ?? fleet.remutateAfterMs, typeof pace === 'number' ? pace : Number.POSITIVE_INFINITY);
 }
 
-/** What admission does with a pod without the label, by namespace. The longest pattern that matches wins. */
+/** What admission does with a pod without the label, by namespace. A plain name wins, and otherwise the longest pattern. A tie gives `leave`. */
 export function unlabelledAction(fleet: Fleet): (namespace: string) => 'label' | 'leave' {
   const matcher = createMatcher(fleet.unlabelled);
-  return (namespace) => matcher.longest(namespace)[0]?.action ?? 'leave';
+  const byName = new Map(fleet.unlabelled.map(({ pattern, action }) => [pattern.text, action]));
+  return (namespace) => {
+    const actions = matcher.longest(namespace).map(({ action }) => action);
+    return byName.get(namespace) ?? (actions.includes('label') && !actions.includes('leave') ? 'label' : 'leave');
+  };
 }
 
 /** Karpenter's default for `expireAfter`, used if fairway.yml has no `maxNodeLifetime`. */
