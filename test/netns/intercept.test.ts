@@ -118,6 +118,15 @@ test('a second run of the init container adds missing rules at their places', (t
   assert.deepEqual(saved(ns, 'v4'), complete);
 });
 
+test("--reconcile keeps Istio's jump before a later rule of another program", (t) => {
+  const ns = namespace(t);
+  ns.iptables('-b', '80', '-i', '*');
+  const program = ns.run('iptables-legacy-save').output.includes('ISTIO_') ? 'iptables-legacy' : 'iptables-nft';
+  assert.equal(ns.run(program, '-t', 'nat', '-A', 'PREROUTING', '-j', 'ACCEPT').status, 0);
+  assert.equal(ns.iptables(...interceptFlags, '--reconcile').status, 0);
+  assert.deepEqual(saved(ns, 'v4')['nat PREROUTING'], ['-p tcp -j ISTIO_INBOUND', '-j ACCEPT'].map(canonicalRule));
+});
+
 test('rules of another configuration are an error; --reconcile replaces them, and --cleanup-only removes them', (t) => {
   const ns = namespace(t);
   ns.iptables('-m', 'TPROXY', '-b', '*', '-i', '*', '--capture-all-dns');

@@ -22,7 +22,7 @@ import { measureCaches } from './cache-metrics.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
 import { followGateways, gatewayResource } from './follow-gateways.ts';
 import { followHolds } from './follow-holds.ts';
-import { followKinds } from './follow-kinds.ts';
+import { keyOf, watchKinds } from './follow-kinds.ts';
 import { type Follow, type FollowedInjectors, followConfigurations, followLabels } from './follow-mesh.ts';
 import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
@@ -47,7 +47,7 @@ export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehi
   readonly injects: (namespace: string, pod: Labels) => boolean;
   /** The names of the webhook configurations with injectors. */
   readonly injectorNames: () => readonly string[];
-  /** Also watches these kinds of fairway.yml. Kinds that are watched already stay. */
+  /** Also watches these kinds of fairway.yml, instead of those of the last call. */
   readonly followKinds: (kinds: readonly FleetKind[]) => Promise<void>;
   /** Input for the policy's tables; undefined until the caches are complete. */
   readonly tableFacts: () => Omit<ClusterFacts, 'rules'> | undefined;
@@ -95,18 +95,11 @@ export function startCaches(options: Options): Caches {
   // Without Events, Gateways and the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
-  const customTypes = new Map<string, WatchedType>();
-  const onServed = (type: WatchedType): void => {
-    const known = customTypes.get(keyOf(type));
-    if (known === undefined ? followings.has(keyOf(type)) : known.version === type.version) return;
-    followings.get(keyOf(type))?.stop();
+  const kinds = watchKinds(options, followings, (type) => {
     index.watch(type);
     followOwners(type);
-    customTypes.set(keyOf(type), type);
-  };
-  const kinds = followKinds({ cluster, log, onServed });
-  const syncedKinds = (): readonly string[] =>
-    [...customTypes].flatMap(([key, { group, kind }]) => (followings.get(key)?.synced() ? `${group}/${kind}` : []));
+  });
+  const syncedKinds = kinds.synced;
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
   measureCaches(metrics, followings, () => index.size);
@@ -182,10 +175,6 @@ export const emptyCaches: Caches = {
   synced: () => true,
   stop: () => Promise.resolve(),
 };
-
-function keyOf({ plural, group }: Resource): string {
-  return `${plural}.${group}`;
-}
 
 function unknownOwners(controller: OwnerReference | undefined): ReturnType<ReviewContext['ownersOf']> {
   return { chain: [], end: controller === undefined ? { kind: 'top' } : { kind: 'missing', reference: controller } };

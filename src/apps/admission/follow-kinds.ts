@@ -1,14 +1,17 @@
 // Looks up the kinds of fairway.yml repeatedly. Their definitions can be installed after the server, or get other versions.
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
-import type { Cluster } from '../../ports/cluster.ts';
+import type { Cluster, Follower, Resource } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { findServedType, servedType } from './find-served-type.ts';
 import { type Loop, startLoop } from './loop.ts';
 
-interface Options {
+interface Access {
   readonly cluster: Pick<Cluster, 'send'>;
   readonly log: Log;
+}
+
+interface Options extends Access {
   /** Can get the same type several times. */
   readonly onServed: (type: WatchedType) => void;
 }
@@ -24,7 +27,7 @@ export function followKinds({ cluster, log, onServed }: Options): FollowedKinds 
     const found = new Set<string>();
     for (const kind of all) {
       const type = await find(kind);
-      if (type === undefined || found.has(`${type.group}/${type.kind}`)) continue;
+      if (type === undefined || !all.includes(kind) || found.has(`${type.group}/${type.kind}`)) continue;
       found.add(`${type.group}/${type.kind}`);
       onServed(type);
     }
@@ -35,4 +38,36 @@ export function followKinds({ cluster, log, onServed }: Options): FollowedKinds 
     await lookUp((kind) => findServedType(kind, { cluster, log }));
   };
   return { ...startLoop(repeat, { intervalMs: 30_000 }, () => {}), set };
+}
+
+/** The watches of the kinds of fairway.yml. That of a removed kind ends, because the server loses its right to read it. */
+export function watchKinds({ cluster, log }: Access, followings: Map<string, Follower>, follow: Options['onServed']) {
+  const types = new Map<string, WatchedType>();
+  const drop = (key: string): void => {
+    followings.get(key)?.stop();
+    for (const map of [followings, types]) map.delete(key);
+  };
+  const onServed = (type: WatchedType): void => {
+    const known = types.get(keyOf(type));
+    if (known === undefined ? followings.has(keyOf(type)) : known.version === type.version) return;
+    drop(keyOf(type));
+    follow(type);
+    types.set(keyOf(type), type);
+  };
+  const kinds = followKinds({ cluster, log, onServed });
+  const set = (listed: readonly FleetKind[]): Promise<void> => {
+    for (const [key, type] of types) if (!isListed(type, listed)) drop(key);
+    return kinds.set(listed);
+  };
+  const synced = () =>
+    [...types].flatMap(([key, { group, kind }]) => (followings.get(key)?.synced() ? `${group}/${kind}` : []));
+  return { stop: kinds.stop, set, synced };
+}
+
+function isListed({ group, kind }: WatchedType, listed: readonly FleetKind[]): boolean {
+  return listed.some((each) => each.kind === kind && each.apiVersion.split('/')[0] === group);
+}
+
+export function keyOf({ plural, group }: Resource): string {
+  return `${plural}.${group}`;
 }

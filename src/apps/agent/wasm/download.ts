@@ -14,6 +14,8 @@ export interface DownloadRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** No request is started after this time of the host's clock. */
   readonly untilMs: number;
+  /** Limits the targets of redirects. A redirect that is not followed is the last response. */
+  readonly mayFollow?: (url: URL) => boolean;
 }
 
 export type Response = Extract<FetchResult, { readonly kind: 'answer' }>;
@@ -55,7 +57,10 @@ async function fetchFollowing(downloads: Downloads, request: DownloadRequest): P
     if (typeof location !== 'string') return response;
     const next = URL.parse(location, url);
     if (next === null) return failed(`a redirect to an invalid URL: ${location}`);
-    if (next.host !== new URL(url).host) headers = {}; // credentials are for the first host only
+    if (request.mayFollow?.(next) === false) return response;
+    // Credentials are only for the first host, and stay encrypted.
+    const { host, protocol } = new URL(url);
+    if (next.host !== host || (protocol === 'https:' && next.protocol !== protocol)) headers = {};
     url = next.href;
   }
   return failed(`more than ${maxRedirects} redirects`);

@@ -7,7 +7,7 @@ import {
   findWasmLayer,
   type ImageReference,
   imageInIndex,
-  isSafeRealm,
+  isPublicHost,
   manifestTypes,
   parseChallenge,
   parseImage,
@@ -113,15 +113,23 @@ async function authorize(
     return basic === undefined
       ? failed(`the pull secret has no credentials for ${registry}`)
       : { kind: 'authorized', header: basic };
-  if (!isSafeRealm(challenge.realm))
+  const [realm, mayFollow] = [URL.parse(challenge.realm), tokenServerTest(downloads, registry)];
+  if (realm === null || !mayFollow(realm))
     return failed(`${registry} requests a token from ${challenge.realm}: not followed`);
   const headers = basic === undefined ? {} : { authorization: basic };
-  const answer = await download(downloads, { url: tokenUrl(challenge, repository), headers, untilMs });
+  const answer = await download(downloads, { url: tokenUrl(challenge, repository), headers, untilMs, mayFollow });
   if (answer.kind === 'failed') return answer;
   const token = tokenIn(new TextDecoder().decode(answer.body));
   return answer.status === 200 && token !== undefined
     ? { kind: 'authorized', header: `Bearer ${token}` }
     : failed(`${challenge.realm}: status ${answer.status}, and no token`);
+}
+
+/** A token comes from the registry's own port or from a public host. It needs TLS, unless the registry is insecure. */
+function tokenServerTest({ isInsecure }: Downloads, registry: string): (url: URL) => boolean {
+  const protocols = usesHttp(registry) || isInsecure(registry) ? ['https:', 'http:'] : ['https:'];
+  const own = URL.parse(`https://${registry}`)?.host;
+  return ({ protocol, host, hostname }) => protocols.includes(protocol) && (host === own || isPublicHost(hostname));
 }
 
 function basicHeader(credential: Credential | undefined): string | undefined {

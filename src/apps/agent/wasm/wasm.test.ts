@@ -249,6 +249,23 @@ test('missing tokens, invalid references, wrong digests and unsafe realms are pr
   assert.match(problemOf(await getModule(swapped, remoteModule('oci://m.test/a'))), /the layer .* has digest/);
 });
 
+for (const [host, realm, location, requests] of [
+  ['10.0.0.5:5000', 'https://10.0.0.5:5000/token', undefined, ['10.0.0.5']],
+  ['10.0.0.5:5000', 'https://10.0.0.5:6000/token', undefined, []],
+  ['evil.test', 'https://2130706433:15000/token', undefined, []],
+  ['evil.test', 'https://auth.test/token', 'https://127.0.0.1:15000/token', ['auth.test']],
+  ['secure.test', 'http://auth.test/token', undefined, []],
+  ['self-signed.test', 'http://auth.test/token', undefined, ['auth.test']],
+] as const)
+  test(`${host} with the realm ${realm}: a token is requested from [${requests.join()}]`, timeLimit, async () => {
+    const challenge = answer(401, '', { 'www-authenticate': `Bearer realm="${realm}"` });
+    const token = location === undefined ? answer(403) : answer(302, '', { location });
+    const it = scene(({ path }) => (path.startsWith('/token') ? token : challenge));
+    await getModule(it, remoteModule(`oci://${host}/a`));
+    const asked = it.requests.flatMap((each) => (each.path.startsWith('/token') ? each.host : []));
+    assert.deepEqual([...new Set(asked)], requests);
+  });
+
 test('the image of an index is found', timeLimit, async () => {
   const attestation = { digest: `sha256:${'1'.repeat(64)}`, platform: { architecture: 'unknown' } };
   const index = JSON.stringify({ manifests: [attestation, { digest: `sha256:${manifestSha}` }] });

@@ -26,7 +26,7 @@ export function addMissingRules(desired: Ruleset, saved: SavedRules): Change {
   return conflicts.length > 0 ? { kind: 'conflict', conflicts } : restore(tables.map(additions));
 }
 
-/** Replaces the content of the ISTIO_ chains. Rules of other programs stay. */
+/** Replaces the content of the ISTIO_ chains. Rules of other programs stay, and so does their order with Istio's. */
 export function reconcileRules(desired: Ruleset, saved: SavedRules): Change {
   if (addMissingRules(desired, saved).kind === 'none') return { kind: 'none' };
   return restore(tablesOf(desired, saved).map(replacement));
@@ -73,7 +73,9 @@ function replacement({ table, desired, saved }: TableRules): string {
   const steps = [
     ...deletions(desired, saved),
     ...matching.flatMap((name) => (desired.get(name) ?? []).map(({ text }) => `-A ${name} ${text}`)),
-    ...[...desired].filter(([name]) => !isOwnChain(name)).flatMap(([name, rules]) => addedToEmpty(name, rules)),
+    ...[...desired]
+      .filter(([name]) => !isOwnChain(name))
+      .flatMap(([name, rules]) => addedAgain(name, rules, saved.get(name) ?? [])),
     ...old.filter((name) => !matching.includes(name)).map((name) => `-X ${name}`),
   ];
   return transaction(table, [...new Set([...old, ...matching])], steps);
@@ -150,9 +152,22 @@ function missingSteps(chain: string, rules: readonly Rule[], found: readonly str
   return steps;
 }
 
-function addedToEmpty(chain: string, rules: readonly Rule[]): string[] {
-  const first = rules.filter(({ place }) => place === 'first').map(({ text }, i) => `-I ${chain} ${i + 1} ${text}`);
-  return [...first, ...rules.filter(({ place }) => place === 'last').map(({ text }) => `-A ${chain} ${text}`)];
+/**
+ * Adds Istio's rules to a built-in chain after `deletions`. They keep their place among those of other programs: behind the DNAT rule of
+ * a published Docker port, for example, connections would bypass the proxy.
+ */
+function addedAgain(chain: string, rules: readonly Rule[], found: readonly string[]): string[] {
+  const isForeign = (rule: string): boolean => !isIstioRule(rule, rules);
+  const jump = found.findIndex(leadsToOwnChain);
+  const before = (jump === -1 ? found : found.slice(0, jump)).filter(isForeign).length;
+  const isAtEnd = before === found.filter(isForeign).length;
+  const [first, last] = [rules.filter(({ place }) => place === 'first'), rules.filter(({ place }) => place === 'last')];
+  return [
+    ...first.map(({ text }, i) => `-I ${chain} ${i + 1} ${text}`),
+    ...last.map(({ text }, i) =>
+      isAtEnd ? `-A ${chain} ${text}` : `-I ${chain} ${first.length + before + i + 1} ${text}`,
+    ),
+  ];
 }
 
 function isIstioRule(rule: string, desired: readonly Rule[]): boolean {

@@ -279,6 +279,20 @@ for (const [what, change, message] of contradictions) {
   });
 }
 
+test("reconcile keeps Istio's jumps between the rules of other programs", () => {
+  const machine = full(interceptRules(configOf({ inboundPorts: '80' }), 'v4'));
+  const chains = ['PREROUTING', 'OUTPUT'];
+  for (const name of chains) {
+    machine.tables.get('nat')?.get(name)?.unshift('-j EARLY');
+    machine.tables.get('nat')?.get(name)?.push('-j DOCKER');
+  }
+  machine.restore(restoreOf(reconcileRules(desired, machine.saved)));
+  for (const name of chains) {
+    const own = (desired.get('nat')?.get(name) ?? []).map(({ text }) => text);
+    assert.deepEqual(machine.tables.get('nat')?.get(name), ['-j EARLY', ...own, '-j DOCKER']);
+  }
+});
+
 test('clean-up removes the rules of TPROXY too, even if the configuration has changed', () => {
   const machine = full(interceptRules(configOf({ inboundPorts: '*', mode: 'TPROXY', redirectDns: true }), 'v4'));
   const printed = [...machine.tables].map(

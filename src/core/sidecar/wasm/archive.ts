@@ -21,7 +21,7 @@ export function fileInTar(tar: Uint8Array, name: string | undefined): Uint8Array
   for (let at = 0; at + block <= tar.length && tar[at] !== 0; ) {
     const path = textAt(tar, at, 100);
     const size = Number.parseInt(textAt(tar, at + 124, 12), 8);
-    if (!Number.isSafeInteger(size)) return undefined;
+    if (!Number.isSafeInteger(size) || size < 0) return undefined;
     const begin = at + block;
     const isFile = [0x30, 0].includes(tar[at + 156] ?? -1);
     if (isFile && (name === undefined || path.split('/').at(-1) === name))

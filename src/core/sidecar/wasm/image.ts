@@ -83,13 +83,13 @@ export function parseChallenge(header: string): Challenge | undefined {
 
 /**
  * Prevents that a registry makes the agent send a pull secret to this machine, its network, or the cloud's metadata
- * server.
+ * server. As in Istio's agent, names are not resolved.
+ * @param host as a URL parser has normalized it, without the port
  */
-export function isSafeRealm(realm: string): boolean {
-  const [, host = ''] = /^https?:\/\/(?:[^/@]*@)?(\[[^\]]+\]|[^:/?#]+)/i.exec(realm) ?? [];
-  if (host === '' || /^(?:localhost|metadata\.google\.internal)$/i.test(host)) return false;
-  if (host.startsWith('[')) return !/^\[(?:::1|f[cd]|fe[89ab]|::ffff:)/i.test(host);
-  return !/^(?:10|127|192\.168|169\.254|172\.(?:1[6-9]|2\d|3[01]))\./.test(host);
+export function isPublicHost(host: string): boolean {
+  if (/^(?:|(?:.*\.)?localhost|metadata(?:\.google\.internal)?)\.?$/.test(host)) return false;
+  if (host.startsWith('[')) return !/^\[(?:::|f[cd]|fe[89ab])/.test(host);
+  return !/^(?:0|10|127|192\.168|169\.254|172\.(?:1[6-9]|2\d|3[01]))\.[\d.]+$/.test(host);
 }
 
 /** The credentials for a registry in a pull secret (`.dockerconfigjson`). */

@@ -9,7 +9,7 @@ export {
   findWasmLayer,
   type ImageReference,
   imageInIndex,
-  isSafeRealm,
+  isPublicHost,
   manifestTypes,
   parseChallenge,
   parseImage,

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { encode, readMessage } from '../../formats/wire/index.ts';
 import { detectFormat, fileInTar } from './archive.ts';
 import { cacheKeyOf, type Extension, needsNewPull, readExtension } from './extension.ts';
-import { findCredential, findWasmLayer, isSafeRealm, parseChallenge, parseImage } from './image.ts';
+import { findCredential, findWasmLayer, isPublicHost, parseChallenge, parseImage } from './image.ts';
 
 const type = 'type.googleapis.com/';
 const httpWasm = `${type}envoy.extensions.filters.http.wasm.v3.Wasm`;
@@ -171,12 +171,16 @@ test('challenges are parsed, and unsafe realms are rejected', () => {
     'http://8.8.8.8/',
     'https://[2001:db8::1]:5/x',
     'https://172.32.0.1/',
+    'https://10.registry.test/',
   ])
-    assert.equal(isSafeRealm(realm), true, realm);
+    assert.equal(isPublicHost(new URL(realm).hostname), true, realm);
   for (const realm of [
     'file:///etc/passwd',
-    '',
     'https://localhost/',
+    'https://a.LOCALHOST./',
+    'http://2130706433:1/',
+    'http://0.0.0.0/',
+    'http://[::]/',
     'http://127.0.0.1:15000/quitquitquit',
     'http://169.254.169.254/latest',
     'http://metadata.google.internal/',
@@ -186,7 +190,7 @@ test('challenges are parsed, and unsafe realms are rejected', () => {
     'https://[fd00::1]/',
     'https://[::ffff:127.0.0.1]/',
   ])
-    assert.equal(isSafeRealm(realm), false, realm);
+    assert.equal(isPublicHost(new URL(realm).hostname), false, realm);
 });
 
 test('credentials are found in pull secrets', () => {
@@ -225,6 +229,7 @@ test('files are found in archives, and formats are detected', () => {
   assert.equal(found(undefined), 'x'.repeat(600));
   assert.equal(found('none'), undefined);
   assert.equal(fileInTar(tar.subarray(0, 1100), undefined), undefined);
+  assert.equal(fileInTar(Buffer.from(tar).fill('-1000\0', 124, 136), 'plugin.wasm'), undefined, 'a negative size');
   assert.equal(detectFormat(tar), 'tar');
   assert.equal(detectFormat(Uint8Array.of(0x1f, 0x8b, 8)), 'gzip');
   assert.equal(detectFormat(Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0)), 'wasm');

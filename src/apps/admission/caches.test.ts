@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { FleetKind } from '../../core/rollout/fleet/index.ts';
+import type { Cluster, Resource } from '../../ports/cluster.ts';
+import { startCaches } from './caches.ts';
+import { createMetrics } from './metrics.ts';
+
+test('a kind that is removed from fairway.yml is neither watched nor known', async (t) => {
+  const watched = new Set<string>();
+  const cluster = {
+    send: async () => ({ status: 200, body: { resources: [{ kind: 'CloneSet', name: 'clonesets' }] } }),
+    follow: ({ plural }: Resource) => {
+      watched.add(plural);
+      return { synced: () => true, stop: () => watched.delete(plural) };
+    },
+  } as unknown as Cluster;
+  const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
+  const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
+  t.after(caches.stop);
+  const listed = [{ apiVersion: 'apps.kruise.io/v1alpha1', kind: 'CloneSet' } as FleetKind];
+  for (const kinds of [listed, listed, [], listed]) {
+    await caches.followKinds(kinds);
+    assert.deepEqual(caches.tableFacts()?.kinds, kinds.length === 0 ? [] : ['apps.kruise.io/CloneSet']);
+    assert.equal(watched.has('clonesets'), kinds.length > 0);
+  }
+});
