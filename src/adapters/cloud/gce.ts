@@ -101,11 +101,19 @@ function unconfirmed(error: unknown): never {
 /** Compute Engine reports an exceeded rate limit with the status 403 or 429. */
 async function send<T>(url: string, request: RequestInit & { readonly signal: AbortSignal }): Promise<T> {
   for (let pauseMs = 250; ; pauseMs *= 2) {
-    const response = await fetch(url, request);
+    const response = await fetch(url, request).catch(nameServer(url));
     const text = await response.text();
     if (response.ok) return JSON.parse(text) as T;
     const mayRetry = response.status === 429 || response.status >= 500 || text.includes('rateLimitExceeded');
     if (!mayRetry || pauseMs > 8000) throw new TransientError(`HTTP ${response.status}: ${text.slice(0, 300)}`);
     await sleep(pauseMs, undefined, { signal: request.signal });
   }
+}
+
+/** A failed connection is a TypeError that says only "fetch failed". Other errors, such as a time-out, keep their class. */
+function nameServer(url: string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof TypeError && error.cause instanceof Error)) throw error;
+    throw new TransientError(`${new URL(url).host}: ${error.cause.message || error.message}`, { cause: error });
+  };
 }

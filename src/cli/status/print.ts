@@ -68,7 +68,7 @@ function remainingText({ remaining, doneBy }: Progress, layout: Layout): string 
   const row = ({ expectedBy, movesWith, ...each }: Remaining): readonly string[] => [
     ...cells(each),
     expectedBy === undefined || movesWith === undefined
-      ? 'unknown: no deploy or new node is due'
+      ? `unknown: ${each.kind === 'WorkloadGroup' ? 'only a running mover updates it' : 'no deploy or new node is due'}`
       : `${dateText(expectedBy, layout.nowMs)}, ${causes[movesWith]}`,
   ];
   if (layout.isWide) return workloadTable('Move by themselves', ['EXPECTED'], remaining.map(row), layout);

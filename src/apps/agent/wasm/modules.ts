@@ -63,7 +63,9 @@ async function get(cache: Cache, module: RemoteModule): Promise<Module> {
   const expected = module.sha256 === '' ? knownChecksum(cache, module) : module.sha256;
   const stored = findStored(cache, name, expected);
   if (stored !== undefined) return remember(cache, module, expected, stored);
-  const fetched = await fetchModule(cache.downloads, module, (sha256) => findStored(cache, name, sha256) !== undefined);
+  const isStored = (sha256: string): boolean => findStored(cache, name, sha256) !== undefined;
+  // A server can make a request throw, for example with a line break in its token. The plugin's failure policy must still apply.
+  const fetched = await fetchModule(cache.downloads, module, isStored).catch((error: unknown) => failed(String(error)));
   if (fetched.kind === 'failed') return fetched;
   const { sha256, bytes } = fetched;
   if (module.sha256 !== '' && module.sha256 !== sha256)

@@ -254,6 +254,7 @@ for (const [host, realm, location, requests] of [
   ['10.0.0.5:5000', 'https://10.0.0.5:6000/token', undefined, []],
   ['evil.test', 'https://2130706433:15000/token', undefined, []],
   ['evil.test', 'https://auth.test/token', 'https://127.0.0.1:15000/token', ['auth.test']],
+  ['secure.test', 'https://<your-domain>/token', undefined, []],
   ['secure.test', 'http://auth.test/token', undefined, []],
   ['self-signed.test', 'http://auth.test/token', undefined, ['auth.test']],
 ] as const)
@@ -265,6 +266,11 @@ for (const [host, realm, location, requests] of [
     const asked = it.requests.flatMap((each) => (each.path.startsWith('/token') ? each.host : []));
     assert.deepEqual([...new Set(asked)], requests);
   });
+
+test('a request that throws is a problem of its module', timeLimit, async () => {
+  const it = scene(() => assert.fail('invalid header'));
+  assert.match(problemOf(await getModule(it, remoteModule('oci://m.test/a'))), /invalid header/);
+});
 
 test('the image of an index is found', timeLimit, async () => {
   const attestation = { digest: `sha256:${'1'.repeat(64)}`, platform: { architecture: 'unknown' } };

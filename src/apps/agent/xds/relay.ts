@@ -147,7 +147,6 @@ async function convertMessage(
   unlock();
 }
 
-/** A module's URL or a pull secret may be such that a request with it throws. */
 function conversionFailed(error: unknown): Converted {
   return { kind: 'problem', problem: String(error) };
 }
