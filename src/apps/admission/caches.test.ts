@@ -21,6 +21,11 @@ test('a kind that is removed from fairway.yml is neither watched nor known', asy
   for (const kinds of [listed, listed, [], listed]) {
     await caches.followKinds(kinds);
     assert.deepEqual(caches.tableFacts()?.kinds, kinds.length === 0 ? [] : ['apps.kruise.io/CloneSet']);
+    const { end } = caches.ownersOf(
+      { group: 'apps.kruise.io', kind: 'CloneSet', name: 'a', uid: 'a' },
+      { namespace: 'shop', dryRun: true },
+    );
+    assert.equal(end.kind, kinds.length === 0 ? 'unwatched' : 'missing');
     assert.equal(watched.has('clonesets'), kinds.length > 0);
   }
 });

@@ -95,10 +95,7 @@ export function startCaches(options: Options): Caches {
   // Without Events, Gateways and the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
-  const kinds = watchKinds(options, followings, (type) => {
-    index.watch(type);
-    followOwners(type);
-  });
+  const kinds = watchKinds(options, { followings, index, follow: followOwners });
   const syncedKinds = kinds.synced;
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });

@@ -1,4 +1,5 @@
 // Looks up the kinds of fairway.yml repeatedly. Their definitions can be installed after the server, or get other versions.
+import type { OwnerIndex } from '../../core/admission/review/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
 import type { Cluster, Follower, Resource } from '../../ports/cluster.ts';
@@ -40,23 +41,32 @@ export function followKinds({ cluster, log, onServed }: Options): FollowedKinds 
   return { ...startLoop(repeat, { intervalMs: 30_000 }, () => {}), set };
 }
 
+interface Watches {
+  /** All watches of the server, by `keyOf`. */
+  readonly followings: Map<string, Follower>;
+  readonly index: OwnerIndex;
+  readonly follow: (type: WatchedType) => void;
+}
+
 /** The watches of the kinds of fairway.yml. That of a removed kind ends, because the server loses its right to read it. */
-export function watchKinds({ cluster, log }: Access, followings: Map<string, Follower>, follow: Options['onServed']) {
+export function watchKinds({ cluster, log }: Access, { followings, index, follow }: Watches) {
   const types = new Map<string, WatchedType>();
-  const drop = (key: string): void => {
-    followings.get(key)?.stop();
-    for (const map of [followings, types]) map.delete(key);
+  const drop = (type: WatchedType): void => {
+    followings.get(keyOf(type))?.stop();
+    for (const map of [followings, types]) map.delete(keyOf(type));
+    index.unwatch(type);
   };
   const onServed = (type: WatchedType): void => {
     const known = types.get(keyOf(type));
     if (known === undefined ? followings.has(keyOf(type)) : known.version === type.version) return;
-    drop(keyOf(type));
+    if (known !== undefined) drop(known);
+    index.watch(type);
     follow(type);
     types.set(keyOf(type), type);
   };
   const kinds = followKinds({ cluster, log, onServed });
   const set = (listed: readonly FleetKind[]): Promise<void> => {
-    for (const [key, type] of types) if (!isListed(type, listed)) drop(key);
+    for (const type of [...types.values()].filter((each) => !isListed(each, listed))) drop(type);
     return kinds.set(listed);
   };
   const synced = () =>

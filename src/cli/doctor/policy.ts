@@ -9,16 +9,16 @@ import {
   requestingSuffix,
 } from '../../core/admission/policy-table/index.ts';
 import { type OwnerRecord, type ReadRules, selectingKeys } from '../../core/admission/review/index.ts';
+import { asObject, objectAt } from '../../core/std/json.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { isPolicyBound, policyTablesOf } from '../shared/cluster-objects.ts';
-import { readDeployedRules, readPolicyLease } from '../shared/deployed-rules.ts';
+import { readDeployedRules, readPolicyNamespace, readServer } from '../shared/deployed-rules.ts';
 import { listIfServed, type Named } from '../shared/list-objects.ts';
 
 interface Known {
   readonly read: ReadRules | undefined;
   readonly facts: Omit<ClusterFacts, 'rules'>;
   readonly hasWebhook: boolean;
-  readonly nowMs: number;
 }
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -26,7 +26,7 @@ const admission = '/apis/admissionregistration.k8s.io/v1';
 /** Undefined if the policy is not installed, as in clusters before 1.36. */
 export async function readPolicy(
   cluster: ApiServer,
-  { read, facts, hasWebhook, nowMs }: Known,
+  { read, facts, hasWebhook }: Known,
 ): Promise<PolicyFacts | undefined> {
   const policies = await listIfServed(cluster, `${admission}/mutatingadmissionpolicies`);
   if (!(policies as readonly Named[] | undefined)?.some(isKrispr)) return undefined;
@@ -35,13 +35,12 @@ export async function readPolicy(
   const selecting = [...facts.selecting].filter(({ namespace }) => entries.has(namespace));
   const { rules } = (await readControllerRules(cluster)) ?? read ?? {};
   const desired = rules === undefined || tables.length === 0 ? undefined : policyTable({ ...facts, rules });
-  const { renewedMs = nowMs } = (await readPolicyLease(cluster)) ?? {};
   return {
     name: policyName,
     isBound: await isPolicyBound(cluster),
     hasWebhook,
     tables: tables.length,
-    isControllerDown: nowMs - renewedMs > longestSilenceMs,
+    isControllerDown: await isControllerDown(cluster),
     stale: desired === undefined ? [] : staleEntries(entries, new Map(entriesOf(desired))),
     unknownTags: [...facts.served.tags].filter((tag) => tables.some(({ tags = {} }) => !Object.hasOwn(tags, tag))),
     unknownSelectors: unknownSelectors(tables, selecting),
@@ -61,8 +60,11 @@ function unknownSelectors(tables: readonly Partial<PolicyTable>[], owners: reado
     .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
 }
 
-/** Much longer than the Lease, because this machine has another clock. */
-const longestSilenceMs = 120_000;
+async function isControllerDown(cluster: ApiServer): Promise<boolean> {
+  const namespace = await readPolicyNamespace(cluster);
+  const server = namespace === undefined ? undefined : await readServer(cluster, namespace);
+  return server !== undefined && (objectAt(asObject(server), 'status')['readyReplicas'] ?? 0) === 0;
+}
 
 /** The rules that the controller reads. Those of `--config` may have an edit that is not merged yet. */
 async function readControllerRules(cluster: ApiServer): Promise<ReadRules | undefined> {

@@ -65,7 +65,7 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
   const [nodes, services, policy, stuck, lost, described, probes] = await Promise.all([
     readNodes(cluster),
     readServices(options, configurations),
-    readPolicy(cluster, { read, facts, nowMs, hasWebhook: krisprsOf(configurations).length > 0 }),
+    readPolicy(cluster, { read, facts, hasWebhook: krisprsOf(configurations).length > 0 }),
     readStuck(cluster, workloads),
     readLost(cluster, { workloads, rules, versions: versionsOf(read, istiods) }),
     factsOf(cluster, workloads),

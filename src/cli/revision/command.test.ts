@@ -290,6 +290,12 @@ test('revision retire writes a valid fairway.yml only when nothing uses the revi
   assert.match(held.stderr, /marks the revision 1-25-2 as retired/);
 });
 
+test('revision retire writes no fairway.yml beside a fairway.yaml', async () => {
+  const { cwd, retire, file } = retiring();
+  writeFileSync(join(cwd, 'fairway.yaml'), 'exclude: [a]\n');
+  assert.deepEqual([(await retire()).code, existsSync(file)], [2, false]);
+});
+
 test('an invalid fairway.yml does not stop a hold', async () => {
   const { cwd, file } = retiring();
   writeFileSync(file, '<<<<<<< HEAD\n');

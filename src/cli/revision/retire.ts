@@ -34,6 +34,8 @@ function editFleet(path: string, revision: string, states: ClusterStates, io: Io
   const added =
     states.shared.fleet.revisions === undefined ? revisionsOf(states).filter((name) => name !== revision) : [];
   const file = resolve(io.cwd, path);
+  if (!existsSync(file) && existsSync(file.replace(/\.yml$/, '.yaml')))
+    throw new UsageError(`a new ${path} would hide the misnamed file beside it`, { hint: 'rename that file first' });
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
   replaceFile(path, markRetired(text, revision, added), io);
 }

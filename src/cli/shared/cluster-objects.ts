@@ -68,8 +68,12 @@ export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[
 
 /** Whether API servers use Krispr's policy. */
 export async function isPolicyBound(cluster: ApiServer): Promise<boolean> {
+  return (await policyBindingOf(cluster)) !== undefined;
+}
+
+export async function policyBindingOf(cluster: ApiServer): Promise<Named | undefined> {
   const bindings = await listIfServed(cluster, `${registration}/mutatingadmissionpolicybindings`);
-  return ((bindings ?? []) as readonly Named[]).some(({ metadata }) => metadata.name === policyName);
+  return ((bindings ?? []) as readonly Named[]).find(({ metadata }) => metadata.name === policyName);
 }
 
 export async function policyTablesOf(cluster: ApiServer): Promise<readonly Partial<PolicyTable>[]> {

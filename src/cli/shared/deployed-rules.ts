@@ -1,12 +1,16 @@
 // Reads the rules that Krispr's server has in a cluster. They differ from those of `--config` until an edit has arrived there.
 import type { Configuration } from '../../core/admission/injectors/index.ts';
-import { appName, configName, krisprConfigurationName, leaseNames } from '../../core/admission/install/index.ts';
+import {
+  appName,
+  configName,
+  krisprConfigurationName,
+  serverNamespaceKey,
+} from '../../core/admission/install/index.ts';
 import { noRules, type ReadRules, readRules } from '../../core/admission/review/index.ts';
 import type { Parsed } from '../../core/formats/spec-file/index.ts';
-import { asList, asObject, objectAt, textAt, textsAt, valueAt } from '../../core/std/json.ts';
-import { parseRfc3339 } from '../../core/std/rfc3339.ts';
+import { asList, asObject, textsAt, valueAt } from '../../core/std/json.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { isPolicyBound } from './cluster-objects.ts';
+import { policyBindingOf } from './cluster-objects.ts';
 import { isForbidden, list, noneIfForbidden } from './list-objects.ts';
 
 export interface DeployedRules {
@@ -22,8 +26,7 @@ export async function readDeployedRules(
   configurations: readonly Configuration[],
 ): Promise<DeployedRules | undefined> {
   const krispr = configurations.find(({ metadata }) => metadata.name === krisprConfigurationName);
-  const namespace =
-    krispr?.webhooks?.[0]?.clientConfig?.service?.namespace ?? (await readPolicyLease(cluster))?.namespace;
+  const namespace = krispr?.webhooks?.[0]?.clientConfig?.service?.namespace ?? (await readPolicyNamespace(cluster));
   if (namespace === undefined) return undefined;
   const flagOf = await readServerFlags(cluster, namespace);
   // The chart's `existingConfigMap` gives the server another one.
@@ -42,22 +45,23 @@ export async function readDeployedRules(
   return { path, readings: clusters.map((each) => readRules(files, each)) };
 }
 
-/** The Lease of the controller of policy mode. Undefined in another mode, or if the account may not read it. */
-export async function readPolicyLease(cluster: ApiServer) {
-  if ((await isPolicyBound(cluster).catch(noneIfForbidden)) !== true) return undefined;
-  const path = `/apis/coordination.k8s.io/v1/leases?fieldSelector=metadata.name%3D${leaseNames.policy}`;
-  const leases = (await list(cluster, path).catch(noneIfForbidden)).map(asObject).map((lease) => ({
-    namespace: textAt(objectAt(lease, 'metadata'), 'namespace'),
-    renewedMs: parseRfc3339(textAt(objectAt(lease, 'spec'), 'renewTime') ?? ''),
-  }));
-  // Any team can create a Lease with this name in its own namespace.
-  return leases.length === 1 ? leases[0] : undefined;
+/** The namespace of the controller of policy mode. Undefined in another mode, or if the account may not list bindings. */
+export async function readPolicyNamespace(cluster: ApiServer): Promise<string | undefined> {
+  const binding = await policyBindingOf(cluster).catch((error: unknown) => {
+    if (!isForbidden(error)) throw error;
+  });
+  return binding?.metadata.annotations?.[serverNamespaceKey];
+}
+
+/** The Deployment of the server. Undefined if there is none, or the account may not list it. */
+export async function readServer(cluster: ApiServer, namespace: string): Promise<unknown> {
+  const path = `/apis/apps/v1/namespaces/${namespace}/deployments?fieldSelector=metadata.name%3D${appName}`;
+  return (await list(cluster, path).catch(noneIfForbidden))[0];
 }
 
 /** Returns a function that looks up a flag of the server. */
 async function readServerFlags(cluster: ApiServer, namespace: string): Promise<(flag: string) => string | undefined> {
-  const path = `/apis/apps/v1/namespaces/${namespace}/deployments?fieldSelector=metadata.name%3D${appName}`;
-  const [server] = await list(cluster, path).catch(noneIfForbidden);
+  const server = await readServer(cluster, namespace);
   const args = asList(valueAt(asObject(server), ['spec', 'template', 'spec', 'containers'])).flatMap((each) =>
     asList(asObject(each)['args']),
   );

@@ -2,12 +2,14 @@
 import {
   addMissingRules,
   type Change,
+  earlierForwarding,
   type Family,
   type InterceptConfig,
   interceptRules,
   parseSavedRules,
   reconcileRules,
   removeRules,
+  type SavedRules,
 } from '../../../core/sidecar/intercept/index.ts';
 import type { Context } from '../part.ts';
 import type { IptablesSettings } from './settings.ts';
@@ -34,14 +36,21 @@ export async function applyRules(run: IptablesRun, mode: Mode): Promise<boolean>
   for (const family of mode === 'remove' ? (['v4', 'v6'] as const) : config.families) {
     const iptables = await selectIptables(host, family, settings.binary);
     if (iptables !== undefined) {
-      const change = changes[mode](interceptRules(config, family), parseSavedRules(iptables.saved));
-      steps.push({ program: iptables.program, change });
+      const [desired, saved] = [interceptRules(config, family), parseSavedRules(iptables.saved)];
+      steps.push({ program: iptables.program, change: changes[mode](desired, saved) });
+      if (mode !== 'remove' && desired.get('nat')?.has('ISTIO_INBOUND') === true) warnOfForwarding(run, saved);
     } else {
       log(isNeeded(run, family) ? 'error' : 'debug', 'no iptables works here', { family });
       if (isNeeded(run, family)) return false;
     }
   }
   return !hasForeignContent(run, steps) && restoreRules(run, steps);
+}
+
+function warnOfForwarding({ log }: Context, saved: SavedRules): void {
+  const rule = earlierForwarding(saved);
+  const hint = 'move that rule behind the jump to ISTIO_INBOUND in the chain PREROUTING of the table nat';
+  if (rule !== undefined) log('warn', 'connections that an earlier rule forwards bypass the proxy', { rule, hint });
 }
 
 /** Without iptables there are no rules of iptables to remove. */

@@ -27,6 +27,25 @@ function machine(
   return { host, restored };
 }
 
+const [docker, inbound] = [
+  '-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER',
+  '-A PREROUTING -p tcp -j ISTIO_INBOUND',
+];
+const published = '-A DOCKER -p tcp -m tcp --dport 80 -j DNAT --to-destination 172.17.0.2:80';
+for (const [what, rules, warns] of [
+  ['a published port, before the first rules', [docker, published], true],
+  ["a published port before Istio's jump", [docker, inbound, published], true],
+  ["a published port behind Istio's jump", [inbound, docker, published], false],
+  ['Docker without published ports', [docker, '-A DOCKER -j DOCKER'], false],
+] as const)
+  test(`${what} is ${warns ? 'a' : 'no'} reason for a warning`, async () => {
+    const { host } = machine({
+      'iptables-nft-save': { stdout: empty.replace('COMMIT', `${rules.join('\n')}\nCOMMIT`) },
+    });
+    assert.equal(await runIptables(['-b', '*', '--reconcile'], {}, host), 0);
+    assert.equal(/bypass the proxy.*DOCKER/.test(host.lines.join('\n')), warns);
+  });
+
 test('the variant of iptables that already has rules is used, otherwise nftables', async () => {
   const withRules = machine({
     'iptables-legacy-save': { stdout: empty.replace('COMMIT', '-A OUTPUT -j KUBE\nCOMMIT') },

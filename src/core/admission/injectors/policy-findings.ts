@@ -8,7 +8,7 @@ export interface PolicyFacts {
   readonly isBound: boolean;
   readonly hasWebhook: boolean;
   readonly tables: number;
-  /** No replica has renewed the Lease for minutes. */
+  /** The Deployment of the controller has no ready replica. */
   readonly isControllerDown?: boolean;
   /** The revision tags that are missing in the tables. */
   readonly unknownTags?: readonly string[];
@@ -83,7 +83,7 @@ function stale({ name: path, stale: entries }: PolicyFacts): readonly Problem[] 
 
 function controllerDown({ name: path, isControllerDown }: PolicyFacts): readonly Problem[] {
   if (isControllerDown !== true) return [];
-  const message = "no replica of fairway-admission updates the policy's tables, so edits and holds have no effect";
+  const message = 'no replica of fairway-admission is ready, so edits and holds do not reach the policy';
   const hint = 'check that its pods run, and read their logs';
   return [{ code: 'policy-stale', severity: 'error', path, message, hint }];
 }

@@ -15,7 +15,7 @@ export {
   leaseNames,
 } from './options.ts';
 export { containerDefaults, podDefaults } from './pod-defaults.ts';
-export { minPolicyMinor, policyName, tableObject, tableResource } from './policy.ts';
+export { minPolicyMinor, policyName, serverNamespaceKey, tableObject, tableResource } from './policy.ts';
 export { groupResourceOf, resourceOf } from './resource.ts';
 export { configRole, holdsRole, leaseRules, rulesByGroup } from './rights.ts';
 export { giveBack, type SwitchResult, takeOver } from './take-over.ts';

@@ -9,7 +9,7 @@ import { serverObjects } from './workload.ts';
 export function installManifests(options: InstallOptions): readonly KubeObject[] {
   if (options.mode === 'webhook')
     return [namespace(options), ...rights(options), ...serverObjects(options), ...webhookConfigurations(options)];
-  const policy = [admissionPolicy(options), policyBinding()];
+  const policy = [admissionPolicy(options), policyBinding(options)];
   return [namespace(options), tableDefinition(), ...rights(options), ...serverObjects(options), ...policy];
 }
 

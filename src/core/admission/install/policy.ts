@@ -93,11 +93,14 @@ export function admissionPolicy(options: InstallOptions): KubeObject {
   };
 }
 
-export function policyBinding(): KubeObject {
+/** The annotation of the binding in which commands find the namespace of the controller. */
+export const serverNamespaceKey = 'fairway.dev/server-namespace';
+
+export function policyBinding({ namespace }: InstallOptions): KubeObject {
   return {
     apiVersion: admissionVersion,
     kind: 'MutatingAdmissionPolicyBinding',
-    metadata: { name: policyName, labels },
+    metadata: { name: policyName, labels, annotations: { [serverNamespaceKey]: namespace } },
     spec: {
       policyName,
       paramRef: { selector: { matchLabels: { [tableLabel]: tableLabelValue } }, parameterNotFoundAction: 'Allow' },

@@ -12,6 +12,8 @@ export interface OwnerKind {
 export interface OwnerIndex {
   /** Marks a kind as watched: an unknown owner of this kind is then `missing` instead of `unwatched`. */
   watch(kind: OwnerKind): void;
+  /** Undoes `watch`, and removes the owners of that kind. */
+  unwatch(kind: OwnerKind): void;
   /** Adds or replaces by uid. Returns false if the index has this record already. */
   put(record: OwnerRecord): boolean;
   get(uid: string): OwnerRecord | undefined;
@@ -57,6 +59,10 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
   };
   return {
     watch: (kind) => void kinds.add(kindKey(kind)),
+    unwatch: (kind) => {
+      kinds.delete(kindKey(kind));
+      for (const [uid, packed] of byUid) if (kindKey(unpackOwner(uid, packed)) === kindKey(kind)) remove(uid);
+    },
     put: (record) => {
       const packed = packOwner(record);
       // Most updates of an object do not change its record.

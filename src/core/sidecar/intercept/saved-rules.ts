@@ -1,4 +1,4 @@
-// Parses the output of iptables-save.
+// Reads the output of iptables-save.
 
 /** The texts of the rules, by table and chain. */
 export type SavedRules = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
@@ -20,4 +20,22 @@ export function parseSavedRules(text: string): SavedRules {
 
 export function isOwnChain(name: string): boolean {
   return name.startsWith('ISTIO_');
+}
+
+/**
+ * The first rule of another program that forwards inbound connections before Istio's jump sees them, as Docker does for published ports.
+ * A missing jump counts as the last rule, because it is added there.
+ */
+export function earlierForwarding(saved: SavedRules): string | undefined {
+  const chains = saved.get('nat');
+  const seen = new Set<string>();
+  const forwards = (rule: string): boolean => {
+    const target = /(?:^| )-[jg] (\S+)/.exec(rule)?.[1] ?? '';
+    if (seen.has(target)) return false;
+    seen.add(target);
+    return target === 'DNAT' || (chains?.get(target)?.some(forwards) ?? false);
+  };
+  const rules = chains?.get('PREROUTING') ?? [];
+  const jump = rules.findIndex((rule) => rule.endsWith('-j ISTIO_INBOUND'));
+  return (jump === -1 ? rules : rules.slice(0, jump)).find(forwards);
 }

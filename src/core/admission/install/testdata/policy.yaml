@@ -563,6 +563,8 @@ metadata:
     app.kubernetes.io/name: fairway-admission
     app.kubernetes.io/part-of: fairway
     app.kubernetes.io/component: krispr
+  annotations:
+    fairway.dev/server-namespace: fairway-system
 spec:
   policyName: fairway-1-krispr
   paramRef:
