@@ -9,7 +9,6 @@ import {
   parseSavedRules,
   reconcileRules,
   removeRules,
-  type SavedRules,
 } from '../../../core/sidecar/intercept/index.ts';
 import type { Context } from '../part.ts';
 import type { IptablesSettings } from './settings.ts';
@@ -38,7 +37,7 @@ export async function applyRules(run: IptablesRun, mode: Mode): Promise<boolean>
     if (iptables !== undefined) {
       const [desired, saved] = [interceptRules(config, family), parseSavedRules(iptables.saved)];
       steps.push({ program: iptables.program, change: changes[mode](desired, saved) });
-      if (mode !== 'remove' && desired.get('nat')?.has('ISTIO_INBOUND') === true) warnOfForwarding(run, saved);
+      if (mode !== 'remove') warnOfForwarding(run, earlierForwarding(desired, saved));
     } else {
       log(isNeeded(run, family) ? 'error' : 'debug', 'no iptables works here', { family });
       if (isNeeded(run, family)) return false;
@@ -47,8 +46,7 @@ export async function applyRules(run: IptablesRun, mode: Mode): Promise<boolean>
   return !hasForeignContent(run, steps) && restoreRules(run, steps);
 }
 
-function warnOfForwarding({ log }: Context, saved: SavedRules): void {
-  const rule = earlierForwarding(saved);
+function warnOfForwarding({ log }: Context, rule: string | undefined): void {
   const hint = 'move that rule behind the jump to ISTIO_INBOUND in the chain PREROUTING of the table nat';
   if (rule !== undefined) log('warn', 'connections that an earlier rule forwards bypass the proxy', { rule, hint });
 }

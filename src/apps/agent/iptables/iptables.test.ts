@@ -46,6 +46,14 @@ for (const [what, rules, warns] of [
     assert.equal(/bypass the proxy.*DOCKER/.test(host.lines.join('\n')), warns);
   });
 
+test('without inbound interception, a published port gets no warning', async () => {
+  const { host } = machine({
+    'iptables-nft-save': { stdout: empty.replace('COMMIT', `${docker}\n${published}\nCOMMIT`) },
+  });
+  assert.equal(await runIptables(['-i', '*'], {}, host), 0);
+  assert.doesNotMatch(host.lines.join('\n'), /bypass/);
+});
+
 test('the variant of iptables that already has rules is used, otherwise nftables', async () => {
   const withRules = machine({
     'iptables-legacy-save': { stdout: empty.replace('COMMIT', '-A OUTPUT -j KUBE\nCOMMIT') },

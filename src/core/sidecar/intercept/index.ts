@@ -5,4 +5,4 @@ export { addMissingRules, type Change, hasInterceptionRules, reconcileRules, rem
 export { type Family, type InterceptConfig, type InterceptFlags, interceptConfig } from './config.ts';
 export { nftRemoval, nftRule, nftRules, nftTablesIn, nftText } from './nft.ts';
 export { interceptRules, type Rule, type Ruleset } from './rules.ts';
-export { earlierForwarding, parseSavedRules, type SavedRules } from './saved-rules.ts';
+export { earlierForwarding, parseSavedRules } from './saved-rules.ts';

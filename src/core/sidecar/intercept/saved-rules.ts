@@ -1,4 +1,5 @@
 // Reads the output of iptables-save.
+import type { Ruleset } from './rules.ts';
 
 /** The texts of the rules, by table and chain. */
 export type SavedRules = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
@@ -26,7 +27,15 @@ export function isOwnChain(name: string): boolean {
  * The first rule of another program that forwards inbound connections before Istio's jump sees them, as Docker does for published ports.
  * A missing jump counts as the last rule, because it is added there.
  */
-export function earlierForwarding(saved: SavedRules): string | undefined {
+export function earlierForwarding(desired: Ruleset, saved: SavedRules): string | undefined {
+  const isJump = (rule: string): boolean => rule.endsWith('-j ISTIO_INBOUND');
+  if (
+    desired
+      .get('nat')
+      ?.get('PREROUTING')
+      ?.some(({ text }) => isJump(text)) !== true
+  )
+    return undefined;
   const chains = saved.get('nat');
   const seen = new Set<string>();
   const forwards = (rule: string): boolean => {
@@ -36,6 +45,6 @@ export function earlierForwarding(saved: SavedRules): string | undefined {
     return target === 'DNAT' || (chains?.get(target)?.some(forwards) ?? false);
   };
   const rules = chains?.get('PREROUTING') ?? [];
-  const jump = rules.findIndex((rule) => rule.endsWith('-j ISTIO_INBOUND'));
+  const jump = rules.findIndex(isJump);
   return (jump === -1 ? rules : rules.slice(0, jump)).find(forwards);
 }
