@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
-import type { Cluster, Resource } from '../../ports/cluster.ts';
+import type { Cluster, Resource, Sink } from '../../ports/cluster.ts';
 import { startCaches } from './caches.ts';
 import { createMetrics } from './metrics.ts';
+
+const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 test('a kind that is removed from fairway.yml is neither watched nor known', async (t) => {
   const watched = new Set<string>();
@@ -14,7 +16,6 @@ test('a kind that is removed from fairway.yml is neither watched nor known', asy
       return { synced: () => true, stop: () => watched.delete(plural) };
     },
   } as unknown as Cluster;
-  const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
   const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
   t.after(caches.stop);
   const listed = [{ apiVersion: 'apps.kruise.io/v1alpha1', kind: 'CloneSet' } as FleetKind];
@@ -28,4 +29,23 @@ test('a kind that is removed from fairway.yml is neither watched nor known', asy
     assert.equal(end.kind, kinds.length === 0 ? 'unwatched' : 'missing');
     assert.equal(watched.has('clonesets'), kinds.length > 0);
   }
+});
+
+test('there are no tables until the ReplicaSets without a Deployment have been read', async (t) => {
+  const metadata = { name: 'a', uid: 'a', namespace: 'shop', creationTimestamp: '2026-01-01T00:00:00Z' };
+  const answer = Promise.withResolvers<object>();
+  const cluster = {
+    send: async () => ({ status: 200, body: await answer.promise }),
+    follow: ({ plural }: Resource, _what: string, sink: Sink) => {
+      if (plural === 'replicasets') sink.put({ metadata });
+      return { synced: () => true, stop: () => {} };
+    },
+  } as unknown as Cluster;
+  const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
+  t.after(caches.stop);
+  const before = caches.tableFacts();
+  answer.resolve({ metadata, spec: { selector: { matchLabels: { 'istio.io/rev': 'a-1' } } } });
+  await new Promise<void>((resolve) => caches.onChange(resolve));
+  assert.equal(before, undefined);
+  assert.equal([...(caches.tableFacts()?.selecting ?? [])].length, 1);
 });

@@ -97,6 +97,8 @@ export function startCaches(options: Options): Caches {
   const synced = (): boolean => required.every((following) => following.synced());
   const kinds = watchKinds(options, { followings, index, follow: followOwners });
   const syncedKinds = kinds.synced;
+  // A table without the selector of a ReplicaSet would separate it from its new pods.
+  const isComplete = (): boolean => synced() && standalone.hasReadFirst();
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
   measureCaches(metrics, followings, () => index.size);
@@ -112,9 +114,15 @@ export function startCaches(options: Options): Caches {
     holds,
     selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: syncedKinds },
     followKinds: kinds.set,
-    tableFacts: () => (synced() ? { ...meshFacts(), holds, ...selections() } : undefined),
+    tableFacts: () => (isComplete() ? { ...meshFacts(), holds, ...selections() } : undefined),
     version: () =>
-      [synced(), meshVersion, holds.version(), syncedKinds(), ...Array.from(index.selecting(), selectingKeys)].join(),
+      [
+        isComplete(),
+        meshVersion,
+        holds.version(),
+        syncedKinds(),
+        ...Array.from(index.selecting(), selectingKeys),
+      ].join(),
     onChange: (callback) => void (onChange = callback),
     synced: () => synced() && !isPending(followings.get(keyOf(gatewayResource))),
     stop: async () => {

@@ -6,7 +6,7 @@ import type { Standalone } from './standalone.ts';
 
 interface Options {
   readonly index: OwnerIndex;
-  readonly standalone: Standalone;
+  readonly standalone: Pick<Standalone, 'add' | 'remove'>;
   readonly changed: () => void;
 }
 

@@ -9,6 +9,8 @@ export interface Standalone {
   /** Adds a ReplicaSet to the index as soon as it is read. Until then, the age of its pods is unknown. */
   readonly add: (listed: OwnerRecord) => void;
   readonly remove: (uid: string) => void;
+  /** Whether the ReplicaSets that waited at the first call have been read. Later ones do not count, because some may always wait. */
+  readonly hasReadFirst: () => boolean;
   readonly stop: () => Promise<void>;
 }
 
@@ -38,7 +40,16 @@ export function startStandalone(options: Options): Standalone {
       loop.trigger();
     },
     remove: (uid) => void pending.delete(uid),
+    hasReadFirst: firstReadTest(pending),
     stop: loop.stop,
+  };
+}
+
+function firstReadTest(pending: ReadonlyMap<string, unknown>): () => boolean {
+  let first: readonly string[] | undefined;
+  return () => {
+    first = (first ?? [...pending.keys()]).filter((uid) => pending.has(uid));
+    return first.length === 0;
   };
 }
 
