@@ -353,7 +353,7 @@ test('Krispr as a policy: missing parts and unsupported features are findings', 
   assert.doesNotMatch(await stale(), /outdated/, 'the edit is not deployed');
   assert.match((await find('krispr-stale'))[0]?.message ?? '', /differ in admission.unlabelled/);
   const objects = await install('--config', folder, '--mode', 'policy');
-  assert.match(await stale(), /shop has b-2, and should have b-2 also for unlabelled pods/);
+  assert.match(await stale(), /shop has b-2, and should have b-2 \(also for unlabelled pods\)/);
   assert.doesNotMatch(await stale(), /no replica/);
   apply(...objects.filter((each) => isKind(each, 'Deployment')));
   assert.match(await stale(), /no replica of fairway-admission/);

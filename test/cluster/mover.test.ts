@@ -71,6 +71,7 @@ test('an instance that cannot read its tags has no revision until its first upda
   const [ec2, cloud] = [new EC2({ region: 'us-west-2' }), ec2Cloud('us-west-2')];
   const id = await runInstance(ec2, machineTags, { MetadataOptions: { InstanceMetadataTags: 'disabled' } });
   const revisions = async () => (await cloud.list()).map(({ tags }) => tags[tagKeys.revision]);
+  await cloud.setTags(id, { [tagKeys.rollout]: '1-26-0@2026-01-01T00:00:00Z' }, new AbortController().signal);
   assert.deepEqual(await revisions(), [undefined]);
   await cloud.setTags(id, { [tagKeys.revision]: '1-25-2' }, new AbortController().signal);
   assert.deepEqual(await revisions(), ['1-25-2']);

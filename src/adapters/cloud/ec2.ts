@@ -25,7 +25,9 @@ export function ec2Cloud(region: string, { pageSize = 1000, listMs = 300_000 } =
     setTags: async (id, tags, abortSignal) => {
       // mxagent reads the instance metadata, because thousands of machines would use up the account's quota for DescribeTags.
       const options = { InstanceId: id, InstanceMetadataTags: 'enabled' } as const;
-      if (!readingTags.has(id)) await client.send(new ModifyInstanceMetadataOptionsCommand(options), { abortSignal });
+      // With other tags, the machine would begin an update to the revision that its tag had before.
+      if (tagKeys.revision in tags && !readingTags.has(id))
+        await client.send(new ModifyInstanceMetadataOptionsCommand(options), { abortSignal });
       const list = Object.entries(tags).map(([key, value]) => ({ Key: key, Value: value }));
       await client.send(new CreateTagsCommand({ Resources: [id], Tags: list }), { abortSignal });
     },

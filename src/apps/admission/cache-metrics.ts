@@ -5,7 +5,7 @@ import type { Metrics } from './metrics.ts';
 export function measureCaches(metrics: Metrics, followings: ReadonlyMap<string, Follower>, size: () => number): void {
   metrics.beforeScrape(() => {
     metrics.owners.set(size());
-    metrics.cacheMissed.reset();
+    for (const each of [metrics.cacheMissed, metrics.cacheSynced, metrics.cacheSilence]) each.reset();
     for (const [resource, following] of followings) {
       // Many clusters have no Gateway API.
       if (following.absent() && !following.synced()) continue;

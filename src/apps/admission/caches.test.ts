@@ -31,7 +31,7 @@ test('a kind that is removed from fairway.yml is neither watched nor known', asy
   }
 });
 
-test('there are no tables until the ReplicaSets without a Deployment have been read', async (t) => {
+test('the caches are not complete until the ReplicaSets without a Deployment have been read', async (t) => {
   const metadata = { name: 'a', uid: 'a', namespace: 'shop', creationTimestamp: '2026-01-01T00:00:00Z' };
   const answer = Promise.withResolvers<object>();
   const cluster = {
@@ -43,9 +43,9 @@ test('there are no tables until the ReplicaSets without a Deployment have been r
   } as unknown as Cluster;
   const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
   t.after(caches.stop);
-  const before = caches.tableFacts();
+  const before = [caches.tableFacts(), caches.synced()];
   answer.resolve({ metadata, spec: { selector: { matchLabels: { 'istio.io/rev': 'a-1' } } } });
   await new Promise<void>((resolve) => caches.onChange(resolve));
-  assert.equal(before, undefined);
+  assert.deepEqual(before, [undefined, false]);
   assert.equal([...(caches.tableFacts()?.selecting ?? [])].length, 1);
 });

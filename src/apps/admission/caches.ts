@@ -47,7 +47,7 @@ export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehi
   readonly injects: (namespace: string, pod: Labels) => boolean;
   /** The names of the webhook configurations with injectors. */
   readonly injectorNames: () => readonly string[];
-  /** Also watches these kinds of fairway.yml, instead of those of the last call. */
+  /** Sets the kinds of fairway.yml that are watched. */
   readonly followKinds: (kinds: readonly FleetKind[]) => Promise<void>;
   /** Input for the policy's tables; undefined until the caches are complete. */
   readonly tableFacts: () => Omit<ClusterFacts, 'rules'> | undefined;
@@ -124,7 +124,9 @@ export function startCaches(options: Options): Caches {
         ...Array.from(index.selecting(), selectingKeys),
       ].join(),
     onChange: (callback) => void (onChange = callback),
-    synced: () => synced() && !isPending(followings.get(keyOf(gatewayResource))),
+    // One ReplicaSet that cannot be read must not keep the injector unready.
+    synced: () =>
+      (isComplete() || (synced() && standalone.hasFailed())) && !isPending(followings.get(keyOf(gatewayResource))),
     stop: async () => {
       await kinds.stop();
       for (const following of followings.values()) following.stop();

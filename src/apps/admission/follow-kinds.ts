@@ -48,7 +48,7 @@ interface Watches {
   readonly follow: (type: WatchedType) => void;
 }
 
-/** The watches of the kinds of fairway.yml. That of a removed kind ends, because the server loses its right to read it. */
+/** The watches of the kinds of fairway.yml. The watch of a removed kind ends, because the server loses its right to read it. */
 export function watchKinds({ cluster, log }: Access, { followings, index, follow }: Watches) {
   const types = new Map<string, WatchedType>();
   const drop = (type: WatchedType): void => {

@@ -66,7 +66,8 @@ export async function servePolicy(settings: PolicySettings, ports: PolicyPorts):
     for (const source of [rules, caches, stored]) source.onChange(tables.trigger);
 
     const areInjectorsRemoved = awaitRemovals({ configurations: caches.injectorNames, revisions: [], log });
-    const isReady = (): boolean => caches.synced() && stored.tables() !== undefined && areInjectorsRemoved();
+    const isReady = (): boolean =>
+      caches.tableFacts() !== undefined && stored.tables() !== undefined && areInjectorsRemoved();
     const health = parts.add(await serveHealth(settings.metrics, metrics, isReady));
     return { metricsPort: health.port, isReady, stop: parts.stop };
   } catch (error) {

@@ -9,8 +9,10 @@ export interface Standalone {
   /** Adds a ReplicaSet to the index as soon as it is read. Until then, the age of its pods is unknown. */
   readonly add: (listed: OwnerRecord) => void;
   readonly remove: (uid: string) => void;
-  /** Whether the ReplicaSets that waited at the first call have been read. Later ones do not count, because some may always wait. */
+  /** Whether the ReplicaSets that were pending at the first call have been read. Later ones are ignored, because a busy cluster always has some. */
   readonly hasReadFirst: () => boolean;
+  /** Whether any request has failed. */
+  readonly hasFailed: () => boolean;
   readonly stop: () => Promise<void>;
 }
 
@@ -28,12 +30,12 @@ const retryMs = 5000;
 export function startStandalone(options: Options): Standalone {
   /** Not read yet, by uid. */
   const pending = new Map<string, OwnerRecord>();
-  const loop = startLoop(
-    () => readAll(pending, options),
-    { intervalMs: retryMs },
-    (error) =>
-      options.log.warn({ error: String(error) }, 'cannot read all ReplicaSets without a Deployment; trying again'),
-  );
+  let hasFailed = false;
+  const onError = (error: unknown): void => {
+    hasFailed = true;
+    options.log.warn({ error: String(error) }, 'cannot read all ReplicaSets without a Deployment; trying again');
+  };
+  const loop = startLoop(() => readAll(pending, options), { intervalMs: retryMs }, onError);
   return {
     add: (listed) => {
       pending.set(listed.uid, listed);
@@ -41,6 +43,7 @@ export function startStandalone(options: Options): Standalone {
     },
     remove: (uid) => void pending.delete(uid),
     hasReadFirst: firstReadTest(pending),
+    hasFailed: () => hasFailed,
     stop: loop.stop,
   };
 }

@@ -55,10 +55,15 @@ export async function findDefect(proxies: Proxies): Promise<string | undefined> 
   return await firstOf(findLostConfiguration(both), findLostModule(both));
 }
 
-/** `findDefect` for two proxies of one pod or machine. `own` is the proxy that answers its DNS queries. */
+/** `findDefect` for two proxies of one machine or pod. */
+export async function findSameHostDefect(proxies: Proxies): Promise<string | undefined> {
+  return await firstOf(findDefect(proxies), findLostTunnel({ ...proxies, old: lenient(proxies.old) }));
+}
+
+/** `findDefect` for two proxies of one pod. `own` is the proxy that the injector added. */
 export async function findInPlaceDefect(proxies: Proxies, own = proxies.old): Promise<string | undefined> {
   const both = { ...proxies, old: lenient(proxies.old) };
-  return await firstOf(findDefect(proxies), findLostTunnel(both), findAddressDefect(both, lenient(own)));
+  return await firstOf(findSameHostDefect(proxies), findAddressDefect(both, lenient(own)));
 }
 
 /** A pod or WorkloadEntry keeps its label `networking.istio.io/tunnel`, so its callers continue to use HBONE. */

@@ -9,6 +9,7 @@ import {
   requestingSuffix,
 } from '../../core/admission/policy-table/index.ts';
 import { type OwnerRecord, type ReadRules, selectingKeys } from '../../core/admission/review/index.ts';
+import { watchedTypes } from '../../core/rollout/reach/index.ts';
 import { asObject, objectAt } from '../../core/std/json.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { isPolicyBound, policyTablesOf } from '../shared/cluster-objects.ts';
@@ -55,8 +56,12 @@ function isKrispr({ metadata }: Named): boolean {
 
 function unknownSelectors(tables: readonly Partial<PolicyTable>[], owners: readonly OwnerRecord[]): readonly string[] {
   const known = new Set(tables.flatMap((table) => Object.keys(table.selecting ?? {})));
+  // The controller reads a custom kind only if its fairway.yml lists it.
+  const isWatched = ({ group, kind }: OwnerRecord): boolean =>
+    watchedTypes.some((type) => type.group === group && type.kind === kind) ||
+    tables.some(({ kinds = {} }) => Object.hasOwn(kinds, `${group}/${kind}`));
   return owners
-    .filter((owner) => !selectingKeys(owner).every((key) => known.has(key)))
+    .filter((owner) => isWatched(owner) && !selectingKeys(owner).every((key) => known.has(key)))
     .map(({ namespace, kind, name }) => `${namespace}/${kind}/${name}`);
 }
 
@@ -76,8 +81,8 @@ async function readControllerRules(cluster: ApiServer): Promise<ReadRules | unde
 function entriesOf({ revisions = {}, unlabelled = {}, held = {} }: Partial<PolicyTable>) {
   return Object.entries(revisions).map(([namespace, revision]) => {
     const isOptedIn = [namespace, namespace + requestingSuffix].some((key) => Object.hasOwn(unlabelled, key));
-    const hold = Object.hasOwn(held, namespace) ? ' by a hold' : '';
-    return [namespace, `${revision}${hold}${isOptedIn ? ' also for unlabelled pods' : ''}`] as const;
+    const notes = [Object.hasOwn(held, namespace) && 'held', isOptedIn && 'also for unlabelled pods'].filter(Boolean);
+    return [namespace, notes.length === 0 ? revision : `${revision} (${notes.join(', ')})`] as const;
   });
 }
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { injectConfigurationName } from '../../core/admission/install/index.ts';
 import type { ClusterState } from '../../core/progress/index.ts';
+import { otherEnding } from '../../core/rollout/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { shellFlag } from '../../core/std/shell-flag.ts';
 import { parseConfigPlace } from '../shared/config-place.ts';
@@ -34,8 +35,9 @@ function editFleet(path: string, revision: string, states: ClusterStates, io: Io
   const added =
     states.shared.fleet.revisions === undefined ? revisionsOf(states).filter((name) => name !== revision) : [];
   const file = resolve(io.cwd, path);
-  if (!existsSync(file) && existsSync(file.replace(/\.yml$/, '.yaml')))
-    throw new UsageError(`a new ${path} would hide the misnamed file beside it`, { hint: 'rename that file first' });
+  const misnamed = otherEnding(file);
+  if (!existsSync(file) && misnamed !== undefined && existsSync(misnamed))
+    throw new UsageError(`Fairway does not read ${otherEnding(path)}`, { hint: `rename it to ${path} first` });
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
   replaceFile(path, markRetired(text, revision, added), io);
 }

@@ -2,7 +2,7 @@
 import { TransientError } from '../../core/std/errors.ts';
 
 interface Watcher {
-  /** Prints the progress, and returns whether everything has moved. */
+  /** Prints the progress, and returns whether this is the last poll. */
   readonly poll: () => Promise<boolean>;
   /** Waits for the next poll. Returns false if the output has lost its reader. */
   readonly pause: () => Promise<boolean>;

@@ -47,7 +47,7 @@ export async function applyRules(run: IptablesRun, mode: Mode): Promise<boolean>
 }
 
 function warnOfForwarding({ log }: Context, rule: string | undefined): void {
-  const hint = 'move that rule behind the jump to ISTIO_INBOUND in the chain PREROUTING of the table nat';
+  const hint = 'move that rule after the jump to ISTIO_INBOUND in the chain PREROUTING of the table nat';
   if (rule !== undefined) log('warn', 'connections that an earlier rule forwards bypass the proxy', { rule, hint });
 }
 

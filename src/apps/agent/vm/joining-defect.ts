@@ -1,5 +1,5 @@
 // Why a new proxy must leave the machine's ports. An Envoy that has rejected its configuration does not get ready, but it accepts connections.
-import { findInPlaceDefect, findRejection, type ReadAdmin } from '../../shared/proxy-defects.ts';
+import { findRejection, findSameHostDefect, type ReadAdmin } from '../../shared/proxy-defects.ts';
 
 /** After this time without readiness, a rejection counts even if the old proxy has had one too. */
 const patienceMs = 5000;
@@ -11,7 +11,5 @@ export function findJoiningDefect(
   { hasStarted, waitedMs }: { readonly hasStarted: boolean; readonly waitedMs: number },
 ): Promise<string | undefined | null> {
   const old = waitedMs < patienceMs ? proxies.old : noAnswers;
-  return (hasStarted ? findInPlaceDefect(proxies, proxies.fresh) : findRejection({ ...proxies, old })).catch(
-    () => null,
-  );
+  return (hasStarted ? findSameHostDefect(proxies) : findRejection({ ...proxies, old })).catch(() => null);
 }

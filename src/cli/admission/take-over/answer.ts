@@ -6,7 +6,7 @@ import {
   matching,
   namedRevisions,
 } from '../../../core/admission/injectors/index.ts';
-import { injectConfigurationName } from '../../../core/admission/install/index.ts';
+import { injectConfigurationName, krisprConfigurationName } from '../../../core/admission/install/index.ts';
 import { localConfigKey } from '../../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../../core/std/errors.ts';
 import { mayHaveSidecars, revisionKey, selectableLabels } from '../../../core/workload/index.ts';
@@ -25,6 +25,7 @@ const unreachableHint =
  * nothing else shows that. Without Krispr's webhook, or a namespace to which its rules give a revision, nothing is tested.
  */
 export async function requireReachable(cluster: ApiServer, all: readonly Configuration[]): Promise<void> {
+  if (!all.some(({ metadata }) => metadata.name === krisprConfigurationName)) return;
   const reading = (await readDeployedRules(cluster, all))?.readings[0];
   if (reading?.kind !== 'valid') return;
   const [{ rules }, installed] = [reading.value, namedRevisions(injectorsOf(all))];

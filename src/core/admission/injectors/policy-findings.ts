@@ -77,7 +77,8 @@ function stale({ name: path, stale: entries }: PolicyFacts): readonly Problem[] 
   const { namespace, stored = 'no entry', desired = 'none' } = first;
   const count = entries.length === 1 ? '1 namespace' : `${entries.length} namespaces`;
   const message = `the policy's tables are outdated for ${count}: ${namespace} has ${stored}, and should have ${desired}`;
-  const hint = 'read the log of fairway-admission; it may use other files than --config';
+  const hint =
+    "read the log of fairway-admission; an account that may not list Krispr's ConfigMap also gets this error for an edit that is not deployed";
   return [{ code: 'policy-stale', severity: 'error', path, message, hint }];
 }
 

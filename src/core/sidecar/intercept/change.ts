@@ -158,10 +158,11 @@ function missingSteps(chain: string, rules: readonly Rule[], found: readonly str
  */
 function addedAgain(chain: string, rules: readonly Rule[], found: readonly string[]): string[] {
   const isForeign = (rule: string): boolean => !isIstioRule(rule, rules);
-  const jump = found.findIndex(leadsToOwnChain);
+  const [first, last] = [rules.filter(({ place }) => place === 'first'), rules.filter(({ place }) => place === 'last')];
+  const prepended = new Set(first.map(({ text }) => canonicalRule(text)));
+  const jump = found.findIndex((rule) => leadsToOwnChain(rule) && !prepended.has(canonicalRule(rule)));
   const before = (jump === -1 ? found : found.slice(0, jump)).filter(isForeign).length;
   const isAtEnd = before === found.filter(isForeign).length;
-  const [first, last] = [rules.filter(({ place }) => place === 'first'), rules.filter(({ place }) => place === 'last')];
   return [
     ...first.map(({ text }, i) => `-I ${chain} ${i + 1} ${text}`),
     ...last.map(({ text }, i) =>

@@ -29,13 +29,8 @@ export function isOwnChain(name: string): boolean {
  */
 export function earlierForwarding(desired: Ruleset, saved: SavedRules): string | undefined {
   const isJump = (rule: string): boolean => rule.endsWith('-j ISTIO_INBOUND');
-  if (
-    desired
-      .get('nat')
-      ?.get('PREROUTING')
-      ?.some(({ text }) => isJump(text)) !== true
-  )
-    return undefined;
+  const planned = desired.get('nat')?.get('PREROUTING') ?? [];
+  if (!planned.some(({ text }) => isJump(text))) return undefined;
   const chains = saved.get('nat');
   const seen = new Set<string>();
   const forwards = (rule: string): boolean => {

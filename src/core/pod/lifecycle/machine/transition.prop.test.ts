@@ -232,7 +232,8 @@ const terminalMeansEnded: Property = (simulation, { spec }) => {
   const mayBeStale = lost && spec.restartPolicy === 'OnFailure' && podContainers(spec).inits.length > 0;
   for (const { pod } of writes(simulation)) {
     if (pod.status.phase !== 'Failed' && pod.status.phase !== 'Succeeded') continue;
-    for (const { name, state } of containersOf(pod.status)) assert.ok(mayBeStale || state.running === undefined, name);
+    for (const { name, state } of containersOf(pod.status))
+      assert.ok((mayBeStale && pod.status.phase === 'Failed') || state.running === undefined, name);
     const isReady = pod.status.conditions.find(({ type }) => type === 'Ready');
     assert.notEqual(isReady?.status, 'True');
   }
