@@ -81,6 +81,11 @@ for (const [what, versions, http2, version] of [
   });
 }
 
+test('over TLS: an invalid header fails the request at once', async (t) => {
+  const answer = await ask(await serving(t, 'one'), { headers: { authorization: 'a\nb' } });
+  assert.match(answer.kind === 'failed' ? answer.problem : '', /Invalid character/);
+});
+
 test('over TLS: a time-out, a closed port and a server without TLS are reported', async (t) => {
   const port = await serving(t, 'both');
   for (const http2 of [true, false])

@@ -48,7 +48,13 @@ function openUsual(request: HttpRequest, tunnel?: Socket): Promise<StreamResult>
   const socket = connect({ ...optionsOf(request), ...(tunnel && { socket: tunnel }) });
   const { promise, pending } = pendingOn(socket, request);
   socket.once('close', () => pending.failed(new Error('the server closed the connection')));
-  socket.once('secureConnect', () => (socket.alpnProtocol === 'h2' ? sendHttp2 : sendHttp1)(request, socket, pending));
+  socket.once('secureConnect', () => {
+    try {
+      (socket.alpnProtocol === 'h2' ? sendHttp2 : sendHttp1)(request, socket, pending);
+    } catch (invalidHeader) {
+      pending.failed(invalidHeader as Error);
+    }
+  });
   return promise;
 }
 

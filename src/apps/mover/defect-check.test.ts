@@ -23,3 +23,14 @@ for (const [what, [part, answer, ofBridge], isRescue, isDefect] of [
     const { defect } = await new DefectCheck(ports, { isRescue }).check(bridge, own, [bridge]);
     assert.equal(defect !== undefined, isDefect);
   });
+
+test('if the old proxy is not ready, the label of the pod shows that it needs HBONE', async () => {
+  const defectOf = async (labels: Record<string, string>, listeners: string) => {
+    const check = new DefectCheck(() => Promise.resolve(listeners), { isRescue: true });
+    return (await check.check(bridge, { ...own, isReady: false }, [bridge], labels)).defect;
+  };
+  const tunnel = { 'networking.istio.io/tunnel': 'http' };
+  assert.match((await defectOf(tunnel, '')) ?? '', /does not accept HBONE/);
+  assert.equal(await defectOf(tunnel, 'connect_terminate::0.0.0.0:15008\n'), undefined);
+  assert.equal(await defectOf({}, ''), undefined);
+});

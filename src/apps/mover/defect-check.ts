@@ -1,9 +1,12 @@
 // Checks once for each new proxy of a pod that it can replace the one that serves.
 import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { findInPlaceDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
+import type { Labels } from '../../core/workload/index.ts';
+import { findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { PodMove } from './move-context.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
+
+const tunnelKey = 'networking.istio.io/tunnel';
 
 export class DefectCheck {
   readonly #ports: PodPorts;
@@ -15,9 +18,18 @@ export class DefectCheck {
     this.#ports = ports;
   }
 
-  /** Checks only while an old proxy serves: the pod's own, or the bridge of an earlier move. After that, the pod could leave the new bridge only by a restart. */
-  async check(bridge: ProxyFacts, own: ProxyFacts, bridges: readonly ProxyFacts[]): Promise<ProxyFacts> {
+  /** Compares only while an old proxy serves: the pod's own, or the bridge of an earlier move. After that, the pod could leave the new bridge only by a restart. */
+  async check(
+    bridge: ProxyFacts,
+    own: ProxyFacts,
+    bridges: readonly ProxyFacts[],
+    labels: Labels = {},
+  ): Promise<ProxyFacts> {
     const old = own.isNew ? undefined : [own, ...bridges].find((each) => !each.isNew && serves(each));
+    // An old proxy that is not ready has no listeners to compare.
+    const needsTunnel = !own.isNew && !own.isReady && old === undefined && labels[tunnelKey] === 'http';
+    if (needsTunnel && bridge.isNew && serves(bridge) && !this.#found.has(bridge.name))
+      this.#found.set(bridge.name, await findMissingTunnel(readAdminOf(this.#ports, bridge.name)));
     const defect = await this.#find(bridge, old);
     return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
   }

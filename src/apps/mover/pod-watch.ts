@@ -34,7 +34,9 @@ export class PodWatch {
     const { own, bridges: all } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
-    const bridges = await Promise.all(effective.map((each) => this.#defects.check(each, own, effective)));
+    const bridges = await Promise.all(
+      effective.map((each) => this.#defects.check(each, own, effective, pod.metadata.labels)),
+    );
     const seen = {
       own: await this.#defects.checkOwn(own, bridges),
       bridges,

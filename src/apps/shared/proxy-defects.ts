@@ -68,7 +68,11 @@ export async function findInPlaceDefect(proxies: Proxies, own = proxies.old): Pr
 
 /** A pod or WorkloadEntry keeps its label `networking.istio.io/tunnel`, so its callers continue to use HBONE. */
 async function findLostTunnel({ old, fresh }: Proxies): Promise<string | undefined> {
-  if (!(await has(old, tunnelListener)) || (await has(fresh, tunnelListener))) return undefined;
+  return (await has(old, tunnelListener)) ? await findMissingTunnel(fresh) : undefined;
+}
+
+export async function findMissingTunnel(fresh: ReadAdmin): Promise<string | undefined> {
+  if (await has(fresh, tunnelListener)) return undefined;
   return 'the new proxy does not accept HBONE, which callers use; set PILOT_ENABLE_AMBIENT in its istiod, or replace the pod or machine';
 }
 
