@@ -31,6 +31,24 @@ test('a bridge that was slow stays open until it can have accepted its waiting c
   assert.deepEqual(simulateHandover(podWithOldProxy(), usualPolicy, {}, slow).steps, complete);
 });
 
+test('a bridge with a defect ends, also if the old proxy is not ready', () => {
+  const own = { ...podWithOldProxy().own, isReady: false };
+  const bridge = {
+    ...own,
+    name: 'fairway-proxy-1',
+    isNew: true,
+    isServing: true,
+    hasRejected: true,
+    defect: 'no HBONE',
+  };
+  const stepAfter = (...steps: readonly string[]) => {
+    const began = new Map(['call', 'start-bridge', ...steps].map((step) => [step, 0]));
+    return stepKey(nextStep({ own, bridges: [bridge] }, { policy: usualPolicy, began, nowMs: 0 }));
+  };
+  assert.equal(stepAfter(), 'close fairway-proxy-1');
+  assert.equal(stepAfter('end fairway-proxy-1'), 'recover');
+});
+
 test('a pod that already has the new proxy needs no step', () => {
   const pod = podWithOldProxy();
   pod.own = { ...pod.own, isNew: true };

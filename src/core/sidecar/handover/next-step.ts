@@ -6,8 +6,9 @@
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
+import { awaitRestart, endClosed } from './await-restart.ts';
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
-import { closeAgain, closeOutdated, endServing, isClosedAgain, retireAll } from './retire.ts';
+import { closeAgain, closeOutdated, endServing, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 import { awaitSecondTrial, awaitTrial } from './trial.ts';
 
@@ -126,8 +127,10 @@ function awaitProof(old: readonly ProxyFacts[], bridge: ProxyFacts, { policy }: 
 function giveUp(facts: HandoverFacts, clock: Clock): Step {
   const { own, bridges } = facts;
   if (clock.began.has('restart')) return awaitRestart(own, clock) ?? { kind: 'recover' };
+  // A bridge with a defect would answer the probes, and so make a pod ready that cannot serve.
+  const defective = bridges.filter(({ defect }) => own.isOpen && defect !== undefined);
   if (!own.isOpen || !own.isReady || own.isMixed === true)
-    return keepEarlierBridge(facts, clock) ?? { kind: 'recover' };
+    return keepEarlierBridge(facts, clock) ?? endServing(defective, clock) ?? { kind: 'recover' };
   return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
 }
 
@@ -176,25 +179,4 @@ function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): s
   if (began.has('restart')) return restartFailure(own);
   const problem = bridges.find((each) => each.problem !== undefined)?.problem;
   return problem ?? 'the new proxy does not use the new control plane, or does not accept connections';
-}
-
-/** Undefined if the pod's own proxy has had enough time. */
-function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
-  const { startMs, graceMs } = clock.policy;
-  // Liveness probes fail until an agent runs again. A proxy that this call has not closed can still show the problem of an earlier image.
-  const hasNoImage = clock.began.has(`close ${own.name}`) && /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
-  if (hasNoImage || !isWithin('restart', startMs + graceMs, clock)) return undefined;
-  const end = endClosed(own, 'restart', clock);
-  if (end === undefined) return { kind: 'wait', until: "the pod's own proxy is ready" };
-  // Ending the container before the kubelet knows the new image would start the old one again.
-  const isEarly = own.isUnseen === true || isClosedAgain(own, clock);
-  return isEarly ? { kind: 'wait', until: 'the kubelet has seen the new image' } : end;
-}
-
-/** Ends the old container of the pod's own proxy, which is closed, if a step has not ended it. Its idle connections can still bring requests. */
-function endClosed({ name, isOpen, active }: ProxyFacts, step: 'restart' | 'recover', clock: Clock): Step | undefined {
-  const { endMs, graceMs } = clock.policy;
-  const isLate = !isOpen && !isWithin(step, step === 'restart' && active > 0 ? graceMs : endMs, clock);
-  const isEnded = (clock.began.get(`end ${name}`) ?? -1) >= (clock.began.get(step) ?? 0);
-  return isLate && !isEnded ? { kind: 'end', proxy: name } : undefined;
 }
