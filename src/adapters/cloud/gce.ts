@@ -101,7 +101,7 @@ function unconfirmed(error: unknown): never {
 /** Compute Engine reports an exceeded rate limit with the status 403 or 429. */
 async function send<T>(url: string, request: RequestInit & { readonly signal: AbortSignal }): Promise<T> {
   for (let pauseMs = 250; ; pauseMs *= 2) {
-    const response = await fetch(url, request).catch(nameServer(url));
+    const response = await fetch(url, request).catch(rethrowWithHost(url));
     const text = await response.text();
     if (response.ok) return JSON.parse(text) as T;
     const mayRetry = response.status === 429 || response.status >= 500 || text.includes('rateLimitExceeded');
@@ -111,7 +111,7 @@ async function send<T>(url: string, request: RequestInit & { readonly signal: Ab
 }
 
 /** A failed connection is a TypeError that says only "fetch failed". Other errors, such as a time-out, keep their class. */
-function nameServer(url: string): (error: unknown) => never {
+function rethrowWithHost(url: string): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof TypeError && error.cause instanceof Error)) throw error;
     throw new TransientError(`${new URL(url).host}: ${error.cause.message || error.message}`, { cause: error });

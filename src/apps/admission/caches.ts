@@ -96,10 +96,9 @@ export function startCaches(options: Options): Caches {
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
   const kinds = watchKinds(options, { followings, index, follow: followOwners });
-  const syncedKinds = kinds.synced;
   // A table without the selector of a ReplicaSet would separate it from its new pods.
   const isComplete = (): boolean => synced() && standalone.hasReadFirst();
-  const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: syncedKinds() });
+  const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: kinds.synced() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
   measureCaches(metrics, followings, () => index.size);
   return {
@@ -112,7 +111,7 @@ export function startCaches(options: Options): Caches {
         : unknownOwners(controller);
     },
     holds,
-    selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: syncedKinds },
+    selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: kinds.synced },
     followKinds: kinds.set,
     tableFacts: () => (isComplete() ? { ...meshFacts(), holds, ...selections() } : undefined),
     version: () =>
@@ -120,7 +119,7 @@ export function startCaches(options: Options): Caches {
         isComplete(),
         meshVersion,
         holds.version(),
-        syncedKinds(),
+        kinds.synced(),
         ...Array.from(index.selecting(), selectingKeys),
       ].join(),
     onChange: (callback) => void (onChange = callback),

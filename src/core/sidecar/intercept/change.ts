@@ -153,7 +153,7 @@ function missingSteps(chain: string, rules: readonly Rule[], found: readonly str
 }
 
 /**
- * Adds Istio's rules to a built-in chain after `deletions`. They keep their place among those of other programs: behind the DNAT rule of
+ * Adds Istio's rules to a built-in chain after `deletions`. They keep their place among those of other programs: after the DNAT rule of
  * a published Docker port, for example, connections would bypass the proxy.
  */
 function addedAgain(chain: string, rules: readonly Rule[], found: readonly string[]): string[] {
