@@ -1,7 +1,7 @@
 // `npm run build [-- FOLDER]` bundles the command into dist/: one entry, and chunks that are loaded when a command needs them. To start
 // fast, the bundle evaluates Node's modules only as far as it uses them, and loads js-yaml, which few manifests need, on its first call.
-import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { chmodSync, existsSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { build, type Plugin, transformSync } from 'esbuild';
 import * as jsYaml from 'js-yaml';
 
@@ -109,11 +109,7 @@ export async function buildCommand(folder: string): Promise<void> {
     stdin: { contents: "export * from 'js-yaml'", resolveDir: '.' },
     outfile: join(folder, 'chunks/js-yaml.cjs'),
   });
-  for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    if (!file.endsWith('.js')) continue;
-    const path = join(folder, file);
-    writeFileSync(path, asCommonJs(readFileSync(path, 'utf8'), file === 'fairway.js' ? versionCheck : ''));
-  }
+  convertChunks(folder);
   writeFileSync(join(folder, 'package.json'), '{"type": "commonjs"}\n');
   chmodSync(join(folder, 'fairway.js'), 0o755);
 }
@@ -122,6 +118,35 @@ if (process.argv[1] === import.meta.filename) {
   const folder = process.argv[2] ?? 'dist';
   await buildCommand(folder);
   process.stderr.write(`${join(folder, 'fairway.js')}: needs only Node ${minNode} or newer\n`);
+}
+
+function convertChunks(folder: string): void {
+  const chunks = globSync('**/*.js', { cwd: folder }).map((file) => ({
+    file,
+    code: readFileSync(join(folder, file), 'utf8'),
+  }));
+  const functions = new Map(
+    chunks.map(({ file, code }) => [basename(file), new Set(code.match(/(?<=^function )\w+/gm))]),
+  );
+  for (const { file, code } of chunks)
+    writeFileSync(
+      join(folder, file),
+      asCommonJs(bindFunctions(code, functions), file === 'fairway.js' ? versionCheck : ''),
+    );
+}
+
+/**
+ * Makes constants of the functions that a chunk imports. In CommonJS, each call would otherwise go through two getters, which V8
+ * cannot inline. Variables keep their getters, because some libraries set them later.
+ * @param functions the names that each chunk declares
+ */
+function bindFunctions(code: string, functions: ReadonlyMap<string, ReadonlySet<string>>): string {
+  return code.replaceAll(/^import \{([^}]+)\} from "(\.\/[^"]+)";$/gm, (_all, list: string, file: string) => {
+    const names = list.split(',').map((name) => name.trim());
+    const bound = names.filter((name) => functions.get(basename(file))?.has(name));
+    const others = names.filter((name) => !bound.includes(name));
+    return `import {${others.join()}} from "${file}";\nconst {${bound.join()}} = require("${file}");`;
+  });
 }
 
 /**
