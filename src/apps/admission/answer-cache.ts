@@ -55,7 +55,9 @@ export function answerCache(): AnswerCache {
       if (text.length > maxAnswerLength) return;
       const parts = partsOf(body);
       if (parts === undefined || parts.uid !== result.answer.uid || !containsOnce(text, parts.uid)) return;
-      entries.set(parts.rest, { dependencies, result, text });
+      // The text contains the patch and the warnings, whose original form can be much larger.
+      const answer = { ...result.answer, patch: [], warnings: [] };
+      entries.set(parts.rest, { dependencies, result: { ...result, answer }, text });
     },
   };
 }

@@ -34,6 +34,8 @@ export interface Answer {
 const version = 'admission.k8s.io/v1';
 /** Clients may truncate longer warnings (documentation of the API). */
 const longestWarning = 120;
+/** The API server passes on only 4,096 characters of warnings. */
+const maxWarnings = 50;
 
 /** Reads a parsed body. Never throws. */
 export function readReview(body: unknown): Incoming {
@@ -65,7 +67,7 @@ export function writeReview(answer: Answer, base64: (text: string) => string): J
       allowed: rejection === undefined,
       ...(rejection === undefined ? {} : { status: { message: rejection } }),
       ...changed,
-      ...(warnings.length > 0 ? { warnings: warnings.map(shortWarning) } : {}),
+      ...(warnings.length > 0 ? { warnings: warnings.slice(0, maxWarnings).map(shortWarning) } : {}),
       ...(Object.keys(audit).length > 0 ? { auditAnnotations: audit } : {}),
     },
   };

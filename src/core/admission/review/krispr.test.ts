@@ -142,6 +142,11 @@ test('an answer holds patch and patchType together or neither, and short warning
   const [warning = ''] = (long['response'] as { warnings: string[] }).warnings;
   assert.equal(warning.length, 120);
   assert.match(warning, /^a b[x]+…$/);
+  const many = writeReview(
+    { uid: 'u', patch: [], warnings: Array.from({ length: 3000 }, () => 'w'), audit: {} },
+    base64,
+  );
+  assert.equal((many['response'] as { warnings: string[] }).warnings.length, 50);
 });
 
 function summary(outcome: Outcome): string {

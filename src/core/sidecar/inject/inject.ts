@@ -16,7 +16,7 @@ import { annotationsOf, strippedPod } from './previous-injection.ts';
 import { chosenTemplates, isNative, render } from './render.ts';
 import { normalize } from './schema/normalize.ts';
 import { podType, wholePod } from './schema/schema.ts';
-import { checkSize } from './size.ts';
+import { checkContainers, checkSize } from './size.ts';
 import { keepSavedApplications, keptRulesWarning, undoInjection } from './undo-injection.ts';
 
 /**
@@ -31,6 +31,8 @@ export function inject(request: InjectRequest): Injected {
   const { context, pod: merged, template } = renderFor(request, original);
   const { mesh, overrides } = context;
   const pod = editable(applyOverrides(merged, { original, template, saved: overrides }));
+  // Annotations can add containers and set images.
+  checkContainers(pod);
   applyProxyUser(pod, original, isTproxy(pod, proxyConfigOf(mesh)));
   const warnings = [
     ...dnsWarning(original),

@@ -1,9 +1,10 @@
 // Limits the size of pods. The admission server injects one pod after the other, and the API server sends pods before it
 // validates them: without a limit one pod could block all others for minutes.
-import type { JsonObject, JsonValue } from '../../std/json.ts';
+import { type JsonObject, type JsonValue, textAt } from '../../std/json.ts';
 import { nestsBeyond } from '../../std/nesting.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { encodeUtf8 } from '../../std/utf8.ts';
+import { containersOf } from './container.ts';
 import { InjectError } from './error.ts';
 
 /** Large real pods have a size of 4000. Injecting the largest allowed pod takes less than half a second. */
@@ -26,10 +27,31 @@ const maxLevels = 100;
 export function checkSize(pod: JsonObject, templates: number): void {
   const size = sizeOf(pod);
   const limit = Math.floor(maxSize / Math.max(1, templates));
-  if (size <= limit) return;
+  if (size <= limit) return checkContainers(pod);
   throw new InjectError(
     `the pod is too large: it has ${size} fields, and at most ${limit} can be injected with ${pluralize(templates, 'template')}`,
   );
+}
+
+/** Several steps search all containers for each container. */
+const maxContainers = 500;
+
+/** Warnings repeat these texts for each port, probe and hook. Valid ones are much shorter. */
+const maxLengths = [
+  ['name', 253],
+  ['image', 1024],
+] as const;
+
+/** @throws InjectError if the pod has too many containers, or one with a name or an image that is too long */
+export function checkContainers(pod: JsonObject): void {
+  const containers = [...containersOf(pod, 'initContainers'), ...containersOf(pod, 'containers')];
+  if (containers.length > maxContainers)
+    throw new InjectError(
+      `the pod is too large: it has ${containers.length} containers, and at most ${maxContainers} are allowed`,
+    );
+  for (const [field, maxLength] of maxLengths)
+    if (containers.some((container) => (textAt(container, field) ?? '').length > maxLength))
+      throw new InjectError(`the ${field} of a container has more than ${maxLength} characters`);
 }
 
 /** Templates render less than this for ordinary pods, which are not checked a second time. */
