@@ -130,6 +130,8 @@ plan() {
   [ ${#manifests[@]} -eq 0 ] || args+=(--manifests "${manifests[@]}")
   check_links "${SNAPSHOT:-}" "${NAMESPACES:-}"
   run_fairway plan "${common[@]}" "${args[@]}"
+  # Node also exits with 1 if the program does not start.
+  [ "$status" -ne 1 ] || [ -s "$work/out" ] || fail 'fairway ended without a plan; the log says why'
 
   # A workflow can use the action for several clusters or files. Each has its own comment.
   local subject=$ROLLOUTS${CLUSTER:+ $CLUSTER}

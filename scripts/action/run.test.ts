@@ -351,3 +351,9 @@ test('action: an absolute path or a link to a folder leads to the old version to
   const added = run(edit, { files: { 'new.yml': edit }, env: { ROLLOUTS: 'new.yml' } });
   assert.match(added.summary, /The base has no such file/);
 });
+
+test('a program that does not start fails the job', () => {
+  const { status, stdout } = run('production: {1-25-2: 100}\n', { env: { FAIRWAY: 'false' } });
+  assert.equal(status, 2);
+  assert.match(stdout, /::error .*ended without a plan/);
+});

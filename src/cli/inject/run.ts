@@ -13,6 +13,7 @@ import {
 } from '../../core/sidecar/inject/index.ts';
 import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import { textAt } from '../../core/std/json.ts';
+import { pushAll } from '../../core/std/push-all.ts';
 import { kindTable } from '../../core/workload/index.ts';
 import { joinOutputs } from '../mutate/join-outputs.ts';
 import { findFiles, readSource, type Source } from '../mutate/sources.ts';
@@ -85,7 +86,11 @@ function contextIn(source: Source): readonly JsonObject[] {
   // The injection reports the problems of the text.
   transformStream(source, ({ tape }) => {
     const value = readValue(tape, 0) as JsonObject | null | undefined;
-    if (value) found.push(...itemsOf(value).filter((item) => contextKinds.includes(textAt(item, 'kind') ?? '')));
+    if (value)
+      pushAll(
+        found,
+        itemsOf(value).filter((item) => contextKinds.includes(textAt(item, 'kind') ?? '')),
+      );
     return [];
   });
   return found;

@@ -3,6 +3,7 @@ import { applyEdits, type Piece, toByteString } from '../../core/formats/manifes
 import { findingOf, type MutateResult } from '../../core/rollout/mutate/index.ts';
 import { formatProblem, ManifestError, type Problem, UsageError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { pushAll } from '../../core/std/push-all.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { type Mutated, type MutateFlags, mutateAll } from './all.ts';
@@ -71,7 +72,7 @@ async function readSources(paths: readonly string[], flags: MutateFlags, io: Io)
       sources.push(await readSource(file, io, flags.maxBytes));
     } catch (error) {
       if (!(error instanceof ManifestError)) throw error;
-      problems.push(...error.problems);
+      pushAll(problems, error.problems);
     }
   }
   if (problems.length > 0) throw new ManifestError(problems);

@@ -5,6 +5,7 @@ import { closeSync, openSync, readFileSync, readSync, realpathSync, type Stats, 
 import { resolve } from 'node:path';
 import { type ByteText, invalidUtf8 } from '../../core/formats/manifest/index.ts';
 import { ManifestError, UsageError } from '../../core/std/errors.ts';
+import { pushAll } from '../../core/std/push-all.ts';
 import type { Io } from '../shared/io.ts';
 
 /** One stream of manifests. `path` is undefined for standard input. */
@@ -18,7 +19,7 @@ const standardInput = '-';
 /** The files of the arguments, including those in folders. `-` is kept. @throws UsageError if there are none */
 export async function findFiles(paths: readonly string[], cwd: string): Promise<readonly string[]> {
   const found: string[] = [];
-  for (const path of paths) found.push(...(path === standardInput ? [path] : await filesAt(path, cwd)));
+  for (const path of paths) pushAll(found, path === standardInput ? [path] : await filesAt(path, cwd));
   if (found.length === 0)
     throw new UsageError(`there are no manifests in ${paths.join(', ')}`, {
       hint: 'files are read if they end in .yaml, .yml or .json and .fairwayignore does not exclude them',

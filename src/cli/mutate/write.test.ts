@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { temporaryName } from '../shared/replace-file.ts';
 import { interruptible } from './interruption.ts';
 import { writeAll } from './write.ts';
 
@@ -66,4 +67,15 @@ test('without an interruption all files are written, and the signal handlers are
   await interruptible((checkSignal) => writeAll(rewrites, checkSignal));
   assert.deepEqual(contents(), Object.fromEntries(names.map((name) => [name, name.toUpperCase()])));
   assert.equal(process.listenerCount('SIGINT'), listeners);
+});
+
+test('a file that cannot be restored is named, and the others are restored', async () => {
+  const { rewrites, contents } = scene('not-restored');
+  const checkSignal = async (): Promise<void> => {
+    if (contents()['b.yaml'] !== 'B.YAML') return;
+    rmSync(temporaryName(rewrites[0]?.path ?? '', '.old'));
+    throw new Error('stop');
+  };
+  await assert.rejects(writeAll(rewrites, checkSignal), /could not be restored: \S+a\.yaml$/);
+  assert.deepEqual(contents(), { 'a.yaml': 'A.YAML', 'b.yaml': 'b.yaml', 'c.yaml': 'c.yaml' });
 });

@@ -15,7 +15,8 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Piece } from '../../core/formats/manifest/index.ts';
-import { UsageError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import type { Output } from '../shared/output.ts';
 import { removeLeftovers, type Staged, stage, temporaryName } from '../shared/replace-file.ts';
 import type { CheckSignal } from './interruption.ts';
@@ -59,17 +60,29 @@ export async function writeAll(rewrites: readonly Rewrite[], checkSignal: CheckS
     for (const folder of new Set(staged.map(({ target }) => dirname(target)))) flushFolder(folder);
   } catch (error) {
     for (const { temporary } of staged) rmSync(temporary, { force: true });
-    restore(renamed);
+    restore(renamed, error);
     throw error;
   } finally {
     for (const { old } of staged) if (old !== undefined) rmSync(old, { force: true });
   }
 }
 
-/** A file that another program has written since keeps that content. */
-function restore(renamed: readonly StagedRewrite[]): void {
-  for (const { rewrite, target, old, version } of renamed)
-    if (versionOf(target) === version) renameSync(old ?? stage(target, blocksOf([rewrite.before])).temporary, target);
+/** A file that another program has written since keeps that content. @throws TransientError with the files that stay changed */
+function restore(renamed: readonly StagedRewrite[], cause: unknown): void {
+  const changed: string[] = [];
+  for (const { rewrite, target, old, version } of renamed) {
+    try {
+      if (versionOf(target) === version) renameSync(old ?? stage(target, blocksOf([rewrite.before])).temporary, target);
+    } catch {
+      changed.push(target);
+    }
+  }
+  if (changed.length === 0) return;
+  const message = `not all files could be written, and these could not be restored: ${listNames(changed)}`;
+  throw new TransientError(message, {
+    cause,
+    hint: 'they have their new content; check the disk, and run the command again',
+  });
 }
 
 /** A rename does not change it. */
@@ -126,6 +139,9 @@ function flushFolder(folder: string): void {
   const handle = openSync(folder, 'r');
   try {
     fsyncSync(handle);
+  } catch (error) {
+    // Some file systems, such as shared folders of virtual machines, cannot flush a folder.
+    if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;
   } finally {
     closeSync(handle);
   }

@@ -481,6 +481,13 @@ for (const [what, fleet, rollouts, finding] of [
       assert.match(stdout.split('<details>')[0] ?? '', finding);
     });
 
+test("plan: the comment says that the old version of a cluster's own file is invalid", async () => {
+  const [cwd, old] = [fleetFolder(), fleetFolder()];
+  writeFileSync(join(old, 'test.yml'), 'production: {1-25-2: 90}');
+  const { stdout } = await capture(['plan', '--from', join(old, 'rollouts.yml'), '-o', 'markdown'], { cwd });
+  assert.match(stdout, /the old version is invalid/);
+});
+
 test('plan: a finding of the comment names its subject', async () => {
   const cwd = fleetFolder();
   const snapshot = { version: 1, namespaces: [{ name: 'shop' }], workloads: [], revisions: { '1-25-2': {} } };

@@ -75,13 +75,13 @@ interface Target {
   readonly problems: readonly Problem[];
 }
 
-/** The plans by the names of the clusters. */
+/** The plans and their versions, by the names of the clusters. */
 export async function planClusters(
   { names, fleetSides }: { readonly names: readonly string[]; readonly fleetSides: Sides },
   read: ReadInventory,
   flags: PlanFlags,
   io: Io,
-): Promise<ReadonlyMap<string, Plan>> {
+): Promise<{ readonly plans: ReadonlyMap<string, Plan>; readonly targets: ReadonlyMap<string, Target> }> {
   const targets = new Map<string, Target>();
   for (const name of names) {
     const { sides, problems } = await sidesOf(name, fleetSides, flags, io);
@@ -98,7 +98,7 @@ export async function planClusters(
     const own = name === unnamed ? [] : isMissing ? [missingCluster] : assumed;
     plans.set(name, { ...result, problems: [...own, ...problems, ...result.problems] });
   }
-  return plans;
+  return { plans, targets };
 }
 
 /** A file with another name, such as rollouts.before.yml, is a version of the shared file. It says nothing about a cluster's own. */

@@ -15,8 +15,10 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const read = await readInventory(flags, fleetSides.to.fleet, io);
   const clusters = flags.cluster === undefined ? clustersToPlan(fleetSides, read) : [];
   if (clusters.length > 1) {
-    const plans = await planClusters({ names: clusters, fleetSides }, read, flags, io);
-    const shown = new Map(Array.from(plans, ([name, plan]) => [name, withFleetProblems(plan, fleetSides)]));
+    const { plans, targets } = await planClusters({ names: clusters, fleetSides }, read, flags, io);
+    const shown = new Map(
+      Array.from(plans, ([name, plan]) => [name, withFleetProblems(plan, fleetSides, targets.get(name)?.sides)]),
+    );
     await printClusters(shown, flags.output, io);
     return finish([...plans.values()], [...problemsOf(plans), ...removedClusters(fleetSides)], flags, io);
   }
@@ -27,15 +29,15 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const sides = hasRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
   const result = await compare({ ...read, ...sides, to, inventory }, flags, io);
-  await printPlan(withFleetProblems(result, { ...fleetSides, isOldInvalid: sides.isOldInvalid }), flags.output, io);
+  await printPlan(withFleetProblems(result, fleetSides, sides), flags.output, io);
   finish([result], [...result.problems, ...removedClusters(fleetSides)], flags, io);
 }
 
 /** The reader of a comment on a pull request does not see stderr. */
-function withFleetProblems(plan: Plan, sides: Sides): Plan {
+function withFleetProblems(plan: Plan, ofFleet: Sides, { isOldInvalid } = ofFleet): Plan {
   return {
     ...plan,
-    problems: [...(sides.isOldInvalid ? [oldInvalid] : []), ...removedClusters(sides), ...plan.problems],
+    problems: [...(isOldInvalid ? [oldInvalid] : []), ...removedClusters(ofFleet), ...plan.problems],
   };
 }
 

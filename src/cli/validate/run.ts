@@ -6,6 +6,7 @@ import { guardProblems } from '../../core/rollout/mutate/index.ts';
 import { findConflicts } from '../../core/rollout/spec/index.ts';
 import { formatProblem, type Problem, SpecError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { pushAll } from '../../core/std/push-all.ts';
 import type { Io } from '../shared/io.ts';
 import { requireNamespaces } from '../shared/namespace-list.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
@@ -74,7 +75,7 @@ async function loadClusters(
       loaded.set(rollouts, await loadCluster(name, flags, io));
     } catch (error) {
       if (!(error instanceof SpecError)) throw error;
-      problems.push(...error.problems);
+      pushAll(problems, error.problems);
     }
   }
   if (problems.length > 0) throw new SpecError(withoutRepeats([problems]).flat());

@@ -1,6 +1,6 @@
 // Finds duplicate keys, which YAML forbids. kubectl uses the last one and other parsers the first, so what they decide
 // is ambiguous.
-import { inherited, isMergeKey, keyText, noNode } from './node.ts';
+import { inherited, isMergeKey, keyText, noNode, ownKey } from './node.ts';
 import { endOf, isMap, kindOf, kinds, nextOf, startOf, type Tape } from './tape.ts';
 
 /** What to do about a duplicate key. */
@@ -20,6 +20,11 @@ export function duplicateKeys(tape: Tape, map: number): readonly DuplicateKey[] 
   const found: DuplicateKey[] = [];
   if (isMap(tape, map)) addDuplicates(tape, map, found);
   return found;
+}
+
+export function hasKeyTwice(tape: Tape, map: number, key: string): boolean {
+  const first = isMap(tape, map) ? ownKey(tape, map, map + 1, key) : noNode;
+  return first !== noNode && ownKey(tape, map, nextOf(tape, nextOf(tape, first)), key) !== noNode;
 }
 
 /**

@@ -17,7 +17,7 @@ import {
 } from './flow-style.ts';
 import { hasMerge, inherited, isAliased, itemAt, items, member, noNode, ownKey, pairs, resolveAlias } from './node.ts';
 import { isNull, type Quote, type Value, writeScalar } from './scalar.ts';
-import { endOf, isMap, isSeq, kindOf, kinds, nextOf, sliceOf, startOf, type Tape } from './tape.ts';
+import { endOf, isMap, isSeq, kindOf, kinds, nextOf, sliceOf, startOf, type Tape, tagOf } from './tape.ts';
 
 /** Removes `remove` bytes at `at` and inserts `insert`. */
 export interface Edit {
@@ -192,6 +192,10 @@ function replaceValue(editor: Editor, node: number, value: Value, indent = ''): 
     );
     return;
   }
+  const tag = tagOf(tape, node);
+  // The tag would stay, and apply to the new value.
+  if (tag !== -1 && /^!!(?:null|binary|bool|int|float|timestamp)\b/.test(sliceOf(tape, tag, startOf(tape, node))))
+    reportProblem(editor, node, 'this value has a tag for its type', 'remove the tag, which begins with !!');
   const kind = kindOf(tape, node);
   const quote =
     editor.json !== undefined || kind === kinds.double ? 'double' : kind === kinds.single ? 'single' : 'plain';

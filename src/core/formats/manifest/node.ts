@@ -92,6 +92,8 @@ export function hasMerge(tape: Tape, map: number): boolean {
   return ownMember(tape, map, '<<') !== noNode;
 }
 
+const freeAliasedNodes = 1000;
+
 /**
  * The value of a node with aliases and merge keys resolved; undefined if it has more than a million nodes. If the values
  * of a stream have half a million nodes more than its text, the stream is reported as a problem.
@@ -100,7 +102,9 @@ export function readValue(tape: Tape, node: number): Value | undefined {
   if (tape.aliasedNodesLeft < 0) return undefined;
   const state = { left: maxNodes, depth: 0 };
   const value = readNode(tape, node, state);
-  if (tape.hasProperties) tape.aliasedNodesLeft -= Math.max(0, maxNodes - state.left - tape.count);
+  // Each item of a List could otherwise repeat the whole document for free.
+  const free = Math.min(tape.count, nextOf(tape, node) - node + freeAliasedNodes);
+  if (tape.hasProperties) tape.aliasedNodesLeft -= Math.max(0, maxNodes - state.left - free);
   return state.left < 0 ? undefined : value;
 }
 

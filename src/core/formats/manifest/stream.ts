@@ -1,6 +1,7 @@
 // Transforms a stream of documents: parses each document, calls a visitor that returns changes, converts them to edits,
 // and verifies the edits.
 import type { Problem } from '../../std/errors.ts';
+import { pushAll } from '../../std/push-all.ts';
 import { aliasCost, maxAliasCost } from './alias-cost.ts';
 import { type ByteString, type ByteText, findInvalidUtf8, positionOf } from './bytes.ts';
 import type { ChangeWithin } from './change.ts';
@@ -200,7 +201,7 @@ function editDocument(run: Run, document: ParsedDocument, changes: readonly Obje
   const edits: Edit[] = [];
   for (const { root, change } of changes) {
     const result = editObject(document.tape, root, change);
-    edits.push(...result.edits);
+    pushAll(edits, result.edits);
     for (const { offset, ...refusal } of result.editProblems) {
       problems.push({
         code: 'edit-refused',
@@ -300,7 +301,7 @@ function verifyEdits(run: Run, { document, changes, edits }: Edited): void {
     });
     return;
   }
-  run.edits.push(...edits);
+  pushAll(run.edits, edits);
   if (document.path === 'complete' || outcome.path === 'complete') {
     const before = run.source.slice(start, end);
     run.changesToVerify.push({ document: document.number, before, after: after.text });

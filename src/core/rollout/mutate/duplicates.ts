@@ -3,10 +3,12 @@ import {
   childOf,
   duplicateHint,
   duplicateKeys,
+  hasKeyTwice,
   type ManifestObject,
   type ParsedDocument,
   startOf,
 } from '../../formats/manifest/index.ts';
+import type { Remark } from './mutator.ts';
 
 const ofObject = ['apiVersion', 'kind', 'metadata'];
 const ofMetadata = ['namespace', 'name'];
@@ -29,4 +31,11 @@ export function duplicatesOf({ tape }: ParsedDocument, { root }: ManifestObject)
       (map === root && ofObject.includes(text)) ||
       (ofMetadata.includes(text) && map === childOf(tape, root, 'metadata')),
   }));
+}
+
+/** For objects of every kind, because a workload can follow another object without a separator. */
+export function joinedObjects({ tape }: ParsedDocument, { root }: ManifestObject): Remark | undefined {
+  if (!hasKeyTwice(tape, root, 'kind')) return undefined;
+  const message = 'the object has two kinds, and kubectl reads only the last one';
+  return { severity: 'warning', code: 'duplicate-key', message, hint: 'write a line --- between two objects' };
 }

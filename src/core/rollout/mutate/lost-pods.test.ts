@@ -39,6 +39,16 @@ const otherPod = (spec: string) => object('v1 Pod', `{${spec}, containers: []}`)
 
 const losing: readonly (readonly [what: string, text: string, path: string])[] = [
   ['a Service', object('v1 Service', `{selector: {${pinned}}}`), 'spec.selector'],
+  [
+    'a Service whose selector is an alias of another item of a List',
+    `apiVersion: v1
+kind: List
+items:
+- {apiVersion: v1, kind: ConfigMap, metadata: {name: c, labels: &labels {${pinned}}}}
+- {apiVersion: v1, kind: Service, metadata: {name: x, namespace: shop}, spec: {selector: *labels}}
+`,
+    'spec.selector',
+  ],
   ['a Service with an unset value', object('v1 Service', `{selector: {${pinned}, track: null}}`), 'spec.selector'],
   [
     'a Service in JSON',

@@ -1,6 +1,7 @@
 // Remarks on objects that the mutators do not read.
 import type { ManifestObject, ParsedDocument } from '../../formats/manifest/index.ts';
 import { readIdentity } from '../../workload/manifests/index.ts';
+import { joinedObjects } from './duplicates.ts';
 import { type GatewaySetting, gatewayRemark } from './gateway.ts';
 import { incompleteObject } from './incomplete.ts';
 import type { Remark } from './mutator.ts';
@@ -21,7 +22,10 @@ export function objectRemark(
   setting: GatewaySetting,
 ): PlacedRemark | undefined {
   const remark =
-    incompleteObject(document, object) ?? gatewayRemark(document, object, setting) ?? renderedLabel(document, object);
+    joinedObjects(document, object) ??
+    incompleteObject(document, object) ??
+    gatewayRemark(document, object, setting) ??
+    renderedLabel(document, object);
   if (remark === undefined) return undefined;
   const { apiVersion, kind, namespace, name, offset } = readIdentity(document, object);
   return { ...remark, apiVersion, kind: kind || 'object', namespace, name, offset, document: document.number };

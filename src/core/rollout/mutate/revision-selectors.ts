@@ -52,8 +52,9 @@ export function revisionSelectors(
   const found = find(startOf(tape, object.root), endOf(tape, object.root));
   // These can depend on the revision without its label: by the version of the proxy, or by another label of istiod.
   const dependsWithoutLabel = isEnvoyFilter(object.apiVersion, object.kind) || isNetworkPolicy(object.kind);
-  if (found.length === 0 && !dependsWithoutLabel) return none;
-  // With an alias, labels can also be a selector.
+  // With an alias, labels can also be a selector, even those of another item of a List.
+  const mayHaveLabel = found.length > 0 || (tape.hasProperties && object.root !== 0);
+  if (!mayHaveLabel && !dependsWithoutLabel) return none;
   const mayDepend = dependsWithoutLabel || mayBeBound(object.apiVersion, object.kind);
   const isSimple = !mayDepend && !tape.hasProperties && found.length <= maxPaths;
   if (isSimple && found.every((offset) => isMetadata(pathAt(tape, object.root, offset)))) return none;
@@ -63,8 +64,8 @@ export function revisionSelectors(
   const hasOwnTemplate = isWorkload && asObject(value['spec'])['workloadRef'] === undefined;
   return selectorsByRevision(value)
     .filter(({ path }) => !(hasOwnTemplate && isOwn(path)))
-    .map((selector) => {
-      const offset = startOf(tape, locate(tape, object.root, selector.path));
+    .map((selector, index) => {
+      const offset = startOf(tape, index < maxPaths ? locate(tape, object.root, selector.path) : object.root);
       return { ...selector, namespace, apiVersion, kind, name, document: number, offset };
     });
 }

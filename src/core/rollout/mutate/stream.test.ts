@@ -382,3 +382,45 @@ test('a label that stays is reported as retired', () => {
   const { remarks } = mutate(job, [revisionLabel({ revisionOf, isRetired: (revision) => revision === '1-24-5' })]);
   assert.match(remarks[0]?.message ?? '', /kept 1-24-5\. 1-24-5 is retired, so new pods start without a sidecar/);
 });
+
+test('a workload that follows another object without a separator is a warning', () => {
+  const { remarks } = mutate(`apiVersion: v1\nkind: Service\nmetadata: {name: a}\n${head}      labels: {}\n`);
+  assert.deepEqual(
+    remarks.map(({ code, hint }) => [code, hint]),
+    [['duplicate-key', 'write a line --- between two objects']],
+  );
+});
+
+for (const [value, codes] of [
+  ['!!null', ['edit-refused']],
+  ['!!binary b2xk', ['edit-refused']],
+  ['!!str 1', []],
+] as const)
+  test(`a tag must fit the new label: ${value}`, () => {
+    assert.deepEqual(mutate(`${head}      labels:\n        istio.io/rev: ${value}\n`).codes, codes);
+  });
+
+for (const [revision, codes] of [
+  ['1-25-2', ['unknown-kind']],
+  ['1-26-0', []],
+] as const)
+  test(`only an old label in the strategy of a Rollout is a warning: ${revision}`, () => {
+    const rollout = head.replace('apps/v1', 'argoproj.io/v1alpha1').replace('Deployment', 'Rollout');
+    const strategy = `{canary: {stableMetadata: {labels: {istio.io/rev: ${revision}}}}}`;
+    const { remarks } = mutate(`${rollout}      labels: {}\n  strategy: ${strategy}\n`);
+    assert.deepEqual(
+      remarks.map(({ code }) => code),
+      codes,
+    );
+  });
+
+test('the items of a List cannot repeat a large value without a limit', () => {
+  const item = (spec: string) => `- {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, spec: ${spec}}\n`;
+  const items = item(`&large [${'1,'.repeat(20_000)}]`) + item('*large').repeat(100);
+  assert.match(mutate(`apiVersion: v1\nkind: List\nitems:\n${items}`).problems[0]?.message ?? '', /alias/);
+});
+
+test('an object can have more selectors than a call can have arguments', () => {
+  const spec = '- selector: {istio.io/rev: a}\n'.repeat(140_000);
+  assert.equal(mutate(`apiVersion: a/v1\nkind: A\nspec:\n${spec}`).revisionSelectors.length, 140_000);
+});

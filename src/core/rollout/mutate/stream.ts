@@ -14,6 +14,7 @@ import {
   transformStream,
 } from '../../formats/manifest/index.ts';
 import type { Problem } from '../../std/errors.ts';
+import { pushAll } from '../../std/push-all.ts';
 import { type KindRule, type KindTable, kindTable, ruleFor } from '../../workload/index.ts';
 import { documentSubject } from './document-subject.ts';
 import { duplicatesOf } from './duplicates.ts';
@@ -120,10 +121,12 @@ function mutateObject(run: Run, document: ParsedDocument, object: ManifestObject
   if (remark !== undefined) run.remarks.push(remark);
   const rule = ruleFor(run.table, object);
   const search = { find: run.findRevision, isWorkload: rule !== undefined };
-  run.revisionSelectors.push(...revisionSelectors(document, object, search));
+  pushAll(run.revisionSelectors, revisionSelectors(document, object, search));
   if (rule === undefined) return noteUnlistedTemplate(run, document, object);
   run.counts.workloads++;
-  if (run.options.kinds?.includes(rule) === true) noteUnlistedTemplate(run, document, object, rule.template);
+  // The strategy of a Rollout has further labels for its pods.
+  if (run.options.kinds?.includes(rule) === true || rule.kind === 'Rollout')
+    noteUnlistedTemplate(run, document, object, rule.template);
   const subject = documentSubject(document, object, { rule, namespace: run.options.namespace });
   const left = leftToOwner(subject) ?? leftEncrypted(document, object);
   if (left !== undefined) {

@@ -113,7 +113,8 @@ function isPodLabel(path: readonly string[]): boolean {
   const isLabel = path[0] === 'spec' && path.at(-1) === revisionKey && /labels$/i.test(path.at(-2) ?? '');
   const has = (pattern: RegExp): boolean => path.some((key) => pattern.test(key));
   const isOfPods =
-    has(/pod|deployment|statefulset/i) || path.slice(0, -1).join('.') === 'spec.template.metadata.labels';
+    has(/pod|deployment|statefulset|^(?:stable|canary|active|preview)Metadata$/i) ||
+    path.slice(0, -1).join('.') === 'spec.template.metadata.labels';
   return isLabel && isOfPods && !has(/selector|match|^values/i);
 }
 

@@ -14,6 +14,7 @@ import {
   type SpecNode,
 } from '../../formats/spec-file/index.ts';
 import type { Problem } from '../../std/errors.ts';
+import { pushAll } from '../../std/push-all.ts';
 import { defaultFleet, type Fleet } from '../fleet/index.ts';
 import type { Quota } from './hand-over.ts';
 import { readShares, usualForm } from './shares.ts';
@@ -114,7 +115,7 @@ function readBucket(reading: Reading, key: ScalarNode, value: SpecNode): Bucket 
   const isDefault = key.text === (reading.fleet?.defaultBucket ?? usualDefaultBucket);
   const pattern = isDefault ? undefined : readPattern(reading, key);
   const { shares, problems } = readShares(key, value, reading);
-  reading.problems.push(...problems);
+  pushAll(reading.problems, problems);
   if (shares === undefined || (pattern === undefined && !isDefault)) return undefined;
   const mode = reading.fleet?.buckets.get(key.text)?.mode ?? 'slots';
   return { name: key.text, ...(pattern === undefined ? {} : { pattern }), shares, mode, ...key.at };

@@ -8,6 +8,8 @@ import { asObject, nameOf, objectAt, objectsAt, textAt } from '../../../core/std
 export interface FileView {
   /** Grows with each change of any file of the pod. */
   readonly version: number;
+  /** The number of files of the pod. */
+  readonly count: number;
   exists(path: string): boolean;
   /** False on a read-only file system. `write` and `remove` do not check this, so callers must. */
   isWritable(path: string): boolean;
@@ -86,6 +88,9 @@ function viewOf(disk: Disk, locate: (path: string) => Place): FileView {
   return {
     get version() {
       return disk.version;
+    },
+    get count() {
+      return contents.size;
     },
     isWritable: (path) => locate(path).isWritable,
     exists: (path) => {

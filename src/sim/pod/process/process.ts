@@ -85,6 +85,8 @@ function newSelf(files: FileView, { maxStatements = defaultMaxStatements, isPid1
 
 /** A process that runs more statements than this after its start or its last signal waits until the next signal. */
 const defaultMaxStatements = 100_000;
+/** A statement counts more among many files, because a pattern is compared with each of them. */
+const filesPerStatement = 20;
 
 interface Wait {
   readonly ms: number;
@@ -188,7 +190,8 @@ function advance(self: Self, nowMs: number): Progress {
 
 function* sequence(self: Self, statements: readonly Statement[]): Steps {
   for (const statement of statements) {
-    if (++self.counts.statements > self.maxStatements)
+    self.counts.statements += 1 + Math.floor(self.files.count / filesPerStatement);
+    if (self.counts.statements > self.maxStatements)
       yield { ms: Number.POSITIVE_INFINITY, holds: false, orUntil: 'unknown' };
     const exit = yield* perform(self, statement);
     if (exit !== undefined) return exit;

@@ -1,0 +1,5 @@
+// Appends a list whose length depends on the input. `push(...items)` overflows the stack at about 120,000 items.
+
+export function pushAll<T>(list: T[], items: Iterable<T>): void {
+  for (const item of items) list.push(item);
+}
