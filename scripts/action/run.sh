@@ -59,9 +59,12 @@ annotate_problems() {
 }
 
 # Shows each line that a diff adds at the line before it, which the pull request has. For the runner, a carriage return also ends a line.
+# A file whose name the diff quotes appears only in the summary.
 annotate_diff() {
   awk '
     /^\+\+\+ b\// { file = substr($0, 7); gsub(/%/, "%25", file); gsub(/\r/, "%0D", file); gsub(/:/, "%3A", file); gsub(/,/, "%2C", file); next }
+    /^\+\+\+ "b\// { file = "" }
+    file == "" { next }
     /^@@ / { split($2, range, ","); line = -range[1] - 1; next }
     /^[ -]/ { line++ }
     /^\+/ { text = substr($0, 2); gsub(/%/, "%25", text); sub(/\r$/, "", text); gsub(/\r/, "%0D", text); sub(/^ +/, "", text)

@@ -280,7 +280,7 @@ spec:
 `;
 
 test('action: mutate fails for manifests without their label, and shows it at their lines', () => {
-  const files = { 'deploy/a,b.yaml': deployment };
+  const files = { 'deploy/a,b.yaml': deployment, 'deploy/b"c.yaml': deployment };
   const env = { MODE: 'mutate', MANIFESTS: 'deploy' };
   const { status, stdout, summary, calls } = run('production: {1-25-2: 100}\n', { files, env });
   assert.deepEqual([status, calls], [1, '']);
@@ -288,7 +288,7 @@ test('action: mutate fails for manifests without their label, and shows it at th
   assert.equal(stdout, `::error ${place}::\`fairway mutate --write\` adds istio.io/rev: 1-25-2\n`);
   assert.match(
     summary,
-    /^### Fairway mutate\n\n```diff\n[^]*\+ +istio\.io\/rev: 1-25-2\n```\n```text\n[^]*1 of 1 workloads/,
+    /^### Fairway mutate\n\n```diff\n[^]*\+ +istio\.io\/rev: 1-25-2\n```\n```text\n[^]*2 of 2 workloads/,
   );
   const labelled = { 'deploy/a.yaml': `${deployment}        istio.io/rev: 1-25-2\n` };
   const bare = { 'deploy/a.yaml': deployment.replace(', namespace: web', '') };

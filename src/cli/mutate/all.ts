@@ -6,6 +6,7 @@ import {
   lostPods,
   type MutateResult,
   type Mutator,
+  mergedPatches,
   mutateStream,
   type NamespaceLabels,
   renderedNamespaces,
@@ -85,8 +86,9 @@ async function withSharedRemarks(
   const { namespace } = flags;
   const lost = lostPods(mutated, { kinds, namespace, versions });
   const rendered = renderedNamespaces(mutated, { kinds, namespace, revisionOf });
+  const merged = mergedPatches(mutated, { kinds, namespace });
   return mutated.map(({ source, result }, i) => {
-    const added = [...(lost[i] ?? []), ...(rendered[i] ?? [])];
+    const added = [lost, rendered, merged].flatMap((remarks) => remarks[i] ?? []);
     if (added.length === 0) return { source, result };
     const remarks = [...result.remarks, ...added].sort((a, b) => a.offset - b.offset);
     return { source, result: { ...result, remarks } };

@@ -4,6 +4,7 @@ export { leftEncrypted } from './encrypted.ts';
 export { findingOf } from './finding-of.ts';
 export { labelValueOf } from './label-value.ts';
 export { lostPods } from './lost-pods.ts';
+export { mergedPatches } from './merged-patches.ts';
 export { localConfigKey, type NamespaceLabels, outsideMesh } from './mesh.ts';
 export { type Mutator, namesOf, type PatchOperation, type Remark, setMember, type Verdict } from './mutator.ts';
 export { deployStamp, isStampAhead, stampAnnotation } from './mutators/deploy-stamp.ts';

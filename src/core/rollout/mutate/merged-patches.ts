@@ -1,0 +1,49 @@
+// Warns of a workload that must have no sidecar, but gets the revision label when kustomize merges it with its patch or its base.
+import { byteText } from '../../formats/manifest/index.ts';
+import { type KindRule, keysOf, membershipOf, revisionKey } from '../../workload/index.ts';
+import { readWorkloads, type Workload } from '../../workload/manifests/index.ts';
+import type { MutatedStream } from './lost-pods.ts';
+import { type Named, nameOf } from './named.ts';
+import type { PlacedRemark } from './object-remark.ts';
+import { mutatedText } from './stream.ts';
+
+interface Setting {
+  readonly kinds: readonly KindRule[];
+  /** For manifests that name no namespace. */
+  readonly namespace: string | undefined;
+}
+
+/** Injectors ignore these reasons to skip a workload. */
+const unknownToInjectors: ReadonlySet<string> = new Set(['windows', 'ambient']);
+
+/** The warnings for each stream. Reads the workloads again, but only if one was skipped for such a reason. */
+export function mergedPatches(
+  streams: readonly MutatedStream[],
+  { kinds, namespace }: Setting,
+): readonly (readonly PlacedRemark[])[] {
+  const skipped = streams.map(({ result }) => result.remarks.filter(({ code }) => unknownToInjectors.has(code)));
+  if (skipped.every((remarks) => remarks.length === 0)) return skipped;
+  const keyOf = (object: Named) => nameOf({ ...object, namespace: object.namespace ?? namespace });
+  const workloads = streams.flatMap(
+    ({ source, result }) => readWorkloads(byteText(mutatedText(source, result)), kinds).workloads,
+  );
+  const patched = new Set(workloads.filter(({ selector = {} }) => keysOf(selector).length === 0).map(keyOf));
+  const labelled = new Set(workloads.filter(requestsSidecar).map(keyOf));
+  return skipped.map((remarks) =>
+    remarks.filter((each) => patched.has(keyOf(each)) && labelled.has(keyOf(each))).map(warningOf),
+  );
+}
+
+function requestsSidecar({ pod }: Workload): boolean {
+  return pod?.labels[revisionKey] !== undefined && membershipOf({ pod, namespace: {} }).kind !== 'out';
+}
+
+function warningOf(skipped: PlacedRemark): PlacedRemark {
+  return {
+    ...skipped,
+    severity: 'warning',
+    code: 'rendered-label',
+    message: `${skipped.message}, but its patch or its base gets the label ${revisionKey}, so the merged workload gets a sidecar`,
+    hint: 'run `mutate` on the rendered manifests: kustomize build FOLDER | fairway mutate',
+  };
+}
