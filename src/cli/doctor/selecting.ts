@@ -1,18 +1,21 @@
 // Reads the objects that may select pods by their revision.
 import {
   type RuleFacts,
+  type RunningLabels,
   type Snapshot,
   selectingFindings,
   type TemplateLabels,
 } from '../../core/admission/injectors/index.ts';
-import { managedGatewayKey, type ProxyVersions } from '../../core/workload/index.ts';
+import { managedGatewayKey, type ProxyVersions, proxyRevision } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Workload } from '../shared/lean-workload.ts';
+import type { Named } from '../shared/list-objects.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
 import { workloadFacts } from '../shared/workloads.ts';
 
 export interface LostOptions {
   readonly workloads: readonly Workload[];
+  readonly pods: readonly Named[];
   readonly rules: RuleFacts | undefined;
   readonly versions: ProxyVersions;
 }
@@ -20,10 +23,16 @@ export interface LostOptions {
 /** The objects that lose pods of the workloads. */
 export async function readLost(
   cluster: Cluster,
-  { workloads, rules, versions }: LostOptions,
+  { workloads, pods, rules, versions }: LostOptions,
 ): Promise<Pick<Snapshot, 'lost' | 'selectingServices'>> {
   const selecting = await readSelecting(cluster);
-  const lost = selectingFindings({ selecting, templates: templateLabels(workloads), rules, versions });
+  const lost = selectingFindings({
+    selecting,
+    templates: templateLabels(workloads),
+    running: runningLabels(pods),
+    rules,
+    versions,
+  });
   return { lost, selectingServices: selecting.filter(({ kind }) => kind === 'Service') };
 }
 
@@ -35,4 +44,16 @@ function templateLabels(workloads: readonly Workload[]): readonly TemplateLabels
       namespace: metadata.namespace ?? '',
       labels: spec?.template?.metadata?.labels ?? {},
     }));
+}
+
+/** Of the pods with a proxy. Replicas with the same labels count once. */
+function runningLabels(pods: readonly Named[]): readonly RunningLabels[] {
+  const distinct = new Map<string, RunningLabels>();
+  for (const { metadata } of pods) {
+    const { namespace = '', labels = {} } = metadata;
+    const revision = proxyRevision(metadata);
+    if (revision !== undefined)
+      distinct.set(JSON.stringify([namespace, labels, revision]), { namespace, labels, revision });
+  }
+  return [...distinct.values()];
 }

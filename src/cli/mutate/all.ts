@@ -14,7 +14,6 @@ import {
   shutdownGuard,
 } from '../../core/rollout/mutate/index.ts';
 import { ManifestError, type Problem } from '../../core/std/errors.ts';
-import { pushAll } from '../../core/std/push-all.ts';
 import { type ProxyVersions, versionOfRevision } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import type { RevisionFlags, Revisions } from './revisions.ts';
@@ -64,10 +63,7 @@ export async function mutateAll(sources: readonly Source[], setting: Setting): P
     const options = { mutators, kinds, revisionOf, ...(namespace === undefined ? {} : { namespace }) };
     const result = mutateStream(source, options);
     const found = [...result.problems, ...(await verificationProblems(result, mutators))];
-    pushAll(
-      problems,
-      found.map((problem) => ({ ...problem, file: source.name })),
-    );
+    for (const problem of found) problems.push({ ...problem, file: source.name });
     mutated.push({ source, result });
   }
   if (problems.some(({ severity }) => severity === 'error')) throw new ManifestError(problems);

@@ -6,7 +6,7 @@ const longestSeconds = 15;
 const restSeconds = 7;
 
 /** Without the drain, clients would keep their connections during the sleep, and get 503 after the application has ended. */
-export const drainCommand = "pilot-agent request POST 'drain_listeners?inboundonly&graceful'";
+const drainCommand = "pilot-agent request POST 'drain_listeners?inboundonly&graceful'";
 
 /** Undefined if the image has no shell, or the grace period has no room for a sleep. */
 export function holdHook(image: string, graceSeconds: number): JsonObject | undefined {

@@ -49,6 +49,7 @@ export {
 } from './labels.ts';
 export {
   isConfiguration,
+  isNear,
   type LostSelection,
   lostSelections,
   withoutForeign,
@@ -134,7 +135,7 @@ export {
 export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
-export { leastDrain, longestHookSeconds, shortDrain } from './short-drain.ts';
+export { leastDrain, longestHookSeconds, requestsAgentDrain, shortDrain } from './short-drain.ts';
 export {
   breaksPods,
   defaultKindChange,

@@ -85,7 +85,7 @@ function withRevisions(
 }
 
 /** Whether the selector can select pods of the namespace. */
-function isNear(selecting: Selecting, ofPods: string | undefined): boolean {
+export function isNear(selecting: Selecting, ofPods: string | undefined): boolean {
   const { kind, crossesNamespaces, namespace, namespaces } = selecting;
   // A manifest without a namespace can be applied to any.
   if (ofPods === undefined) return true;

@@ -18,7 +18,7 @@ const dependences = {
   injected: [false, 'its template contains a classic proxy', 'its pods keep the old image and control plane'],
   hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
   native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
-  early: [true, 'an init container has a startup probe or postStart hook that needs the proxy', 'its pods never start'],
+  early: [true, 'an init container has a probe or postStart hook that needs the proxy', 'its pods may never start'],
   limits: [true, 'its pods have lower limits than a proxy has by default', 'the API server may reject its pods'],
   job: [true, 'its pods belong to Jobs', 'the proxy keeps them running, so no Job completes'],
 } as const;
@@ -48,9 +48,11 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
     : undefined;
 }
 
-/** istiod sends these through the agent, and the kubelet starts a classic proxy only after they have succeeded. */
+/** istiod sends these through the agent, but the kubelet runs them before it starts a classic proxy. */
 const earlyHandlers = [
-  ...['httpGet', 'tcpSocket', 'grpc'].map((kind) => ['startupProbe', kind]),
+  ...['httpGet', 'tcpSocket', 'grpc'].flatMap((kind) =>
+    ['startupProbe', 'livenessProbe'].map((probe) => [probe, kind]),
+  ),
   ...['httpGet', 'tcpSocket'].map((kind) => ['lifecycle', 'postStart', kind]),
 ];
 

@@ -49,6 +49,9 @@ function recording(files: FileView, missing: Set<string>): FileView {
     get version() {
       return files.version;
     },
+    get count() {
+      return files.count;
+    },
     exists,
     isWritable: (path) => files.isWritable(path),
     read: (path) => (exists(path) ? files.read(path) : undefined),

@@ -38,6 +38,7 @@ export { remoteFindings } from './remote.ts';
 export {
   leanSelectingOf,
   lostProblem,
+  type RunningLabels,
   type SelectingObject,
   selectingFindings,
   selectingOf,

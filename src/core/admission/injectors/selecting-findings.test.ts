@@ -77,3 +77,24 @@ test('selecting: without rules, the revision in the template is the current one'
   );
   assert.deepEqual(found, [0, 1]);
 });
+
+const pod = (label: string, revision = label) => ({
+  namespace: 'shop',
+  labels: { app: 'web', 'istio.io/rev': label },
+  revision,
+});
+const forNew = service({ app: 'web', 'istio.io/rev': 'b-2' });
+for (const [what, objects, running, count] of [
+  ['a Service whose pods have not moved yet', [forNew], [pod('a-1')], 1],
+  ['a Service with one pod that has moved', [forNew], [pod('a-1'), pod('b-2')], 0],
+  ['a Service without any pods', [forNew], [], 0],
+  ['a Service that loses its pods is reported once', [service({ 'istio.io/rev': 'a-1' })], [pod('b-2')], 1],
+  ['a policy whose pods have not moved yet', [policy('b-2')], [pod('a-1')], 1],
+  ['a policy whose pods have a tag', [policy('b-2')], [pod('stable', 'b-2')], 0],
+  ['a policy for each revision', [policy('a-1'), policy('b-2')], [pod('a-1')], 0],
+  ['a patch for the next version', [filter('1.26')], [pod('a-1')], 0],
+] as const)
+  test(`selecting running pods: ${what}`, () => {
+    const selecting = objects.flatMap(selectingOf);
+    assert.equal(selectingFindings({ selecting, templates, running, rules, versions }).length, count);
+  });

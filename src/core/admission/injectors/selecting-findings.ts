@@ -8,6 +8,7 @@ import {
   discoveryKind,
   discoveryText,
   isConfiguration,
+  isNear,
   istiodLimitText,
   type Labels,
   type LostSelection,
@@ -16,6 +17,7 @@ import {
   revisionKey,
   type Selecting,
   selectorsByRevision,
+  selects,
 } from '../../workload/index.ts';
 import type { RuleFacts } from './aging.ts';
 
@@ -32,23 +34,55 @@ export interface TemplateLabels {
   readonly labels: Labels;
 }
 
+/** The labels of running pods, and the revision of their proxies. */
+export interface RunningLabels extends TemplateLabels {
+  readonly revision: string;
+}
+
 export interface SelectingFacts {
   readonly selecting: readonly Selecting[];
   readonly templates: readonly TemplateLabels[];
+  readonly running?: readonly RunningLabels[];
   /** Without rules, the revision in a template is the current one. */
   readonly rules: Pick<RuleFacts, 'revisionOf'> | undefined;
   readonly versions: ProxyVersions;
 }
 
-export function selectingFindings({ selecting, templates, rules, versions }: SelectingFacts): readonly Problem[] {
+export function selectingFindings(facts: SelectingFacts): readonly Problem[] {
+  const { selecting, templates, rules, versions } = facts;
   if (selecting.length === 0) return [];
   const pods = templates.flatMap(({ namespace, labels: { [revisionKey]: present, ...before } }) => {
     const revision = rules?.revisionOf(namespace) ?? present;
     return revision === undefined ? [] : [{ namespace, before, after: { ...before, [revisionKey]: revision } }];
   });
-  return lostSelections(selecting, pods, versions).map((lost) =>
-    lostProblem(lost, versions, 'pods with the current revision of their namespace'),
+  const losing = lostSelections(selecting, pods, versions);
+  const reported = new Set(losing.map((lost) => lost.selecting));
+  const empty = emptySelections(facts).filter((lost) => !reported.has(lost.selecting));
+  return [
+    ...losing.map((lost) => lostProblem(lost, versions, 'pods with the current revision of their namespace')),
+    ...empty.map((lost) => lostProblem(lost, versions, 'any running pod')),
+  ];
+}
+
+/** The selectors that match no running pod, only because of its revision. A patch for a coming version of the proxy is expected. */
+function emptySelections({ selecting, running = [], versions }: SelectingFacts) {
+  const exact = selecting.filter(
+    (each) => each.versions === undefined && each.kind !== discoveryKind && !each.isTooLarge,
   );
+  return [...Map.groupBy(exact, isConfiguration)].flatMap(([isByProxy, some]) => {
+    const pods = running.map(({ namespace, labels, revision }): ChangedPods => {
+      const { [revisionKey]: _, ...before } = labels;
+      return {
+        namespace,
+        before,
+        after: isByProxy ? { ...before, [revisionKey]: revision } : labels,
+        areComplete: true,
+      };
+    });
+    const hasPods = (one: Selecting) =>
+      pods.some(({ namespace, after }) => isNear(one, namespace) && selects(one.selector, after));
+    return lostSelections(some, pods, versions).filter((lost) => !hasPods(lost.selecting));
+  });
 }
 
 /** The selectors of an object that depend on the revision. */

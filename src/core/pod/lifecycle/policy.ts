@@ -32,6 +32,7 @@ export interface Gates {
   readonly H2CContainerProbe: boolean;
   readonly GRPCContainerProbeTLS: boolean;
   readonly EmptyDirVolumeMode: boolean;
+  readonly AtomicWriteVolumeUserFields: boolean;
   readonly VolumeBindMountOptions: boolean;
   readonly ClusterTrustBundleProjection: boolean;
   readonly PodCertificateRequest: boolean;
@@ -104,6 +105,7 @@ export const defaultSince: Readonly<Record<keyof Gates, KubeletVersion | undefin
   H2CContainerProbe: undefined,
   GRPCContainerProbeTLS: undefined,
   EmptyDirVolumeMode: undefined,
+  AtomicWriteVolumeUserFields: undefined,
   VolumeBindMountOptions: undefined,
   ClusterTrustBundleProjection: '1.37',
   PodCertificateRequest: '1.37',

@@ -10,6 +10,7 @@ import {
   leastDrain,
   longestHookSeconds,
   longestSleepSeconds,
+  requestsAgentDrain,
   shortDrain,
 } from '../../workload/index.ts';
 import {
@@ -47,11 +48,21 @@ export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly 
   const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
   const what = endSeconds > hookSeconds ? 'termination' : 'preStop hook';
   return [
+    ...drainRequestRisk(pod, endSeconds),
     ...shortDrain(endSeconds, drainOf(pod), what),
     ...deadlineRisk(pod, endSeconds),
     ...unseenRisk(pod),
     ...unknownHookRisk(pod, unknownHooks),
   ];
+}
+
+/** That request is meant for native sidecars. */
+function drainRequestRisk({ proxy, apps }: ClassicPod, endSeconds: number): readonly Problem[] {
+  const hook = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
+  if (apps.length === 0 || !requestsAgentDrain(hook) || longestHookSeconds(hook) > endSeconds) return [];
+  const message =
+    "the proxy's preStop hook calls /drain, so the proxy may end right after that hook, while the application still runs";
+  return [{ ...warning, message, hint: `${hint}, or remove the hook` }];
 }
 
 /** Without a simulation, only hooks that sleep are reported, because most others end at once. */

@@ -264,3 +264,24 @@ for (const [what, app, own, message] of [
     const found = classicProxyRisks({ terminationGracePeriodSeconds: 60, containers });
     assert.match(found.map((each) => each.message).join(), message);
   });
+
+test('the liveness probe of a native sidecar is a risk if another init container follows', () => {
+  const sidecar = { name: 'sql', livenessProbe: { httpGet: { path: '/app-health/sql/livez' } } };
+  const codesOf = (name: string) =>
+    classicProxyRisks({ containers: [proxy()], initContainers: [sidecar, { name }] }).map(({ code }) => code);
+  assert.deepEqual([codesOf('migrate'), codesOf('istio-init')], [['proxy-starts-late'], []]);
+});
+
+for (const [script, app, expected] of [
+  ['pilot-agent request --debug-port=15020 POST drain', {}, /calls \/drain/],
+  ['curl -X POST localhost:15020/drain && sleep 5', longHook, /calls \/drain/],
+  ['curl -X POST localhost:15020/drain; sleep 22', longHook, /^$/],
+  ['curl -X POST localhost:15020/drain; while nc -z localhost 80; do sleep 1; done', longHook, /^$/],
+  ['curl -X POST localhost:15000/drain_listeners', longHook, /ends the proxy 5 s after SIGTERM/],
+  ['curl -X POST localhost:15000/drain_listeners', {}, /^$/],
+  ['curl localhost:8080/drain', longHook, /^$/],
+] as const)
+  test(`a request for a drain does not delay the end of the proxy: ${script}`, () => {
+    const risks = classicProxyRisks({ containers: [proxy(hook(script)), { ...server, ...app }] });
+    assert.match(risks.map(({ message }) => message).join(), expected);
+  });

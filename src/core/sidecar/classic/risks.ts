@@ -32,7 +32,11 @@ export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): read
     ...lateStopRisk(proxy, sidecars, at),
     ...longDrainRisk(spec, proxy, at),
   ];
-  const late = [...lateStartRisks(spec), ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk)];
+  const late = [
+    ...lateStartRisks(spec),
+    ...earlyLivenessRisks(spec),
+    ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk),
+  ];
   return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
 }
 
@@ -44,6 +48,20 @@ function lateStartRisks(spec: JsonObject): readonly Problem[] {
     if (!paths.some((each) => /^\/app-(?:health|lifecycle)\/.*\/(?:startupz|poststartz)$/.test(each))) return [];
     const message = `the startup probe or postStart hook of ${nameOf(container)} goes through the proxy, which starts only after it, so the pod never starts`;
     return [{ code: 'proxy-starts-late', severity: 'error', message, hint, path: `${path}.initContainers[${index}]` }];
+  });
+}
+
+/** The kubelet runs this probe while later init containers run. Istio's own ones end at once. */
+function earlyLivenessRisks(spec: JsonObject): readonly Problem[] {
+  const containers = objectsAt(spec, 'initContainers');
+  const last = containers.findLastIndex((each) => !nameOf(each).startsWith('istio-'));
+  return containers.flatMap((container, index): readonly Problem[] => {
+    const request = objectAt(objectAt(container, 'livenessProbe'), 'httpGet');
+    if (index >= last || textAt(request, 'path')?.startsWith('/app-health/') !== true) return [];
+    const message = `the liveness probe of ${nameOf(container)} fails until the proxy starts, so the kubelet kills that container if a later init container is slow`;
+    return [
+      { code: 'proxy-starts-late', severity: 'warning', message, hint, path: `${path}.initContainers[${index}]` },
+    ];
   });
 }
 

@@ -35,10 +35,20 @@ const cases: readonly (readonly [
     {},
     {
       ...main({ volumeMounts: [{ name: 'v', mountPath: '/v', bindMountOptions: ['noexec'] }] }),
-      volumes: [{ name: 'v', emptyDir: { mode: 448 } }],
+      volumes: [
+        { name: 'v', emptyDir: { mode: 448 } },
+        { name: 's', secret: { secretName: 's', defaultUser: 1 } },
+      ],
     },
-    ['spec.volumes[0].emptyDir.mode', 'spec.containers[0].volumeMounts[0].bindMountOptions'],
-    { ...main({ volumeMounts: [{ name: 'v', mountPath: '/v' }] }), volumes: [{ name: 'v' }] },
+    [
+      'spec.volumes[0].emptyDir.mode',
+      'spec.volumes[1].secret.defaultUser',
+      'spec.containers[0].volumeMounts[0].bindMountOptions',
+    ],
+    {
+      ...main({ volumeMounts: [{ name: 'v', mountPath: '/v' }] }),
+      volumes: [{ name: 'v' }, { name: 's', secret: { secretName: 's' } }],
+    },
   ],
   [
     'restart rules are on',

@@ -23,6 +23,17 @@ const inContainers = (gate: keyof Gates, ...paths: readonly string[]): readonly 
   everyContainer.flatMap((list) => paths.map((path) => ({ path: `${list}.${path}`, gate })));
 const hooks = ['lifecycle.postStart', 'lifecycle.preStop'];
 const probes = ['startupProbe', 'livenessProbe', 'readinessProbe'];
+const fileOwners = [
+  'projected.defaultUser',
+  ...['secret', 'configMap', 'downwardAPI'].flatMap((source) => [
+    `${source}.defaultUser`,
+    `${source}.items.user`,
+    `projected.sources.${source}.items.user`,
+  ]),
+  ...['serviceAccountToken', 'clusterTrustBundle', 'podCertificate'].map(
+    (source) => `projected.sources.${source}.user`,
+  ),
+];
 
 const gatedFields: readonly GatedField[] = [
   { path: 'resources', gate: 'PodLevelResources' },
@@ -35,6 +46,7 @@ const gatedFields: readonly GatedField[] = [
   { path: 'volumes.emptyDir.mode', gate: 'EmptyDirVolumeMode' },
   { path: 'volumes.projected.sources.clusterTrustBundle', gate: 'ClusterTrustBundleProjection' },
   { path: 'volumes.projected.sources.podCertificate', gate: 'PodCertificateRequest' },
+  ...fileOwners.map((path): GatedField => ({ path: `volumes.${path}`, gate: 'AtomicWriteVolumeUserFields' })),
   ...inContainers('VolumeBindMountOptions', 'volumeMounts.bindMountOptions'),
   { path: 'containers.restartPolicy', gate: 'ContainerRestartRules', since: '1.34' },
   { path: 'ephemeralContainers.restartPolicy', gate: 'ContainerRestartRules', since: '1.34' },

@@ -11,6 +11,7 @@ const specs = {
   job: { containers: [app], restartPolicy: 'Never' },
   quits: { containers: [{ ...app, args: ['curl -X POST localhost:15020/quitquitquit'] }], restartPolicy: 'Never' },
   early: { containers: [app], initContainers: [{ name: 'sql', startupProbe: { httpGet: { port: 1 } } }] },
+  live: { containers: [app], initContainers: [{ name: 'sql', livenessProbe: { tcpSocket: { port: 1 } } }] },
   sql: {
     containers: [{ ...app, args: ['--quitquitquit', 'curl localhost:9091/quitquitquit'] }],
     restartPolicy: 'Never',
@@ -38,6 +39,7 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['job', '1-26-0', '1-27-0', undefined],
   ['job', '', '1-26-0', undefined],
   ['early', '1-27-0', '1-26-0', 'true'],
+  ['live', '1-27-0', '1-26-0', 'true'],
   ['early', '1-25-2', '1-26-0', undefined],
   ['job', '1-27-0', 'default', 'true'],
   ['hook', '1-26-0', 'canary', 'false'],
