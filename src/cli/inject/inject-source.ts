@@ -17,7 +17,6 @@ import {
 } from '../../core/sidecar/inject/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { asObject, type JsonValue, textAt, valueAt } from '../../core/std/json.ts';
-import { pushAll } from '../../core/std/push-all.ts';
 import { type KindTable, revisionKey, revisionName, templatePath } from '../../core/workload/index.ts';
 import type { Source } from '../mutate/sources.ts';
 import { discoveryOf } from './config.ts';
@@ -65,10 +64,7 @@ export function injectSource(source: Source, state: InjectState): string {
     }
     return [];
   });
-  pushAll(
-    state.problems,
-    problems.map((problem) => ({ ...problem, file: source.name })),
-  );
+  for (const problem of problems) state.problems.push({ ...problem, file: source.name });
   if (state.flags.output === undefined) return editedText(source, edits);
   return documents.join(state.flags.output === 'yaml' ? '---\n' : '');
 }

@@ -13,7 +13,6 @@ import {
 } from '../../core/sidecar/inject/index.ts';
 import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
 import { textAt } from '../../core/std/json.ts';
-import { pushAll } from '../../core/std/push-all.ts';
 import { kindTable } from '../../core/workload/index.ts';
 import { joinOutputs } from '../mutate/join-outputs.ts';
 import { findFiles, readSource, type Source } from '../mutate/sources.ts';
@@ -86,11 +85,8 @@ function contextIn(source: Source): readonly JsonObject[] {
   // The injection reports the problems of the text.
   transformStream(source, ({ tape }) => {
     const value = readValue(tape, 0) as JsonObject | null | undefined;
-    if (value)
-      pushAll(
-        found,
-        itemsOf(value).filter((item) => contextKinds.includes(textAt(item, 'kind') ?? '')),
-      );
+    for (const item of value ? itemsOf(value) : [])
+      if (contextKinds.includes(textAt(item, 'kind') ?? '')) found.push(item);
     return [];
   });
   return found;
