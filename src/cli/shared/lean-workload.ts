@@ -5,6 +5,7 @@ import { detachText } from '../../core/std/detach.ts';
 import { asObject, type JsonObject, type JsonValue, objectAt, valueAt } from '../../core/std/json.ts';
 import {
   customInjectionOf,
+  forwardsHooks,
   hasOutdatedAgent,
   injectedRevision,
   injectKey,
@@ -36,6 +37,7 @@ export interface Workload extends Named {
   /** An injector may keep that proxy. */
   readonly mayKeepProxy?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
+  readonly forwardsHooks?: true | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   readonly mayNeedNative?: true | undefined;
   readonly customInjection?: Labels | undefined;
@@ -93,6 +95,7 @@ function risksOf(at: (path: readonly string[]) => unknown) {
   return {
     kindDependence: sidecarKindDependence(at),
     mayNeedNative: mayNeedNativeSidecar(at) || undefined,
+    forwardsHooks: forwardsHooks(at) || undefined,
     rejections: rejectionsOf(at),
     customInjection: customInjectionOf(at),
     isGateway: namesGatewayTemplate(at) || undefined,

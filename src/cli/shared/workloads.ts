@@ -144,6 +144,7 @@ function newPodsOf(workload: Workload) {
     kindDependence,
     mayNeedNative,
     hasRejectedPods,
+    forwardsHooks: workload.forwardsHooks,
     rejections: workload.rejections,
     customInjection: workload.customInjection,
     isGateway: workload.isGateway,

@@ -32,3 +32,27 @@ test('plan finds an old proxy image in manifests, and in their snapshot', async 
     assert.match(stdout, /shop\/Deployment\/web +1 +pinned-image/);
   }
 });
+
+const probers = { name: 'ISTIO_KUBE_APP_PROBERS', value: '{"/app-lifecycle/app/prestopz":{"httpGet":{"port":80}}}' };
+const injected = {
+  metadata: { labels: { 'istio.io/rev': '1-25-2' }, annotations: { 'sidecar.istio.io/status': '{}' } },
+  spec: { containers: [{ name: 'app' }, { name: 'istio-proxy', image: 'proxyv2:1.25.2', env: [probers] }] },
+};
+
+test('the plan of a rollback finds injected hooks that the older agent does not support', async (t) => {
+  const cwd = await mkdtemp(join(tmpdir(), 'fairway-'));
+  t.after(() => rm(cwd, { recursive: true }));
+  const web = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web', namespace: 'shop' } };
+  const items = [
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } },
+    { ...web, spec: { template: injected } },
+  ];
+  await writeFile(join(cwd, 'web.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  await writeFile(join(cwd, 'old.yml'), 'production: {1-25-2: 100}');
+  await writeFile(join(cwd, 'rollouts.yml'), 'production: {1-24-5: 100}');
+  await writeFile(join(cwd, 'snapshot.json'), (await capture(['snapshot', '--manifests=web.json'], { cwd })).stdout);
+  for (const source of ['--manifests=web.json', '--snapshot=snapshot.json']) {
+    const { stdout, stderr } = await capture(['plan', '--from=old.yml', source], { cwd });
+    assert.match(stdout, /web +1 +proxy-too-new/, stderr);
+  }
+});

@@ -161,8 +161,9 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
 }
 
 function versionLimits(workload: Workload) {
-  const { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway } = workload;
-  return { pinnedImage, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway };
+  const { pinnedImage, forwardsHooks, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway } =
+    workload;
+  return { pinnedImage, forwardsHooks, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway };
 }
 
 function controllerKindOf(workload: Workload): string | undefined {

@@ -9,7 +9,7 @@ import {
   workloadKey,
 } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
-import { unpinHint } from '../rollout/reach/index.ts';
+import { proxyObstacle, unpinHint } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
@@ -40,7 +40,9 @@ import type { Counted } from './workloads.ts';
 /** `labelled` is the revision that the label names now. */
 export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
   const losing = cluster.inventory.workloads.filter(
-    (each) => (each.lostWith ?? each.hasOutdatedAgent ?? each.kindDependence ?? each.rejections) !== undefined,
+    (each) =>
+      (each.lostWith ?? each.hasOutdatedAgent ?? each.forwardsHooks ?? each.kindDependence ?? each.rejections) !==
+      undefined,
   );
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
   return ({ remaining: { namespace, to } }, labelled) => {
@@ -151,6 +153,9 @@ function versionStep(
   const outdated = workloads.filter((each) => !each.outsideMesh && each.hasOutdatedAgent === true).map(workloadKey);
   const versions = { from: versionOf(from), to: versionOf(to) };
   if (outdated.length > 0 && startsForwardingHooks(versions)) return unpinHint(outdated);
+  const tooNew = workloads.filter((each) => !each.outsideMesh && proxyObstacle(each, versions.to) === 'proxy-too-new');
+  if (tooNew.length > 0)
+    return `first deploy ${listNames(tooNew.map(workloadKey))} without the injected proxy, whose hooks the agent of ${to} does not support`;
   const rejected = workloads.filter((each) => !each.outsideMesh && startsRejecting(each.rejections, versions));
   return rejected.length === 0
     ? undefined

@@ -94,6 +94,8 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['an old image with a running mover', { settings, workload: { pinnedImage: 'p:1.25.2' } }, 'pinned-image'],
   ['an old image on the new revision', { workload: { pinnedImage: 'p:1.25.2', running: { [to]: 3 } } }, 'pinned-image'],
   ['an image of an earlier patch', { assigned: '1-26-3', workload: { pinnedImage: 'p:1.26.0' } }, 'pinned-image'],
+  ['injected hooks before an old agent', { assigned: '1-24-5', workload: { forwardsHooks: true } }, 'proxy-too-new'],
+  ['injected hooks before a new agent', { workload: { forwardsHooks: true } }, undefined],
   ['an image of the new version', { workload: { pinnedImage: 'p:1.26.0' } }, undefined],
   ['a failed move', { settings, state: { stops: [failed('db')] } }, 'move-failed'],
   ['a failed move to another revision', { settings, state: { stops: [{ ...failed('db'), to: '1-27-0' }] } }, undefined],
@@ -345,6 +347,11 @@ test('the label of a namespace does not change to a revision that rejects its po
     progress({ workload, inventory: oldLabel }).stragglers[0]?.remedy ?? '',
     /^first correct the annotations of shop\//,
   );
+});
+
+test('the label of a namespace does not change to an agent that is too old for its injected hooks', () => {
+  const { stragglers } = progress({ assigned: '1-24-5', workload: { forwardsHooks: true }, inventory: oldLabel });
+  assert.match(stragglers.map(({ remedy }) => remedy).join(), /first deploy shop\S+ without the injected proxy/);
 });
 
 test('the label of a namespace does not change while the new revision rejects a template', () => {

@@ -57,11 +57,19 @@ function versionSelectors(object: JsonObject): readonly PodSelector[] {
   const selector = workloadSelector(labelsOf(ofWorkloads));
   return asList(configPatches).flatMap((item, index) => {
     const patch = asObject(item);
-    const pattern = textAt(asObject(asObject(patch['match'])['proxy']), 'proxyVersion') ?? '';
-    const path = ['spec', 'configPatches', String(index), 'match', 'proxy', 'proxyVersion'];
+    const { key, pattern } = versionPattern(asObject(asObject(patch['match'])['proxy']));
+    const path = ['spec', 'configPatches', String(index), 'match', 'proxy', key];
     const versions = { pattern, applyTo: textAt(patch, 'applyTo') ?? '' };
     return pattern === '' ? [] : [{ path, selector, crossesNamespaces: false, versions }];
   });
+}
+
+/** A proxy's metadata has its version too, which istiod compares as a whole. */
+function versionPattern(proxy: JsonObject) {
+  const version = textAt(asObject(proxy['metadata']), 'ISTIO_VERSION');
+  return version === undefined
+    ? { key: 'proxyVersion', pattern: textAt(proxy, 'proxyVersion') ?? '' }
+    : { key: 'metadata', pattern: `^${version.replaceAll(/[.+]/g, '\\$&')}$` };
 }
 
 export function isEnvoyFilter(apiVersion = '', kind = ''): boolean {

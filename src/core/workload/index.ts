@@ -100,6 +100,7 @@ export {
   breaksAgent,
   brokenAgentReason,
   brokenAgentText,
+  forwardsHooks,
   hasOutdatedAgent,
   mayHaveOutdatedAgent,
   overridesKey,

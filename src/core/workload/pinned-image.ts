@@ -44,6 +44,11 @@ export function brokenAgentReason(
   return keepsUnsupportedProbers(at, versions.to) ? unsupportedProbersText : undefined;
 }
 
+/** Whether a pod template contains a proxy that forwards hooks, which the agent of Istio 1.24 does not support. */
+export function forwardsHooks(at: Reader): boolean {
+  return keepsUnsupportedProbers(at, '1.24.0');
+}
+
 /** A proxy that was injected in a file keeps its list of hooks and probes, because istiod changes only its image. An older agent may not support that list. */
 function keepsUnsupportedProbers(at: Reader, version: string | undefined): boolean {
   const proxy = { image: `proxyv2:${version}` };

@@ -29,7 +29,7 @@ export function hookDurationOf(scenario: Scenario, spec?: object): (container: C
 /** Each file exists, whatever the hook does. */
 const everyFile: Omit<FileView, 'isWritable'> = {
   version: 0,
-  count: 0,
+  count: () => 0,
   exists: () => true,
   read: () => '1',
   write: () => undefined,

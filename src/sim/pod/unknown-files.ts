@@ -49,9 +49,7 @@ function recording(files: FileView, missing: Set<string>): FileView {
     get version() {
       return files.version;
     },
-    get count() {
-      return files.count;
-    },
+    count: () => files.count(),
     exists,
     isWritable: (path) => files.isWritable(path),
     read: (path) => (exists(path) ? files.read(path) : undefined),

@@ -4,6 +4,7 @@
 import { isStampAhead } from '../../rollout/mutate/index.ts';
 import {
   isMeshedOrGateway,
+  proxyObstacle,
   type Unreached,
   unassignedProblems,
   unreachedHint,
@@ -12,7 +13,6 @@ import {
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
-  isImageOf,
   type KindDependence,
   type Labels,
   membershipOf,
@@ -50,6 +50,7 @@ export interface WorkloadFacts {
   readonly isGateway?: true | undefined;
   /** See `customInjectionOf`. */
   readonly customInjection?: Labels | undefined;
+  readonly forwardsHooks?: true | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   /** See `mayNeedNativeSidecar`. */
   readonly mayNeedNative?: true | undefined;
@@ -104,16 +105,15 @@ export function stuckFindings(facts: AgingFacts): readonly Problem[] {
     const stays = revision === undefined || desired === undefined || desired === revision || isOutside === true;
     return stays || because === undefined || because === 'selector' ? [] : [{ workload: key, because }];
   });
-  return [...unreachedProblems([...stuck, ...pinnedAmong(facts)]), ...unassignedFindings(facts)];
+  return [...unreachedProblems([...stuck, ...stuckByVersion(facts)]), ...unassignedFindings(facts)];
 }
 
-function pinnedAmong({ workloads, rules }: AgingFacts) {
-  return workloads.flatMap(({ key, namespace, pinnedImage, isOutside }) => {
-    const desired = rules?.revisionOf(namespace);
-    if (pinnedImage === undefined || desired === undefined || isOutside === true) return [];
-    return isImageOf(pinnedImage, rules?.versionOf(desired))
-      ? []
-      : ({ workload: key, because: 'pinned-image' } as const);
+function stuckByVersion({ workloads, rules }: AgingFacts) {
+  return workloads.flatMap((workload) => {
+    const desired = rules?.revisionOf(workload.namespace);
+    if (desired === undefined || workload.isOutside === true) return [];
+    const because = proxyObstacle(workload, rules?.versionOf(desired));
+    return because === undefined ? [] : { workload: workload.key, because };
   });
 }
 

@@ -4,7 +4,9 @@ import { asList, isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt 
 import { parseQuantity } from '../../std/quantity.ts';
 
 export function mergeRefusals(container: JsonObject): readonly string[] {
-  return [requestRefusals, envRefusals, portRefusals, privilegeRefusals].flatMap((check) => check(container));
+  return [requestRefusals, envRefusals, envNameRefusals, portRefusals, privilegeRefusals].flatMap((check) =>
+    check(container),
+  );
 }
 
 function envRefusals(container: JsonObject): readonly string[] {
@@ -13,6 +15,17 @@ function envRefusals(container: JsonObject): readonly string[] {
     .map(
       (variable) =>
         `the API server rejects ${nameOf(container)}: its variable ${nameOf(variable)} has both value and valueFrom, because the template sets it too; remove it from the manifest`,
+    );
+}
+
+/** The keys of `proxyMetadata` become variables. */
+function envNameRefusals(container: JsonObject): readonly string[] {
+  return objectsAt(container, 'env')
+    .map(nameOf)
+    .filter((name) => !/^[ -<>-~]+$/.test(name))
+    .map(
+      (name) =>
+        `the API server rejects ${nameOf(container)}: the name of its variable ${JSON.stringify(name)} must be printable ASCII without =`,
     );
 }
 

@@ -56,6 +56,12 @@ const rows: readonly Row[] = [
     { containers: [app, proxy({ securityContext: { ...safe, privileged: true } })] },
     [/needs allowPrivilegeEscalation/],
   ],
+  [
+    'an invalid name of a variable',
+    [],
+    { containers: [app, proxy({ env: [{ name: 'A=B' }] })] },
+    [/its variable "A=B"/],
+  ],
   ['an invalid container', [], { containers: [app, proxy({ image: '' })] }, [/containers\[1\]\.image: Required value/]],
   ['two containers with one name', [], { containers: [app, proxy(), proxy()] }, [/Duplicate value: "istio-proxy"/]],
   [

@@ -131,8 +131,8 @@ function summary(workload: Placed, namespace: string, ownerLabel: string | undef
 }
 
 function ofTemplate(pod: Workload['pod']) {
-  const { pinnedImage, rejections, graceSeconds } = pod ?? {};
-  return { pinnedImage, rejections, graceSeconds };
+  const { pinnedImage, forwardsHooks, rejections, graceSeconds } = pod ?? {};
+  return { pinnedImage, forwardsHooks, rejections, graceSeconds };
 }
 
 /** istiod chooses the number of pods, so a Gateway counts as one. */

@@ -44,6 +44,8 @@ export interface InventoryWorkload {
   /** The proxy image that its pod template names. */
   readonly pinnedImage?: string;
   readonly rejections?: readonly Rejection[];
+  /** Its template contains a proxy that needs the agent of Istio 1.25 or later. */
+  readonly forwardsHooks?: true;
   /** See `mayNeedNativeSidecar`. Snapshots do not have it. */
   readonly mayNeedNative?: true;
   /** See `customInjectionOf`. Snapshots do not have it. */

@@ -69,6 +69,10 @@ const clusterShape = {
           .optional()
           .describe('The kind of the object that controls it, such as that of an operator.'),
         pinnedImage: name.optional().describe('The proxy image that its pod template names.'),
+        forwardsHooks: z
+          .literal(true)
+          .optional()
+          .describe('Its pod template contains a proxy that needs the agent of Istio 1.25 or later.'),
         rejections: z
           .array(z.object({ key: name, minor: z.int() }))
           .optional()

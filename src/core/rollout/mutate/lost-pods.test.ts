@@ -300,6 +300,11 @@ const filters: readonly (readonly [what: string, text: string, isLost: boolean])
   ['the old version twice', filter(['^1\\.25.*', '1.25']), true],
   ['the old version, in the whole mesh', filter(['^1\\.25.*'], { namespace: 'istio-system' }), true],
   ['the old version, beside a patch for both', filter(['^1\\.25.*', '^1\\.2[56].*']), true],
+  [
+    'the old version in its metadata',
+    filter(['']).replace("proxyVersion: ''", 'metadata: {ISTIO_VERSION: 1.25.2}'),
+    true,
+  ],
   ['both versions', filter(['^1\\.2[56].*']), false],
   ['each version', filter(['^1\\.25.*', '^1\\.26.*']), false],
   ['each version, in two objects', `${filter(['^1\\.25.*'])}---\n${filter(['^1\\.26.*'])}`, false],

@@ -53,8 +53,7 @@ export function revisionSelectors(
   // These can depend on the revision without its label: by the version of the proxy, or by another label of istiod.
   const dependsWithoutLabel = isEnvoyFilter(object.apiVersion, object.kind) || isNetworkPolicy(object.kind);
   // With an alias, labels can also be a selector, even those of another item of a List.
-  const mayHaveLabel = found.length > 0 || (tape.hasProperties && object.root !== 0);
-  if (!mayHaveLabel && !dependsWithoutLabel) return none;
+  if (found.length === 0 && !dependsWithoutLabel && (!tape.hasProperties || object.root === 0)) return none;
   const mayDepend = dependsWithoutLabel || mayBeBound(object.apiVersion, object.kind);
   const isSimple = !mayDepend && !tape.hasProperties && found.length <= maxPaths;
   if (isSimple && found.every((offset) => isMetadata(pathAt(tape, object.root, offset)))) return none;

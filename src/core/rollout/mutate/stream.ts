@@ -124,9 +124,7 @@ function mutateObject(run: Run, document: ParsedDocument, object: ManifestObject
   pushAll(run.revisionSelectors, revisionSelectors(document, object, search));
   if (rule === undefined) return noteUnlistedTemplate(run, document, object);
   run.counts.workloads++;
-  // The strategy of a Rollout has further labels for its pods.
-  if (run.options.kinds?.includes(rule) === true || rule.kind === 'Rollout')
-    noteUnlistedTemplate(run, document, object, rule.template);
+  if (mayHaveOtherLabels(rule, run.options)) noteUnlistedTemplate(run, document, object, rule.template);
   const subject = documentSubject(document, object, { rule, namespace: run.options.namespace });
   const left = leftToOwner(subject) ?? leftEncrypted(document, object);
   if (left !== undefined) {
@@ -141,6 +139,11 @@ function mutateObject(run: Run, document: ParsedDocument, object: ManifestObject
   const { namespace, apiVersion, kind, name } = subject;
   run.changed.push({ namespace, apiVersion, kind, name });
   return change;
+}
+
+/** A custom kind may have several templates, and the strategy of a Rollout has labels for its pods. */
+function mayHaveOtherLabels(rule: KindRule, { kinds }: MutateOptions): boolean {
+  return rule.kind === 'Rollout' || kinds?.includes(rule) === true;
 }
 
 function noteFailures(run: Run, subject: Subject, document: ParsedDocument, failures: readonly Failure[]): void {

@@ -15,6 +15,7 @@ const unmovable: ReadonlySet<Unreached | undefined> = new Set([
   'gateway',
   'own-proxy',
   'pinned-image',
+  'proxy-too-new',
   'annotation-rejected',
   'injection-off',
 ] as const);

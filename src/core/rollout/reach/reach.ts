@@ -11,6 +11,7 @@ export const unreached = [
   'gateway',
   'own-proxy',
   'pinned-image',
+  'proxy-too-new',
   'annotation-rejected',
   'bare-pod',
   'injection-off',
@@ -144,6 +145,10 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   'pinned-image': [
     'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes. With HTTP or TCP hooks, an agent older than 1.25 does not start under a newer istiod',
     'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
+  ],
+  'proxy-too-new': [
+    'the template contains a proxy that forwards hooks, so its pods do not start with an agent older than 1.25',
+    'inject the original manifest with the assigned revision, and deploy it',
   ],
   'annotation-rejected': [
     'the new revision rejects an annotation of the pods, so Krispr leaves them on an older revision while one is installed',

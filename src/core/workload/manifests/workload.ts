@@ -18,6 +18,7 @@ import { type JsonObject, textAt as memberText, nameOf, withoutUndefined } from 
 import { pointerSegments } from '../../std/json-pointer.ts';
 import {
   controllerReference,
+  forwardsHooks,
   isFinished,
   type KindRule,
   type Labels,
@@ -70,6 +71,7 @@ export interface PodTemplate extends PodFacts {
   /** spec.terminationGracePeriodSeconds, if it is a number. */
   readonly graceSeconds: number | undefined;
   readonly pinnedImage: string | undefined;
+  readonly forwardsHooks?: true;
   readonly rejections?: readonly Rejection[];
 }
 
@@ -138,7 +140,7 @@ function readTemplate(tape: Tape, template: number): PodTemplate | undefined {
   return {
     ...podFacts(at),
     pinnedImage: pinnedImage(at),
-    ...withoutUndefined({ rejections: rejectionsOf(at) }),
+    ...withoutUndefined({ rejections: rejectionsOf(at), forwardsHooks: forwardsHooks(at) || undefined }),
     graceSeconds: numberAt(tape, childOf(tape, template, 'spec'), 'terminationGracePeriodSeconds'),
   };
 }

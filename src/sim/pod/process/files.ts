@@ -9,7 +9,7 @@ export interface FileView {
   /** Grows with each change of any file of the pod. */
   readonly version: number;
   /** The number of files of the pod. */
-  readonly count: number;
+  count(): number;
   exists(path: string): boolean;
   /** False on a read-only file system. `write` and `remove` do not check this, so callers must. */
   isWritable(path: string): boolean;
@@ -89,9 +89,7 @@ function viewOf(disk: Disk, locate: (path: string) => Place): FileView {
     get version() {
       return disk.version;
     },
-    get count() {
-      return contents.size;
-    },
+    count: () => contents.size,
     isWritable: (path) => locate(path).isWritable,
     exists: (path) => {
       const { key, alwaysExists } = locate(path);

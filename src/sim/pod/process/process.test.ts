@@ -142,5 +142,5 @@ test('files in a volume remain after a restart, other files do not', () => {
 test('a script that keeps creating files reaches its limit early', () => {
   const files = podFiles().view(container, 'c/1');
   createProcess(parseShell('i=0; while true; do i=$((i+1)); touch /t/$i; done'), files).wake(0);
-  assert.ok(files.count > 100 && files.count < 2000, String(files.count));
+  assert.ok(files.count() > 100 && files.count() < 2000, String(files.count()));
 });

@@ -190,7 +190,7 @@ function advance(self: Self, nowMs: number): Progress {
 
 function* sequence(self: Self, statements: readonly Statement[]): Steps {
   for (const statement of statements) {
-    self.counts.statements += 1 + Math.floor(self.files.count / filesPerStatement);
+    self.counts.statements += 1 + Math.floor(self.files.count() / filesPerStatement);
     if (self.counts.statements > self.maxStatements)
       yield { ms: Number.POSITIVE_INFINITY, holds: false, orUntil: 'unknown' };
     const exit = yield* perform(self, statement);
