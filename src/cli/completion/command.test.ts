@@ -29,7 +29,8 @@ const rows: readonly (readonly [line: string, completed: readonly string[]])[] =
 for (const [line, completed] of rows) {
   test(`${line}⇥ ${completed.join(' ')}`, () => {
     const words = line.split(' ');
-    const bashScript = `${script}COMP_WORDS=(${words.map((word) => `'${word}'`).join(' ')}) COMP_CWORD=${words.length - 1}\n_fairway fairway "\${COMP_WORDS[COMP_CWORD]}" "\${COMP_WORDS[COMP_CWORD-1]}"\nprintf '%s\\n' "\${COMPREPLY[@]}"`;
+    // zsh passes `--` for an empty word.
+    const bashScript = `${script}COMP_WORDS=(${words.map((word) => `'${word}'`).join(' ')}) COMP_CWORD=${words.length - 1}\n_fairway fairway "\${COMP_WORDS[COMP_CWORD]:---}" "\${COMP_WORDS[COMP_CWORD-1]}"\nprintf '%s\\n' "\${COMPREPLY[@]}"`;
     const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', bashScript], { encoding: 'utf8' });
     assert.deepEqual([stdout.split('\n').filter((word) => word !== ''), stderr], [completed, '']);
   });
@@ -37,7 +38,8 @@ for (const [line, completed] of rows) {
 
 test('zsh gets the script for bash with bashcompinit', async () => {
   const { stdout } = await capture(['completion', 'zsh']);
-  assert.equal(stdout, `autoload -U +X bashcompinit && bashcompinit\n${script}`);
+  assert.match(stdout, /^autoload -U \+X bashcompinit && bashcompinit\n.* compinit/);
+  assert.ok(stdout.endsWith(script));
 });
 
 test('version prints text and JSON', async () => {

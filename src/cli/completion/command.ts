@@ -18,10 +18,14 @@ export function build(io: Io, others: () => Promise<readonly Command[]>): Comman
     )
     .action(async (shell: 'bash' | 'zsh', _flags: object, self: Command) => {
       const places = placesOf('', [...(await others()), self]);
-      const preface = shell === 'zsh' ? 'autoload -U +X bashcompinit && bashcompinit\n' : '';
+      const preface = shell === 'zsh' ? zshPreface : '';
       io.stdout.write(`${preface}${script(places)}`);
     });
 }
+
+const zshPreface = `autoload -U +X bashcompinit && bashcompinit
+(( $+functions[compdef] )) || { autoload -U compinit && compinit; }
+`;
 
 /** A command by its path (`pod run`), what may follow it, and the values of its flags. */
 interface Place {
@@ -53,7 +57,7 @@ function placesOf(path: string, commands: readonly Command[], command?: Command)
 /**
  * The script is for bash; zsh runs it with bashcompinit, where arrays begin at 1 and the variable `path` is special. Words that are not
  * subcommands are arguments of the current command. Flags are offered only after a dash: their common beginning would be inserted, where a
- * file name is expected.
+ * file name is expected. The current word comes from COMP_WORDS, because zsh passes `--` for an empty one.
  */
 function script(places: readonly Place[]): string {
   const paths = places.flatMap(({ path }) => (path === '' ? [] : [`'${path}'`]));
@@ -62,9 +66,9 @@ function script(places: readonly Place[]): string {
   );
   const words = places.flatMap(wordsAfter);
   return `_fairway() {
-  local called= word words= count=0 current=$2 before=$3
+  local called= word words= count=0 current= before=$3
   for word in "\${COMP_WORDS[@]}"; do
-    if [ "$((count += 1))" -gt "$COMP_CWORD" ]; then break; fi
+    if [ "$((count += 1))" -gt "$COMP_CWORD" ]; then current=$word; break; fi
     case "\${called:+$called }$word" in
       ${paths.join('|')}) called="\${called:+$called }$word" ;;
     esac

@@ -46,7 +46,7 @@ function templateLabels(workloads: readonly Workload[]): readonly TemplateLabels
     }));
 }
 
-/** Of the pods with a proxy. Replicas with the same labels count once. */
+/** Returns the labels of pods with a proxy. Replicas with the same labels count once. */
 function runningLabels(pods: readonly Named[]): readonly RunningLabels[] {
   const distinct = new Map<string, RunningLabels>();
   for (const { metadata } of pods) {

@@ -82,7 +82,7 @@ async function withSharedRemarks(
   const { namespace } = flags;
   const lost = lostPods(mutated, { kinds, namespace, versions });
   const rendered = renderedNamespaces(mutated, { kinds, namespace, revisionOf });
-  const merged = mergedPatches(mutated, { kinds, namespace });
+  const merged = mergedPatches(mutated, kinds);
   return mutated.map(({ source, result }, i) => {
     const added = [lost, rendered, merged].flatMap((remarks) => remarks[i] ?? []);
     if (added.length === 0) return { source, result };

@@ -13,6 +13,8 @@ for (const [what, stdin, warns] of [
   ['a base for Windows', base(windows) + patch(plain), true],
   ['a patch for the ambient mode', base(plain) + patch(ambient), true],
   ['a patch that has its label', base(ambient) + patch('metadata: {labels: {istio.io/rev: a-1}}'), true],
+  ['a base without a namespace', base(windows).replace(', namespace: shop', '') + patch(plain), true],
+  ['a base in another namespace', base(windows).replace('shop', 'bank') + patch(plain), false],
   ['the patch of another workload', base(windows) + patch(plain, 'b'), false],
   ['two complete workloads', base(ambient) + base(plain), false],
   ['a base and a patch for Windows', base(windows) + patch(windows), false],

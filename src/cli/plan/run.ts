@@ -17,7 +17,10 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   if (clusters.length > 1) {
     const { plans, targets } = await planClusters({ names: clusters, fleetSides }, read, flags, io);
     const shown = new Map(
-      Array.from(plans, ([name, plan]) => [name, withFleetProblems(plan, fleetSides, targets.get(name)?.sides)]),
+      Array.from(plans, ([name, plan]) => [
+        name,
+        withFleetProblems(plan, fleetSides, targets.get(name)?.sides.isOldInvalid),
+      ]),
     );
     await printClusters(shown, flags.output, io);
     return finish([...plans.values()], [...problemsOf(plans), ...removedClusters(fleetSides)], flags, io);
@@ -29,15 +32,15 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const sides = hasRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
   const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
   const result = await compare({ ...read, ...sides, to, inventory }, flags, io);
-  await printPlan(withFleetProblems(result, fleetSides, sides), flags.output, io);
+  await printPlan(withFleetProblems(result, fleetSides, sides.isOldInvalid), flags.output, io);
   finish([result], [...result.problems, ...removedClusters(fleetSides)], flags, io);
 }
 
 /** The reader of a comment on a pull request does not see stderr. */
-function withFleetProblems(plan: Plan, ofFleet: Sides, { isOldInvalid } = ofFleet): Plan {
+function withFleetProblems(plan: Plan, sides: Sides, isOldInvalid = false): Plan {
   return {
     ...plan,
-    problems: [...(isOldInvalid ? [oldInvalid] : []), ...removedClusters(ofFleet), ...plan.problems],
+    problems: [...(isOldInvalid ? [oldInvalid] : []), ...removedClusters(sides), ...plan.problems],
   };
 }
 

@@ -44,6 +44,11 @@ test('the plan of a rollback finds injected hooks that the older agent does not 
   t.after(() => rm(cwd, { recursive: true }));
   const web = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web', namespace: 'shop' } };
   const items = [
+    {
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'MutatingWebhookConfiguration',
+      metadata: { name: 'other' },
+    },
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } },
     { ...web, spec: { template: injected } },
   ];

@@ -350,7 +350,11 @@ test('the label of a namespace does not change to a revision that rejects its po
 });
 
 test('the label of a namespace does not change to an agent that is too old for its injected hooks', () => {
-  const { stragglers } = progress({ assigned: '1-24-5', workload: { forwardsHooks: true }, inventory: oldLabel });
+  const { stragglers } = progress({
+    assigned: '1-24-5',
+    workload: { forwardsHooks: true },
+    inventory: { ...oldLabel, revisions: new Map([['1-24-5', {}]]) },
+  });
   assert.match(stragglers.map(({ remedy }) => remedy).join(), /first deploy shop\S+ without the injected proxy/);
 });
 

@@ -140,6 +140,7 @@ export { leastDrain, longestHookSeconds, requestsAgentDrain, shortDrain } from '
 export {
   breaksPods,
   defaultKindChange,
+  hasLaterInitWork,
   type InjectedKinds,
   initContainerProblem,
   type KindDependence,

@@ -48,18 +48,31 @@ function ofOwnProxy(at: Reader): KindDependence | undefined {
     : undefined;
 }
 
+const forwardedProbes = ['httpGet', 'tcpSocket', 'grpc'];
+
 /** istiod sends these through the agent, but the kubelet runs them before it starts a classic proxy. */
 const earlyHandlers = [
-  ...['httpGet', 'tcpSocket', 'grpc'].flatMap((kind) =>
-    ['startupProbe', 'livenessProbe'].map((probe) => [probe, kind]),
-  ),
+  ...forwardedProbes.map((kind) => ['startupProbe', kind]),
   ...['httpGet', 'tcpSocket'].map((kind) => ['lifecycle', 'postStart', kind]),
 ];
 
 function needsProxyEarly(at: Reader): boolean {
   const hasHandler = (_: unknown, path: readonly string[]) =>
-    earlyHandlers.some((handler) => at([...path, ...handler]) !== undefined);
+    earlyHandlers.some((handler) => at([...path, ...handler]) !== undefined) ||
+    (forwardedProbes.some((kind) => at([...path, 'livenessProbe', kind]) !== undefined) &&
+      hasLaterInitWork(at, Number(path.at(-1))));
   return findContainerPath(at, hasHandler, ['initContainers']) !== undefined && rewritesHandlers(at);
+}
+
+/** Whether a classic proxy may start long after the init container with this index. Sidecars and Istio's own init containers do not count. */
+export function hasLaterInitWork(at: Reader, index: number): boolean {
+  const delays = (name: unknown, path: readonly string[]) =>
+    Number(path.at(-1)) > index && !isIstioContainer(name) && at([...path, 'restartPolicy']) !== 'Always';
+  return findContainerPath(at, delays, ['initContainers']) !== undefined;
+}
+
+function isIstioContainer(name: unknown): boolean {
+  return typeof name === 'string' && /^istio-(?:init|validation|proxy)$/.test(name);
 }
 
 function leavesProxyRunning(at: Reader): boolean {
@@ -145,10 +158,7 @@ export function sidecarKindProblems(
 /** Whether the pod has an init container and does not name its kind of sidecar. Only its owner knows whether that container uses the mesh. */
 export function mayNeedNativeSidecar(at: Reader): boolean {
   if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined || namesGatewayTemplate(at)) return false;
-  return (
-    findContainerPath(at, (name) => !/^istio-(?:init|validation|proxy)$/.test(String(name)), ['initContainers']) !==
-    undefined
-  );
+  return findContainerPath(at, (name) => !isIstioContainer(name), ['initContainers']) !== undefined;
 }
 
 /** The warning for such a pod, if it had a native sidecar and gets a classic one with `revision`. */

@@ -92,6 +92,13 @@ for (const [what, objects, running, count] of [
   ['a policy whose pods have not moved yet', [policy('b-2')], [pod('a-1')], 1],
   ['a policy whose pods have a tag', [policy('b-2')], [pod('stable', 'b-2')], 0],
   ['a policy for each revision', [policy('a-1'), policy('b-2')], [pod('a-1')], 0],
+  ['an EnvoyFilter for the next revision', [{ ...filter(), metadata: policy('b-2').metadata }], [pod('a-1')], 0],
+  [
+    'an object with a selector for each revision is reported once',
+    [forNew, service({ 'istio.io/rev': 'a-1' })],
+    [pod('a-1')],
+    1,
+  ],
   ['a patch for the next version', [filter('1.26')], [pod('a-1')], 0],
 ] as const)
   test(`selecting running pods: ${what}`, () => {

@@ -56,33 +56,35 @@ export function selectingFindings(facts: SelectingFacts): readonly Problem[] {
     return revision === undefined ? [] : [{ namespace, before, after: { ...before, [revisionKey]: revision } }];
   });
   const losing = lostSelections(selecting, pods, versions);
-  const reported = new Set(losing.map((lost) => lost.selecting));
-  const empty = emptySelections(facts).filter((lost) => !reported.has(lost.selecting));
+  const reported = new Set(losing.map((lost) => objectKey(lost.selecting)));
+  const empty = emptySelections(facts).filter((lost) => !reported.has(objectKey(lost.selecting)));
   return [
     ...losing.map((lost) => lostProblem(lost, versions, 'pods with the current revision of their namespace')),
     ...empty.map((lost) => lostProblem(lost, versions, 'any running pod')),
   ];
 }
 
-/** The selectors that match no running pod, only because of its revision. A patch for a coming version of the proxy is expected. */
-function emptySelections({ selecting, running = [], versions }: SelectingFacts) {
-  const exact = selecting.filter(
-    (each) => each.versions === undefined && each.kind !== discoveryKind && !each.isTooLarge,
+const objectKey = ({ namespace, kind, name }: Selecting): string => `${namespace}/${kind}/${name}`;
+
+/** The selectors of objects that match no running pod, only because of its revision. An EnvoyFilter may be meant only for the next proxy. */
+function emptySelections(facts: SelectingFacts): readonly LostSelection<Selecting, ChangedPods>[] {
+  const { selecting, running = [], versions } = facts;
+  const checked = selecting.filter(
+    ({ kind, isTooLarge }) => kind !== 'EnvoyFilter' && kind !== discoveryKind && !isTooLarge,
   );
-  return [...Map.groupBy(exact, isConfiguration)].flatMap(([isByProxy, some]) => {
-    const pods = running.map(({ namespace, labels, revision }): ChangedPods => {
-      const { [revisionKey]: _, ...before } = labels;
-      return {
-        namespace,
-        before,
-        after: isByProxy ? { ...before, [revisionKey]: revision } : labels,
-        areComplete: true,
-      };
-    });
-    const hasPods = (one: Selecting) =>
-      pods.some(({ namespace, after }) => isNear(one, namespace) && selects(one.selector, after));
-    return lostSelections(some, pods, versions).filter((lost) => !hasPods(lost.selecting));
+  return [...Map.groupBy(checked, isConfiguration)].flatMap(([isByProxy, selectors]) => {
+    const pods = running.map((pod) => asChanged(pod, isByProxy));
+    const hasPods = (each: Selecting) =>
+      pods.some(({ namespace, after }) => isNear(each, namespace) && selects(each.selector, after));
+    const inUse = new Set(selectors.filter(hasPods).map(objectKey));
+    return lostSelections(selectors, pods, versions).filter((lost) => !inUse.has(objectKey(lost.selecting)));
   });
+}
+
+/** Istio's configuration depends on the revision of the proxy, other selectors on the label. */
+function asChanged({ namespace, labels, revision }: RunningLabels, isByProxy: boolean): ChangedPods {
+  const { [revisionKey]: _, ...before } = labels;
+  return { namespace, before, after: isByProxy ? { ...before, [revisionKey]: revision } : labels, areComplete: true };
 }
 
 /** The selectors of an object that depend on the revision. */
@@ -113,8 +115,8 @@ export function lostProblem(
   versions: ProxyVersions,
   pods: string,
 ): Problem {
-  const { path, kind, name, namespace, versions: wanted } = selecting;
-  const place = { severity: 'warning', path: `${namespace}/${kind}/${name}` } as const;
+  const { path, kind, namespace, versions: wanted } = selecting;
+  const place = { severity: 'warning', path: objectKey(selecting) } as const;
   if (selecting.isTooLarge === true) return { ...place, ...tooLarge(selecting, pods) };
   if (kind === discoveryKind) return { ...place, ...discoveryText(ofPods, pods) };
   if (wanted !== undefined) {

@@ -320,3 +320,10 @@ test("a Job keeps its native sidecar on the way from Fairway's injector to an is
   };
   assert.deepEqual([[], ['1-26-0'], ['1-25-2', '1-26-0']].map(annotates), [false, true, false]);
 });
+
+test('the answer and the log do not repeat a very long label or name', () => {
+  const long = 'x'.repeat(100_000);
+  const outcome = run(pod({ name: long, labels: { 'istio.io/rev': long } }));
+  assert.equal(outcome.kind, 'decided');
+  assert.ok(JSON.stringify(outcome).length < 5000);
+});

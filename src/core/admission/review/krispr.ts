@@ -10,7 +10,7 @@ import {
   type Subject,
 } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import { brokenAgentReason, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
+import { brokenAgentReason, limitName, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
@@ -75,7 +75,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   const metadata = asObject(pod['metadata']);
   const controller = controllerOf(metadata);
   const labels = textMap(metadata['labels']);
-  const label = labels[revisionKey];
+  const label = limitName(labels[revisionKey]);
   const origin = controller && { ...controller, namespace, templateHash: labels['controller-revision-hash'] ?? '' };
   let found: OwnerFacts | undefined;
   const owners = (): OwnerFacts => (found ??= context.ownersOf(controller, request));
@@ -112,9 +112,9 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
   };
 }
 
-function breakTest(pod: Subject, label: string | undefined, { versionOf = versionOfRevision }: ReviewContext['rules']) {
+function breakTest(pod: Subject, label: string, { versionOf = versionOfRevision }: ReviewContext['rules']) {
   const at = (path: readonly string[]) => pod.at('template', path);
-  return (revision: string) => brokenAgentReason(at, { from: versionOf(label ?? ''), to: versionOf(revision) });
+  return (revision: string) => brokenAgentReason(at, { from: versionOf(label), to: versionOf(revision) });
 }
 
 const unchanged = { patch: [], remarks: [] };
@@ -158,8 +158,8 @@ function audit(verdict: Verdict, guarded: boolean): Record<string, string> {
 
 function podName(namespace: string, metadata: JsonObject): string {
   const name = textAt(metadata, 'name');
-  if (name !== undefined && name !== '') return `${namespace}/${name}`;
-  return `${namespace}/${textAt(metadata, 'generateName') ?? ''}*`;
+  if (name !== undefined && name !== '') return `${namespace}/${limitName(name)}`;
+  return `${namespace}/${limitName(textAt(metadata, 'generateName'))}*`;
 }
 
 function workloadName(metadata: JsonObject, controller: OwnerReference | undefined, owners: () => OwnerFacts): string {

@@ -1,7 +1,7 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
 import { asObject, textAt } from '../../std/json.ts';
-import { injectedKeys, type Labels, revisionKey, selects, textMap } from '../../workload/index.ts';
+import { injectedKeys, type Labels, revisionKey, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 
@@ -44,8 +44,7 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   // No selector requires a label that the pod does not have.
   if (pod.label === undefined) return undefined;
   for (const { name, selector } of selectors?.servicesIn(namespace) ?? [])
-    if (selects({ matchLabels: selector }, { ...injectedIn(selector), ...labels }))
-      return { kind: 'selects', by: { kind: 'Service', name } };
+    if (maySelect(selector, labels)) return { kind: 'selects', by: { kind: 'Service', name } };
   const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
@@ -57,9 +56,11 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
 }
 
-/** An injector adds these labels later, unless the pod has them. They are assumed to match. */
-function injectedIn(selector: Labels): Labels {
-  return Object.fromEntries(Object.entries(selector).filter(([key]) => injectedKeys.includes(key)));
+/** Labels that an injector adds later are assumed to match. Reads only the selector's keys, because a pod can have thousands. */
+function maySelect(selector: Labels, labels: Labels): boolean {
+  return Object.entries(selector).every(([key, value]) =>
+    Object.hasOwn(labels, key) ? labels[key] === value : injectedKeys.includes(key),
+  );
 }
 
 /** Only the metadata of Jobs is watched. Unless a Job has `manualSelector`, it selects by its uid. No Job of a CronJob has that field. */

@@ -1,6 +1,4 @@
 // The Namespace objects of a stream of manifests.
-
-import { pushAll } from '../../std/push-all.ts';
 import { type ByteText, byteText } from './bytes.ts';
 import { locate } from './node.ts';
 import { type ManifestObject, objectsOf, type StringMap, stringMap, textAt } from './objects.ts';
@@ -20,10 +18,10 @@ export function readNamespaces(source: ByteText): readonly NamespaceObject[] {
   for (const { start, end } of found.length === 0 ? [] : splitStream(source).chunks) {
     if (!found.some((at) => at >= start && at < end)) continue;
     transformStream(byteText(source.slice(start, end)), (document) => {
-      pushAll(
-        namespaces,
-        objectsOf(document).flatMap((object) => namespaceOf(document, object) ?? []),
-      );
+      for (const object of objectsOf(document)) {
+        const namespace = namespaceOf(document, object);
+        if (namespace !== undefined) namespaces.push(namespace);
+      }
       return [];
     });
   }

@@ -92,6 +92,7 @@ export function hasMerge(tape: Tape, map: number): boolean {
   return ownMember(tape, map, '<<') !== noNode;
 }
 
+/** What aliases may add to one value without counting for the stream's limit. */
 const freeAliasedNodes = 1000;
 
 /**

@@ -16,14 +16,13 @@ export function proxyVersions(
   fleet: Pick<Fleet, 'revisions'> | undefined,
   images: ReadonlyMap<string, string> = new Map(),
 ): ProxyVersions {
-  // Each patch asks for a version, and the owner of a pod can write an image of any length.
-  const known = new Map<string, string | undefined>();
-  const find = (revision: string): string | undefined =>
-    versionOfImage(images.get(revision) ?? '') ??
-    versionOfImage(fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
-    versionOfRevision(revision);
+  // Images are read once, because they can have any length. Other names are not kept, because any pod can send Krispr a new one.
+  const ofImages = new Map(Array.from(images, ([revision, image]) => [revision, versionOfImage(image)]));
   return {
-    versionOf: (revision) => (known.has(revision) ? known : known.set(revision, find(revision))).get(revision),
+    versionOf: (revision) =>
+      ofImages.get(revision) ??
+      versionOfImage(fleet?.revisions?.get(revision)?.proxyImage ?? '') ??
+      versionOfRevision(revision),
     matches: limitedMatcher(),
   };
 }

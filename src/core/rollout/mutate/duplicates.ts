@@ -36,6 +36,6 @@ export function duplicatesOf({ tape }: ParsedDocument, { root }: ManifestObject)
 /** For objects of every kind, because a workload can follow another object without a separator. */
 export function joinedObjects({ tape }: ParsedDocument, { root }: ManifestObject): Remark | undefined {
   if (!hasKeyTwice(tape, root, 'kind')) return undefined;
-  const message = 'the object has two kinds, and kubectl reads only the last one';
+  const message = 'the key "kind" appears twice, and kubectl reads only the last one';
   return { severity: 'warning', code: 'duplicate-key', message, hint: 'write a line --- between two objects' };
 }

@@ -3,15 +3,9 @@ import { byteText } from '../../formats/manifest/index.ts';
 import { type KindRule, keysOf, membershipOf, revisionKey } from '../../workload/index.ts';
 import { readWorkloads, type Workload } from '../../workload/manifests/index.ts';
 import type { MutatedStream } from './lost-pods.ts';
-import { type Named, nameOf } from './named.ts';
+import type { Named } from './named.ts';
 import type { PlacedRemark } from './object-remark.ts';
 import { mutatedText } from './stream.ts';
-
-interface Setting {
-  readonly kinds: readonly KindRule[];
-  /** For manifests that name no namespace. */
-  readonly namespace: string | undefined;
-}
 
 /** Injectors ignore these reasons to skip a workload. */
 const unknownToInjectors: ReadonlySet<string> = new Set(['windows', 'ambient']);
@@ -19,19 +13,25 @@ const unknownToInjectors: ReadonlySet<string> = new Set(['windows', 'ambient']);
 /** The warnings for each stream. Reads the workloads again, but only if one was skipped for such a reason. */
 export function mergedPatches(
   streams: readonly MutatedStream[],
-  { kinds, namespace }: Setting,
+  kinds: readonly KindRule[],
 ): readonly (readonly PlacedRemark[])[] {
   const skipped = streams.map(({ result }) => result.remarks.filter(({ code }) => unknownToInjectors.has(code)));
   if (skipped.every((remarks) => remarks.length === 0)) return skipped;
-  const keyOf = (object: Named) => nameOf({ ...object, namespace: object.namespace ?? namespace });
   const workloads = streams.flatMap(
     ({ source, result }) => readWorkloads(byteText(mutatedText(source, result)), kinds).workloads,
   );
-  const patched = new Set(workloads.filter(({ selector = {} }) => keysOf(selector).length === 0).map(keyOf));
-  const labelled = new Set(workloads.filter(requestsSidecar).map(keyOf));
+  const byName = Map.groupBy(workloads, keyOf);
   return skipped.map((remarks) =>
-    remarks.filter((each) => patched.has(keyOf(each)) && labelled.has(keyOf(each))).map(warningOf),
+    remarks.filter((each) => getsSidecar(each, byName.get(keyOf(each)) ?? [])).map(warningOf),
   );
+}
+
+const keyOf = ({ kind, name }: Named): string => `${kind}/${name}`;
+
+/** A kustomization can give any namespace to a manifest without one. A patch has no selector. */
+function getsSidecar({ namespace }: Named, sameName: readonly Workload[]): boolean {
+  const parts = sameName.filter((each) => namespace === undefined || (each.namespace ?? namespace) === namespace);
+  return parts.length > 1 && parts.some(({ selector }) => keysOf(selector).length === 0) && parts.some(requestsSidecar);
 }
 
 function requestsSidecar({ pod }: Workload): boolean {

@@ -9,7 +9,10 @@ export const slotCount = 10_000;
 /** The slot of a namespace, 0 to 9,999. */
 export type SlotOf = (namespace: string) => number;
 
-/** The function remembers all results, so create one per run. */
+/** A client of the admission server can send any number of names. */
+const mostRemembered = 100_000;
+
+/** The function remembers its results, so create one per run. */
 export function slots(salt: string): SlotOf {
   const known = new Map<string, number>();
   const head = encodeUtf8(salt);
@@ -17,6 +20,7 @@ export function slots(salt: string): SlotOf {
     const before = known.get(namespace);
     if (before !== undefined) return before;
     const slot = hash(head, encodeUtf8(namespace)) % slotCount;
+    if (known.size >= mostRemembered) known.clear();
     known.set(namespace, slot);
     return slot;
   };

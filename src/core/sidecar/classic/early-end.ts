@@ -48,7 +48,7 @@ export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly 
   const endSeconds = Math.max(hookSeconds, ...apps.map((app) => Math.floor((endsMs.get(nameOf(app)) ?? 0) / 1000)));
   const what = endSeconds > hookSeconds ? 'termination' : 'preStop hook';
   return [
-    ...drainRequestRisk(pod, endSeconds),
+    ...drainRequestRisk(pod),
     ...shortDrain(endSeconds, drainOf(pod), what),
     ...deadlineRisk(pod, endSeconds),
     ...unseenRisk(pod),
@@ -56,10 +56,10 @@ export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly 
   ];
 }
 
-/** That request is meant for native sidecars. */
-function drainRequestRisk({ proxy, apps }: ClassicPod, endSeconds: number): readonly Problem[] {
-  const hook = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
-  if (apps.length === 0 || !requestsAgentDrain(hook) || longestHookSeconds(hook) > endSeconds) return [];
+/** After /drain, the agent stops Envoy at SIGTERM, because a native sidecar gets that signal last. */
+function drainRequestRisk(pod: ClassicPod): readonly Problem[] {
+  const hook = objectAt(objectAt(pod.proxy, 'lifecycle'), 'preStop');
+  if (pod.apps.length === 0 || !requestsAgentDrain(hook) || staysToTheEnd(pod)) return [];
   const message =
     "the proxy's preStop hook calls /drain, so the proxy may end right after that hook, while the application still runs";
   return [{ ...warning, message, hint: `${hint}, or remove the hook` }];

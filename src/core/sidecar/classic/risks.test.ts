@@ -275,7 +275,9 @@ test('the liveness probe of a native sidecar is a risk if another init container
 for (const [script, app, expected] of [
   ['pilot-agent request --debug-port=15020 POST drain', {}, /calls \/drain/],
   ['curl -X POST localhost:15020/drain && sleep 5', longHook, /calls \/drain/],
-  ['curl -X POST localhost:15020/drain; sleep 22', longHook, /^$/],
+  ['curl -X POST localhost:15020/drain; sleep 23', longHook, /^$/],
+  ['echo bye; sleep 2; exec pilot-agent request POST drain', {}, /calls \/drain/],
+  ['curl -X POST localhost:15000/drain_listeners & sleep 20', longHook, /^$/],
   ['curl -X POST localhost:15020/drain; while nc -z localhost 80; do sleep 1; done', longHook, /^$/],
   ['curl -X POST localhost:15000/drain_listeners', longHook, /ends the proxy 5 s after SIGTERM/],
   ['curl -X POST localhost:15000/drain_listeners', {}, /^$/],

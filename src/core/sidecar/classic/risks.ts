@@ -1,11 +1,12 @@
 // What can go wrong at the start or end of a pod whose proxy is a classic sidecar.
 
 import type { Finding, Problem } from '../../std/errors.ts';
-import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
+import { type JsonObject, type JsonValue, nameOf, objectAt, objectsAt, textAt, valueAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
   endsProxy,
   hasFairwayAgent,
+  hasLaterInitWork,
   nativeSidecarHint as hint,
   lacksHookProgram,
   leastDrain,
@@ -51,13 +52,12 @@ function lateStartRisks(spec: JsonObject): readonly Problem[] {
   });
 }
 
-/** The kubelet runs this probe while later init containers run. Istio's own ones end at once. */
+/** The kubelet runs this probe while later init containers run. */
 function earlyLivenessRisks(spec: JsonObject): readonly Problem[] {
-  const containers = objectsAt(spec, 'initContainers');
-  const last = containers.findLastIndex((each) => !nameOf(each).startsWith('istio-'));
-  return containers.flatMap((container, index): readonly Problem[] => {
+  const at = (keys: readonly string[]) => valueAt<JsonValue>({ spec }, keys);
+  return objectsAt(spec, 'initContainers').flatMap((container, index): readonly Problem[] => {
     const request = objectAt(objectAt(container, 'livenessProbe'), 'httpGet');
-    if (index >= last || textAt(request, 'path')?.startsWith('/app-health/') !== true) return [];
+    if (textAt(request, 'path')?.startsWith('/app-health/') !== true || !hasLaterInitWork(at, index)) return [];
     const message = `the liveness probe of ${nameOf(container)} fails until the proxy starts, so the kubelet kills that container if a later init container is slow`;
     return [
       { code: 'proxy-starts-late', severity: 'warning', message, hint, path: `${path}.initContainers[${index}]` },

@@ -38,6 +38,7 @@ export function applyOverrides(pod: JsonObject, layers: Layers): JsonObject {
       result = overlaid(result, list, overlay);
     }
   }
+  if (result !== pod) result = normalize(wholePod(), result, '');
   return hasStatus(layers.original) ? result : withSavedOverrides(result, userContainers);
 }
 
@@ -55,7 +56,7 @@ function ownContainer({ saved, original }: Layers, list: ContainerList, name: st
 
 function overlaid(pod: JsonObject, list: ContainerList, container: JsonObject): JsonObject {
   const patch: JsonObject = { spec: { [list]: [encode(podType('Container'), clone(container))] } };
-  return normalize(wholePod(), strategicMerge(wholePod(), pod, withoutNulls(patch)), '');
+  return strategicMerge(wholePod(), pod, withoutNulls(patch));
 }
 
 /** Removes nulls, which would delete fields: here they mean fields that the user has not set. */

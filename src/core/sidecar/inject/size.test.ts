@@ -72,6 +72,12 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
     { containers: many(4000, (i) => ({ name: `c${i}` })) },
     /it has 4000 containers, and at most 500/,
   ],
+  ['containers with one name', { containers: many(200, () => ({ name: 'a' })) }, /^200 containers have the name "a"$/],
+  ...['ISTIO_KUBE_APP_PROBERS', 'ISTIO_PROMETHEUS_ANNOTATIONS'].map((name): (typeof rows)[number] => [
+    `a long ${name}`,
+    { containers: [{ name: 'istio-proxy', env: [{ name, value: '{},'.repeat(40_000) }] }] },
+    tooLarge,
+  ]),
   ['a long name', { containers: [{ name: 'x'.repeat(100_000) }] }, /^the name of a container has more than 253/],
   ['a long image', { containers: [{ name: 'istio-proxy', image: 'x'.repeat(100_000) }] }, /^the image of a container/],
   [

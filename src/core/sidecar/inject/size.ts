@@ -1,9 +1,10 @@
 // Limits the size of pods. The admission server injects one pod after the other, and the API server sends pods before it
 // validates them: without a limit one pod could block all others for minutes.
-import { type JsonObject, type JsonValue, textAt } from '../../std/json.ts';
+import { isObject, type JsonObject, type JsonValue, nameOf, textAt } from '../../std/json.ts';
 import { nestsBeyond } from '../../std/nesting.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { encodeUtf8 } from '../../std/utf8.ts';
+import { probersVariable } from '../../workload/index.ts';
 import { containersOf } from './container.ts';
 import { InjectError } from './error.ts';
 
@@ -27,10 +28,18 @@ const maxLevels = 100;
 export function checkSize(pod: JsonObject, templates: number): void {
   const size = sizeOf(pod);
   const limit = Math.floor(maxSize / Math.max(1, templates));
-  if (size <= limit) return checkContainers(pod);
-  throw new InjectError(
-    `the pod is too large: it has ${size} fields, and at most ${limit} can be injected with ${pluralize(templates, 'template')}`,
-  );
+  if (size > limit)
+    throw new InjectError(
+      `the pod is too large: it has ${size} fields, and at most ${limit} can be injected with ${pluralize(templates, 'template')}`,
+    );
+  checkContainers(pod);
+  for (const list of ['containers', 'initContainers'] as const) checkNames(containersOf(pod, list));
+}
+
+/** The API server rejects these too, but only later. Each container would get a copy of what the injector finds by its name. */
+function checkNames(containers: readonly JsonObject[]): void {
+  for (const [name, { length }] of Map.groupBy(containers, nameOf))
+    if (length > 1) throw new InjectError(`${length} containers have the name ${JSON.stringify(name)}`);
 }
 
 /** Several steps search all containers for each container. */
@@ -96,10 +105,20 @@ function sizeOf(value: JsonValue): number {
     return value.length < textLength ? 1 : 1 + Math.floor(escapedLength(value) / textLength);
   if (typeof value !== 'object' || value === null) return 1;
   let size = 1;
-  if (Array.isArray(value)) for (const item of value) size += Math.max(minItemSize, sizeOf(item));
+  if (Array.isArray(value)) for (const item of value) size += sizeOfItem(item);
   else for (const key in value) size += sizeOfMember(key, value[key] ?? null);
   return size;
 }
+
+function sizeOfItem(item: JsonValue): number {
+  const isParsed = isObject(item) && parsedVariables.includes(nameOf(item));
+  return (
+    Math.max(minItemSize, sizeOf(item)) + (isParsed ? sizeOfAnnotation(nameOf(item), textAt(item, 'value') ?? '') : 0)
+  );
+}
+
+/** A second injection parses these variables of the proxy, so they count like annotations. */
+const parsedVariables = [probersVariable, 'ISTIO_PROMETHEUS_ANNOTATIONS'];
 
 /** The injector copies probes and containers into JSON texts, where Go writes some characters as six (`\u003c`), or as two. */
 function escapedLength(text: string): number {

@@ -12,6 +12,10 @@ const specs = {
   quits: { containers: [{ ...app, args: ['curl -X POST localhost:15020/quitquitquit'] }], restartPolicy: 'Never' },
   early: { containers: [app], initContainers: [{ name: 'sql', startupProbe: { httpGet: { port: 1 } } }] },
   live: { containers: [app], initContainers: [{ name: 'sql', livenessProbe: { tcpSocket: { port: 1 } } }] },
+  migrates: {
+    containers: [app],
+    initContainers: [{ name: 'sql', livenessProbe: { tcpSocket: { port: 1 } } }, { name: 'migrate' }],
+  },
   sql: {
     containers: [{ ...app, args: ['--quitquitquit', 'curl localhost:9091/quitquitquit'] }],
     restartPolicy: 'Never',
@@ -39,7 +43,8 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
   ['job', '1-26-0', '1-27-0', undefined],
   ['job', '', '1-26-0', undefined],
   ['early', '1-27-0', '1-26-0', 'true'],
-  ['live', '1-27-0', '1-26-0', 'true'],
+  ['live', '1-27-0', '1-26-0', undefined],
+  ['migrates', '1-27-0', '1-26-0', 'true'],
   ['early', '1-25-2', '1-26-0', undefined],
   ['job', '1-27-0', 'default', 'true'],
   ['hook', '1-26-0', 'canary', 'false'],
