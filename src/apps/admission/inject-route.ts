@@ -11,6 +11,7 @@ import {
   proxyEnvOfPath,
   type ReviewContext,
 } from '../../core/sidecar/inject/index.ts';
+import { detachText } from '../../core/std/detach.ts';
 import { controlPlaneNamespace } from '../../core/workload/index.ts';
 import type { Log } from '../../ports/log.ts';
 import { answerCache } from './answer-cache.ts';
@@ -51,6 +52,7 @@ export function injectRoute({ injectors, lifecycle, compat, log }: Options): Rou
   };
 }
 
+/** The cache keeps `afterwards`. So no closure may refer to `result`, whose texts are slices of the rendered template. */
 function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
   const incoming = readReview(body);
   if (incoming.kind === 'malformed') return incoming;
@@ -63,11 +65,7 @@ function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
   const { revision } = context;
   const result = injectReview({ object, namespace }, context);
   const fields = { pod: displayName(object, namespace), revision, dryRun };
-  if (result.kind === 'rejected') {
-    const afterwards = (): void => log.warn({ ...fields, message: result.message }, 'pod rejected');
-    const answer = { uid, patch: [], warnings: [], audit: {}, rejection: result.message };
-    return { kind: 'answered', answer, verdict: 'refuse', because: 'error', dryRun, afterwards };
-  }
+  if (result.kind === 'rejected') return rejectPod(uid, { ...fields, message: detachText(result.message) }, log);
   const { verdict, because, patch } =
     result.kind === 'injected'
       ? { verdict: 'inject', because: 'injected', patch: result.patch }
@@ -75,6 +73,12 @@ function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
   const afterwards = (): void => log.debug({ ...fields, because }, 'pod reviewed by the injector');
   const answer = { uid, patch, warnings: result.warnings, audit: { revision } };
   return { kind: 'answered', answer, verdict, because, dryRun, afterwards };
+}
+
+function rejectPod(uid: string, fields: Readonly<{ message: string; dryRun: boolean }>, log: Log): ReviewResult {
+  const afterwards = (): void => log.warn(fields, 'pod rejected');
+  const answer = { uid, patch: [], warnings: [], audit: {}, rejection: fields.message };
+  return { kind: 'answered', answer, verdict: 'refuse', because: 'error', dryRun: fields.dryRun, afterwards };
 }
 
 /** The server stays ready for its other revisions. For a 404, the API server would only report an unknown resource. */

@@ -35,8 +35,9 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
 
 /** After `kubectl delete --cascade=orphan`, a new Deployment adopts ReplicaSets with the old selector. Either can arrive first. */
 function adoptedReplicaSets(index: OwnerIndex, { kind, uid, controller }: OwnerRecord): readonly OwnerRecord[] {
-  if (kind === 'ReplicaSet') return index.adoptedBy(controller?.uid ?? '').filter((each) => each.uid === uid);
-  return kind === 'Deployment' ? index.adoptedBy(uid).filter((each) => each.kind === 'ReplicaSet') : [];
+  const recordsOf = (uids: readonly string[]) => uids.flatMap((each) => index.get(each) ?? []);
+  if (kind === 'ReplicaSet') return recordsOf(index.adoptedBy(controller?.uid ?? '').filter((each) => each === uid));
+  return kind === 'Deployment' ? recordsOf(index.adoptedBy(uid)).filter((each) => each.kind === 'ReplicaSet') : [];
 }
 
 /** The selector of a Deployment is watched. With other controllers, such as Argo Rollouts, only the ReplicaSet shows it. */

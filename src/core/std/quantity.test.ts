@@ -6,6 +6,7 @@ const nano = 1_000_000_000n;
 const rows: readonly (readonly [text: string, expected: bigint | undefined])[] = [
   ['0', 0n],
   ['1', nano],
+  ['1'.repeat(101), undefined],
   ['100m', nano / 10n],
   ['0.1', nano / 10n],
   ['1.5Gi', 3n * 1024n ** 3n * (nano / 2n)],

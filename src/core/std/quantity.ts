@@ -17,10 +17,12 @@ const decimalExponent: Readonly<Record<string, number>> = {
 const binaryPower: Readonly<Record<string, bigint>> = { Ki: 1n, Mi: 2n, Gi: 3n, Ti: 4n, Pi: 5n, Ei: 6n };
 /** A larger exponent would make 10^exponent too slow to compute. */
 const maxExponent = 30;
+/** Longer numbers are slow to convert. */
+const maxLength = 100;
 
 /** Nano-units of a quantity, rounded up as Kubernetes does below a nano-unit; undefined if the text is not a quantity. */
 export function parseQuantity(text: string): bigint | undefined {
-  const found = form.exec(text);
+  const found = text.length > maxLength ? null : form.exec(text);
   if (found === null) return undefined;
   const [, sign = '', digits = '', suffix = ''] = found;
   const scale = scaleOf(suffix);

@@ -3,6 +3,7 @@
 // ProxyConfig are not in this table, because every agent ignores those that it does not know.
 
 import { asObject, type JsonObject, parseObject, textAt } from '../std/json.ts';
+import { maxVariableBytes } from '../std/variable-limit.ts';
 import { minorOf, versionOfImage } from './istio-version.ts';
 
 /** Istio's first minor version (1.N) whose agent supports the setting, with the source. */
@@ -55,6 +56,7 @@ export function proberSettings(path: string, kind: string | undefined): readonly
 
 /** The paths in a value of `probersVariable` that the agent does not start with. An image without a version supports all. */
 export function unsupportedProbers(proxy: JsonObject, probers = ''): readonly string[] {
+  if (probers.length > maxVariableBytes) return [];
   return Object.entries(parseObject(probers) ?? {}).flatMap(([path, entry]) => {
     const needed = Object.keys(asObject(entry)).flatMap((kind) => proberSettings(path, kind));
     return needed.every((setting) => supports(proxy, setting, 'istio')) ? [] : [path];

@@ -79,11 +79,11 @@ export function requestsAgentDrain(hook: JsonObject): boolean {
 function commandsOf(hook: JsonObject): readonly string[] {
   const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
   const script = words.join(' ').replace(/^[\w/]*sh -c /, '');
-  return script.split(/[;\n]|&&|& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
+  return script.split(/[;\n]|&&|(?<!>)& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
 }
 
 function longestSecondsOf(command: string): number {
-  if (/^echo [^$`|]*$/.test(command)) return 0;
+  if (/^echo [^$`|&]*$/.test(command)) return 0;
   if (isRequest(command) && /[ /'"]drain(?:_listeners)?\b/.test(command)) return 0;
   return Number(/^(?:[\w/]*\/)?sleep (\d+)s?$/.exec(command)?.[1] ?? Number.POSITIVE_INFINITY);
 }

@@ -64,11 +64,17 @@ function needsProxyEarly(at: Reader): boolean {
   return findContainerPath(at, hasHandler, ['initContainers']) !== undefined && rewritesHandlers(at);
 }
 
-/** Whether a classic proxy may start long after the init container with this index. Sidecars and Istio's own init containers do not count. */
+/** Whether a classic proxy may start long after the init container with this index. Istio's own init containers end at once. */
 export function hasLaterInitWork(at: Reader, index: number): boolean {
   const delays = (name: unknown, path: readonly string[]) =>
-    Number(path.at(-1)) > index && !isIstioContainer(name) && at([...path, 'restartPolicy']) !== 'Always';
+    Number(path.at(-1)) > index && !isIstioContainer(name) && isAwaited(at, path);
   return findContainerPath(at, delays, ['initContainers']) !== undefined;
+}
+
+/** The kubelet waits for a sidecar only if that has a startup probe or a postStart hook. */
+function isAwaited(at: Reader, path: readonly string[]): boolean {
+  const wait = at([...path, 'startupProbe']) ?? at([...path, 'lifecycle', 'postStart']);
+  return at([...path, 'restartPolicy']) !== 'Always' || wait !== undefined;
 }
 
 function isIstioContainer(name: unknown): boolean {

@@ -55,9 +55,9 @@ function gatewayHarm(pod: Subject, to: string, context: HarmContext): Harm | und
   const facts = { labels: namespaceLabels(namespace), revisionBehind, versionOf: rules.versionOf ?? versionOfRevision };
   const gateways = gatewaysIn(namespace);
   const ignoredBy = (label: string) => gatewaysWithoutRoutes(gateways, label, facts);
-  const before = ignoredBy(textOf(at(['metadata', 'labels', revisionKey])) || defaultRevision);
+  const before = new Set(ignoredBy(textOf(at(['metadata', 'labels', revisionKey])) || defaultRevision));
   const ignored = ignoredBy(to);
-  const lost = ignored.find((each) => !before.includes(each)) ?? ignored[0];
+  const lost = ignored.find((each) => !before.has(each)) ?? ignored[0];
   if (lost === undefined) return undefined;
   const why =
     facts.versionOf(revisionBehind(to)) === undefined
@@ -66,6 +66,6 @@ function gatewayHarm(pod: Subject, to: string, context: HarmContext): Harm | und
   const own = revisionBehind(lost.label ?? defaultRevision);
   const instead = ignoredBy(own).length === 0 ? own : undefined;
   // The label of a template is older than its pods if Krispr has moved them.
-  const harmsOwnLabel = before.includes(lost);
+  const harmsOwnLabel = before.has(lost);
   return { because: 'gateway-revision', why, harmsOwnLabel, instead };
 }

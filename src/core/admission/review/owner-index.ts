@@ -17,8 +17,8 @@ export interface OwnerIndex {
   /** Adds or replaces by uid. Returns false if the index has this record already. */
   put(record: OwnerRecord): boolean;
   get(uid: string): OwnerRecord | undefined;
-  /** The ReplicaSets or ControllerRevisions that are older than this owner of theirs. Their selectors can differ from its own. */
-  adoptedBy(uid: string): readonly OwnerRecord[];
+  /** The uids of the ReplicaSets or ControllerRevisions that are older than this owner of theirs. Their selectors can differ from its own. */
+  adoptedBy(uid: string): readonly string[];
   remove(uid: string): void;
   /** `firstSeenMs` is called only for an owner whose kind is not watched. */
   ownersOf(controller: OwnerReference | undefined, firstSeenMs: (reference: OwnerReference) => number): OwnerFacts;
@@ -74,7 +74,7 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
       return true;
     },
     get,
-    adoptedBy: (uid) => olderThan(get(uid), rollouts).flatMap((each) => get(each) ?? []),
+    adoptedBy: (uid) => olderThan(get(uid), rollouts),
     remove,
     ownersOf: (controller, firstSeenMs) => {
       const { chain, last } = climb(get, controller);

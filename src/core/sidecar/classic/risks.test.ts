@@ -267,9 +267,11 @@ for (const [what, app, own, message] of [
 
 test('the liveness probe of a native sidecar is a risk if another init container follows', () => {
   const sidecar = { name: 'sql', livenessProbe: { httpGet: { path: '/app-health/sql/livez' } } };
-  const codesOf = (name: string) =>
-    classicProxyRisks({ containers: [proxy()], initContainers: [sidecar, { name }] }).map(({ code }) => code);
+  const codesOf = (name: string, more: JsonObject = {}) =>
+    classicProxyRisks({ containers: [proxy()], initContainers: [sidecar, { name, ...more }] }).map(({ code }) => code);
   assert.deepEqual([codesOf('migrate'), codesOf('istio-init')], [['proxy-starts-late'], []]);
+  assert.deepEqual(codesOf('logs', { restartPolicy: 'Always' }), []);
+  assert.deepEqual(codesOf('logs', { restartPolicy: 'Always', startupProbe: { exec: {} } }), ['proxy-starts-late']);
 });
 
 for (const [script, app, expected] of [
@@ -281,6 +283,8 @@ for (const [script, app, expected] of [
   ['curl -X POST localhost:15020/drain; while nc -z localhost 80; do sleep 1; done', longHook, /^$/],
   ['curl -X POST localhost:15000/drain_listeners', longHook, /ends the proxy 5 s after SIGTERM/],
   ['curl -X POST localhost:15000/drain_listeners', {}, /^$/],
+  ['pilot-agent request POST drain >& /dev/null', {}, /calls \/drain/],
+  ['echo a&sleep 20', longHook, /^$/],
   ['curl localhost:8080/drain', longHook, /^$/],
 ] as const)
   test(`a request for a drain does not delay the end of the proxy: ${script}`, () => {

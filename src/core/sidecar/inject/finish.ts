@@ -126,8 +126,9 @@ function overwriteEnv(pod: JsonObject, env: Readonly<Record<string, string>>): v
 function withoutUserVolumes({ pod, original, template }: Stage): JsonObject {
   const volumesOf = (each: JsonObject) => objectsAt(objectAt(each, 'spec'), 'volumes');
   const own = new Set(volumesOf(original).map(nameOf));
+  const merged = new Map(volumesOf(pod).map((each) => [nameOf(each), each]));
   const volumes = volumesOf(template).filter(
-    (volume) => !own.has(nameOf(volume)) || volumesOf(pod).some((merged) => sameJson(merged, volume)),
+    (volume) => !own.has(nameOf(volume)) || sameJson(merged.get(nameOf(volume)), volume),
   );
   return { spec: { ...objectAt(template, 'spec'), volumes } };
 }

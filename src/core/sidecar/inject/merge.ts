@@ -4,7 +4,7 @@
 // patch come before items that only the original has.
 
 import type { Kind, Type } from '../../formats/gotypes/index.ts';
-import { isObject, type JsonObject, type JsonValue, put, sameJson } from '../../std/json.ts';
+import { isObject, type JsonObject, type JsonValue, put } from '../../std/json.ts';
 import { withoutDirectives } from './directives.ts';
 import { InjectError } from './error.ts';
 
@@ -79,7 +79,8 @@ function structOf(kind: Kind | undefined): Type | undefined {
 function deleteItems(original: JsonObject, key: string, value: JsonValue): void {
   const old = original[key];
   if (!Array.isArray(old) || !Array.isArray(value)) return;
-  original[key] = old.filter((item) => !value.some((gone) => sameJson(item, gone)));
+  const gone = new Set(value);
+  original[key] = old.filter((item) => !gone.has(item));
 }
 
 interface Lists {
@@ -107,20 +108,25 @@ interface KeyedLists extends Lists {
   readonly key: string;
 }
 
+/** Each repetition of a key in a patch copies the merged item again. */
+const maxRepeats = 10;
+
 function mergeObjects(lists: KeyedLists, items: readonly JsonObject[], patchItems: readonly JsonObject[]): JsonValue[] {
   const { old, patch } = applyDirectives(lists, items, patchItems);
   const keyOf = (item: JsonObject) => keyOfItem(lists, item);
   // If the original has a key twice, the patch changes the first item, and the second one follows it.
   const groups = Map.groupBy(old, keyOf);
   const places = new Map([...groups.keys()].map((key, place) => [key, place]));
+  const patched = Map.groupBy(patch, keyOf);
+  if ([...patched.values()].some(({ length }) => length > maxRepeats))
+    throw new InjectError(`more than ${maxRepeats} items of ${lists.path} have the same ${lists.key}`);
   for (const item of patch) {
     const group = groups.get(keyOf(item));
     if (group?.[0] === undefined) groups.set(keyOf(item), [withoutNulls(item) as JsonObject]);
     else group[0] = strategicMerge(lists.type, group[0], item);
   }
-  const patched = new Set(patch.map(keyOf));
   const rest = old.filter((item) => !patched.has(keyOf(item)));
-  const firsts = [...patched].flatMap((key) => groups.get(key) ?? []);
+  const firsts = [...patched.keys()].flatMap((key) => groups.get(key) ?? []);
   return interleave<JsonObject>(rest, firsts, (item) => places.get(keyOf(item)) ?? -1);
 }
 

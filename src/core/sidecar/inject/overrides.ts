@@ -28,7 +28,7 @@ export function applyOverrides(pod: JsonObject, layers: Layers): JsonObject {
   const userContainers: Record<ContainerList, JsonObject[]> = { containers: [], initContainers: [] };
   let result = pod;
   for (const list of ['containers', 'initContainers'] as const) {
-    for (const name of containersOf(layers.template, list).map(nameOf)) {
+    for (const name of new Set(containersOf(layers.template, list).map(nameOf))) {
       if (injected?.[list].includes(name) === true) continue;
       const found = ownContainer(layers, list, name);
       if (found === undefined) continue;

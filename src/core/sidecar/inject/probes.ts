@@ -14,12 +14,13 @@ import {
   parseObject,
   textAt,
 } from '../../std/json.ts';
+import { maxVariableBytes } from '../../std/variable-limit.ts';
 import { agentName, proberSettings, probersVariable, supports, unsupportedProbers } from '../../workload/index.ts';
 import { addEnv, containersOf, findContainer, findProxy, proxyName } from './container.ts';
 import { actionTypes, type Handler, handlersOf, kindIn } from './handlers.ts';
 import type { Compat } from './params.ts';
 import { podType } from './schema/schema.ts';
-import { limitCopy, maxVariableBytes } from './size.ts';
+import { limitCopy } from './size.ts';
 
 export interface RewriteOptions {
   /** The mesh's status port. Probes on it are already rewritten. */

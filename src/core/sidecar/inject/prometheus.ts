@@ -3,10 +3,11 @@
 
 import { parseGoBool } from '../../std/go-bool.ts';
 import { type JsonObject, marshalJson, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import { maxVariableBytes } from '../../std/variable-limit.ts';
 import { metricsPortOf, reservedPorts } from '../../workload/index.ts';
 import { addEnv, findProxy } from './container.ts';
 import { InjectError } from './error.ts';
-import { limitCopy, maxVariableBytes } from './size.ts';
+import { limitCopy } from './size.ts';
 
 interface Scrape {
   readonly scrape: string;

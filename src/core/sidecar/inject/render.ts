@@ -70,10 +70,14 @@ function joinProxies(template: JsonObject, patch: JsonObject): void {
     transfer(patch, proxyName, other, own);
 }
 
+/** `checkSize` rejects every pod with this number of templates. */
+const maxTemplates = 1000;
+
 /** The names of the templates that are merged with the pod, in this order. */
 export function chosenTemplates({ config, defaultTemplates }: InjectRequest, pod: JsonObject): readonly string[] {
   const annotation = textAt(objectAt(objectAt(pod, 'metadata'), 'annotations'), templatesKey);
-  const names = annotation?.split(',').map((name) => name.trim()) ?? defaultTemplates ?? config.defaultTemplates;
+  const names =
+    annotation?.split(',', maxTemplates).map((name) => name.trim()) ?? defaultTemplates ?? config.defaultTemplates;
   return names.flatMap((name) => config.aliases.get(name) ?? [name]);
 }
 

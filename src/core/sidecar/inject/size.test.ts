@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonValue } from '../../std/json.ts';
 import { defaultConfigText, defaultValuesText, injectReview, type JsonObject, parseInjector } from './index.ts';
+import { strategicMerge } from './merge.ts';
+import { wholePod } from './schema/schema.ts';
+import { checkRenderedSize } from './size.ts';
 
 const image = 'registry.example/proxy:1.25.2';
 const context = {
@@ -155,3 +158,16 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
 ];
 for (const [what, pod, expected] of rows)
   test(`the size of a pod: ${what}`, () => assert.match(resultOf(pod), expected));
+
+test('a patch cannot repeat an item many times', () => {
+  const patch = { spec: { volumes: many(650, () => ({ name: 'v' })) } };
+  assert.throws(
+    () => strategicMerge(wholePod(), { spec: { volumes: [] } }, patch),
+    /more than 10 items of volumes have the same name/,
+  );
+});
+
+test('a short result of a template cannot have thousands of containers', () => {
+  const patch = { spec: { initContainers: many(2300, () => ({ name: 'a' })) } };
+  assert.throws(() => checkRenderedSize(patch, { length: 30_000, templates: 1 }), /2300 containers/);
+});

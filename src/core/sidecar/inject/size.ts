@@ -76,10 +76,8 @@ export function checkRenderedSize(
   { length, templates }: { length: number; templates: number },
 ): void {
   if (length * templates > usualLength) checkSize(patch, templates);
+  else checkContainers(patch);
 }
-
-/** Linux starts no program with a variable of 128 KiB, including its name. */
-export const maxVariableBytes = 131_000;
 
 interface Copy {
   /** The copied parts of the pod, in the plural. */

@@ -4,14 +4,12 @@ import { formatQuantity, parseQuantity } from '../../../std/quantity.ts';
 
 const cache = new Map<string, string>();
 const maxCached = 1000;
-/** Longer numbers are slow to convert, and would fill the cache. */
-const maxLength = 100;
 
 /** The canonical form, or undefined if the text is not a quantity. */
 export function canonicalQuantity(text: string): string | undefined {
   const known = cache.get(text);
   if (known !== undefined) return known;
-  const nano = text.length > maxLength ? undefined : parseQuantity(text);
+  const nano = parseQuantity(text);
   if (nano === undefined) return undefined;
   const canonical = formatQuantity(nano, formOf(text));
   if (cache.size >= maxCached) cache.clear();
