@@ -26,6 +26,7 @@ export async function readLost(
   { workloads, pods, rules, versions }: LostOptions,
 ): Promise<Pick<Snapshot, 'lost' | 'selectingServices'>> {
   const selecting = await readSelecting(cluster);
+  if (selecting.length === 0) return { lost: [], selectingServices: [] };
   const lost = selectingFindings({
     selecting,
     templates: templateLabels(workloads),

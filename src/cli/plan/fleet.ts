@@ -75,7 +75,7 @@ interface Target {
   readonly problems: readonly Problem[];
 }
 
-/** The plans and their versions, by the names of the clusters. */
+/** The plan of each cluster and its inputs, by the cluster's name. */
 export async function planClusters(
   { names, fleetSides }: { readonly names: readonly string[]; readonly fleetSides: Sides },
   read: ReadInventory,

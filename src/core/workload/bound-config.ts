@@ -64,7 +64,7 @@ function versionSelectors(object: JsonObject): readonly PodSelector[] {
   });
 }
 
-/** A proxy's metadata has its version too, which istiod compares as a whole. */
+/** A patch can also require an exact version, with ISTIO_VERSION in `metadata`. */
 function versionPattern(proxy: JsonObject) {
   const version = textAt(asObject(proxy['metadata']), 'ISTIO_VERSION');
   return version === undefined

@@ -66,7 +66,7 @@ export function selectingFindings(facts: SelectingFacts): readonly Problem[] {
 
 const objectKey = ({ namespace, kind, name }: Selecting): string => `${namespace}/${kind}/${name}`;
 
-/** The selectors of objects that match no running pod, only because of its revision. An EnvoyFilter may be meant only for the next proxy. */
+/** Finds objects whose running pods all have another revision. Skips EnvoyFilters, which may be meant only for the next revision. */
 function emptySelections(facts: SelectingFacts): readonly LostSelection<Selecting, ChangedPods>[] {
   const { selecting, running = [], versions } = facts;
   const checked = selecting.filter(

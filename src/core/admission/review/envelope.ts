@@ -34,7 +34,7 @@ export interface Answer {
 const version = 'admission.k8s.io/v1';
 /** Clients may truncate longer warnings (documentation of the API). */
 const longestWarning = 120;
-/** The API server passes on only 4,096 characters of warnings, which is less than this many usual ones. */
+/** The API server passes on only 4,096 characters of warnings, so clients would not see more. */
 const maxWarnings = 50;
 
 /** Reads a parsed body. Never throws. */

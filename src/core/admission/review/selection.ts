@@ -56,7 +56,7 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
 }
 
-/** Labels that an injector adds later are assumed to match. Reads only the selector's keys, because a pod can have thousands. */
+/** Labels that an injector adds later are assumed to match. Reads only the selector's keys, because a pod can have thousands of labels. */
 function maySelect(selector: Labels, labels: Labels): boolean {
   return Object.entries(selector).every(([key, value]) =>
     Object.hasOwn(labels, key) ? labels[key] === value : injectedKeys.includes(key),

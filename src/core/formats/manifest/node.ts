@@ -92,7 +92,7 @@ export function hasMerge(tape: Tape, map: number): boolean {
   return ownMember(tape, map, '<<') !== noNode;
 }
 
-/** What aliases may add to one value without counting for the stream's limit. */
+/** Aliases may add this many nodes to one value. Further nodes count toward the limit of the stream. */
 const freeAliasedNodes = 1000;
 
 /**

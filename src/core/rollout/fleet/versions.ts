@@ -16,7 +16,7 @@ export function proxyVersions(
   fleet: Pick<Fleet, 'revisions'> | undefined,
   images: ReadonlyMap<string, string> = new Map(),
 ): ProxyVersions {
-  // Images are read once, because they can have any length. Other names are not kept, because any pod can send Krispr a new one.
+  // Each image is parsed once, because it can be very long. `versionOf` has no cache, because the labels of pods could fill it.
   const ofImages = new Map(Array.from(images, ([revision, image]) => [revision, versionOfImage(image)]));
   return {
     versionOf: (revision) =>

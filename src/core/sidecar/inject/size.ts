@@ -23,7 +23,7 @@ const maxLevels = 100;
 
 /**
  * @param templates how many templates are merged with the pod, one after the other
- * @throws InjectError if the pod or one of its annotations is too large
+ * @throws InjectError if the pod or one of its annotations is too large, or two containers have the same name
  */
 export function checkSize(pod: JsonObject, templates: number): void {
   const size = sizeOf(pod);
@@ -36,7 +36,7 @@ export function checkSize(pod: JsonObject, templates: number): void {
   for (const list of ['containers', 'initContainers'] as const) checkNames(containersOf(pod, list));
 }
 
-/** The API server rejects these too, but only later. Each container would get a copy of what the injector finds by its name. */
+/** Rejects duplicate names. Otherwise each of these containers would get a copy of the same saved probes. */
 function checkNames(containers: readonly JsonObject[]): void {
   for (const [name, { length }] of Map.groupBy(containers, nameOf))
     if (length > 1) throw new InjectError(`${length} containers have the name ${JSON.stringify(name)}`);

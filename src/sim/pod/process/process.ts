@@ -85,7 +85,7 @@ function newSelf(files: FileView, { maxStatements = defaultMaxStatements, isPid1
 
 /** A process that runs more statements than this after its start or its last signal waits until the next signal. */
 const defaultMaxStatements = 100_000;
-/** A statement counts more among many files, because a pattern is compared with each of them. */
+/** A statement counts once more for every 20 files, because a glob is compared with each file. */
 const filesPerStatement = 20;
 
 interface Wait {
