@@ -181,3 +181,16 @@ test('the ProxyConfigs of a namespace share a limit, and deleted ones make room'
   put('shop', 'a99');
   assert.equal(whole('shop'), 34);
 });
+
+test('an injection that does not end rejects its pod, and the next pod is injected', () => {
+  const reviewer = startComplete().reviewer('b-2');
+  const annotations = {
+    get endless(): string {
+      for (;;);
+    },
+  };
+  const answerTo = (metadata: object) => answered(reviewer?.review(review(metadata), 20_000)).answer;
+  const before = answerTo({});
+  assert.match(answerTo({ annotations }).rejection ?? '', /^injection took more than 2 s/);
+  assert.deepEqual([answerTo({}), before.rejection], [before, undefined]);
+});

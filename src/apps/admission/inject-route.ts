@@ -12,12 +12,14 @@ import {
   type ReviewContext,
 } from '../../core/sidecar/inject/index.ts';
 import { detachText } from '../../core/std/detach.ts';
+import type { JsonObject } from '../../core/std/json.ts';
 import { controlPlaneNamespace } from '../../core/workload/index.ts';
 import type { Log } from '../../ports/log.ts';
 import { answerCache } from './answer-cache.ts';
 import type { InjectorConfigs } from './injector-configs.ts';
 import type { ReviewResult } from './review-result.ts';
 import type { Route } from './routes.ts';
+import { runWithin } from './run-within.ts';
 
 interface Options {
   readonly injectors: Pick<InjectorConfigs, 'revisions' | 'of' | 'native' | 'proxyConfigs'>;
@@ -45,7 +47,7 @@ export function injectRoute({ injectors, lifecycle, compat, log }: Options): Rou
       };
       const proxyEnv = proxyEnvOfPath(`/inject${rest.slice(revision.length)}`);
       return {
-        review: (body) => review(body, { ...current, revision, proxyEnv, compat }, log),
+        review: (body, length = 0) => review(body, length, { ...current, revision, proxyEnv, compat }, log),
         dependencies: [rest, ...Object.values(current)],
       };
     },
@@ -53,7 +55,7 @@ export function injectRoute({ injectors, lifecycle, compat, log }: Options): Rou
 }
 
 /** The cache keeps `afterwards`. So no closure may refer to `result`, whose texts are slices of the rendered template. */
-function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
+function review(body: unknown, length: number, context: ReviewContext, log: Log): ReviewResult {
   const incoming = readReview(body);
   if (incoming.kind === 'malformed') return incoming;
   if (incoming.kind === 'pass') {
@@ -63,7 +65,7 @@ function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
   }
   const { uid, namespace, dryRun, pod: object } = incoming.request;
   const { revision } = context;
-  const result = injectReview({ object, namespace }, context);
+  const result = (length > usualLength ? injectInTime : injectReview)({ object, namespace }, context);
   const fields = { pod: displayName(object, namespace), revision, dryRun };
   if (result.kind === 'rejected') return rejectPod(uid, { ...fields, message: detachText(result.message) }, log);
   const { verdict, because, patch } =
@@ -73,6 +75,16 @@ function review(body: unknown, context: ReviewContext, log: Log): ReviewResult {
   const afterwards = (): void => log.debug({ ...fields, because }, 'pod reviewed by the injector');
   const answer = { uid, patch, warnings: result.warnings, audit: { revision } };
   return { kind: 'answered', answer, verdict, because, dryRun, afterwards };
+}
+
+/** Shorter reviews have no time limit, because it would add a sixth to their processor time. */
+const usualLength = 16_000;
+const limitSeconds = 2;
+
+/** The limits on a pod's size cannot cover all that a template does with it. */
+function injectInTime(request: JsonObject, context: ReviewContext): ReturnType<typeof injectReview> {
+  const message = `injection took more than ${limitSeconds} s: try again, or make the pod or its annotations smaller`;
+  return runWithin(limitSeconds * 1000, () => injectReview(request, context)) ?? { kind: 'rejected', message };
 }
 
 function rejectPod(uid: string, fields: Readonly<{ message: string; dryRun: boolean }>, log: Log): ReviewResult {

@@ -11,7 +11,8 @@ import type { Metrics } from './metrics.ts';
 import type { ReviewResult } from './review-result.ts';
 
 export interface Reviewer {
-  readonly review: (body: unknown) => ReviewResult;
+  /** `length` is that of the body's text. */
+  readonly review: (body: unknown, length?: number) => ReviewResult;
   /** Objects other than the body that the answer depends on; required for a route with a cache. */
   readonly dependencies?: AnswerDependencies;
 }
@@ -125,7 +126,7 @@ function cachedAnswer({ route, reviewer }: RouteMatch, body: string): CachedAnsw
 function review({ route, reviewer }: RouteMatch, body: string): CachedAnswer | Rejection {
   const parsed = parseBody(body, route.isRecursive === true);
   if (parsed.kind === 'rejected') return parsed;
-  const result = reviewer.review(parsed.value);
+  const result = reviewer.review(parsed.value, body.length);
   if (result.kind === 'malformed') return { status: 400, message: result.message };
   const reviewed = { result, text: JSON.stringify(writeReview(result.answer, base64)) };
   if (reviewer.dependencies !== undefined) route.cache?.set(body, reviewer.dependencies, reviewed);

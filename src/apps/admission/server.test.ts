@@ -131,3 +131,23 @@ test('with client roots, only clients with a certificate from them are accepted'
     /roots of client certificates/,
   );
 });
+
+test('a connection closes after its next answer if the client roots have changed', async (t) => {
+  const [clients, others] = [await clientAuthority(), await clientAuthority()];
+  const own = await issue(await newAuthority(lifetime), ['localhost'], lifetime);
+  const { port, useCertificate, close } = await listen({
+    address: { host: '127.0.0.1', port: 0 },
+    certificate: { ...own, clientCa: clients.root },
+    onRequest: (_, response) => Promise.resolve(void response.end()),
+  });
+  t.after(() => close(0));
+  const client = connect({ host: '127.0.0.1', port, ...clients.client, rejectUnauthorized: false });
+  const answerWith = async (clientCa: string): Promise<string> => {
+    useCertificate({ ...own, clientCa });
+    client.write(`${post}content-length: 0\r\n\r\n`);
+    return String(await once(client, 'data'));
+  };
+  assert.match(await answerWith(clients.root), /200 OK.*keep-alive/is);
+  assert.match(await answerWith(clients.root), /200 OK.*keep-alive/is);
+  assert.match(await answerWith(others.root), /200 OK.*connection: close/is);
+});

@@ -58,11 +58,14 @@ export async function listen({ address, certificate, onRequest, onCut, bodyMs }:
   limitInput(server, () => onCut?.('input'));
   if (requestCert) server.on('tlsClientError', () => onCut?.('certificate'));
   const unused = trackUnused(server);
+  let { clientCa } = certificate;
+  if (requestCert) closeAfterNewRoots(server, () => clientCa);
   return {
     port: await open(server, address),
     useCertificate: (next) => {
       requireValid(next);
       server.setSecureContext(tlsOptions(next));
+      ({ clientCa } = next);
     },
     close: (deadlineMs) => close(server, unused, deadlineMs),
   };
@@ -113,6 +116,15 @@ function readCertificate(pem: string): X509Certificate | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Only a handshake checks the client. A connection from before a change of the roots gets one more answer, so that no review is lost. */
+function closeAfterNewRoots(server: Server, roots: () => string | undefined): void {
+  const checkedWith = new WeakMap<Socket, string | undefined>();
+  server.on('secureConnection', (socket: TLSSocket) => void checkedWith.set(socket, roots()));
+  server.prependListener('request', ({ socket }, response) => {
+    if (checkedWith.get(socket) !== roots()) response.setHeader('connection', 'close');
+  });
 }
 
 /** Returns the connections without a request so far. Node does not treat them as idle when the server closes. */

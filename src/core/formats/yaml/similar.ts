@@ -23,8 +23,11 @@ export function readSimilar(text: string, known: KnownText[]): JsonValue {
   for (const [i, entry] of known.entries()) {
     const changes = changesTo(entry, text);
     if (changes === undefined) continue;
-    if (i > 0) known.unshift(...known.splice(i, 1));
-    return copyWith(entry, changes);
+    // A time limit can stop `copyWith` while the entry has the values of this text. It is then not used again.
+    known.splice(i, 1);
+    const copy = copyWith(entry, changes);
+    known.unshift(entry);
+    return copy;
   }
   const { value, places } = readPlaces(text);
   if (places !== undefined) known.unshift({ text, value, places });
