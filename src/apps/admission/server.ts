@@ -42,8 +42,24 @@ export interface ListenOptions {
 /** An API server opens one for each review that it waits for. Each needs up to 100 KB. */
 const maxConnections = 1000;
 
-export async function listen({ address, certificate, onRequest, onCut, bodyMs }: ListenOptions): Promise<Listener> {
-  requireValid(certificate);
+export async function listen(options: ListenOptions): Promise<Listener> {
+  requireValid(options.certificate);
+  const server = limitedServer(options);
+  const unused = trackUnused(server);
+  let { clientCa } = options.certificate;
+  if (clientCa !== undefined) closeAfterNewRoots(server, () => clientCa);
+  return {
+    port: await open(server, options.address),
+    useCertificate: (next) => {
+      requireValid(next);
+      server.setSecureContext(tlsOptions(next));
+      ({ clientCa } = next);
+    },
+    close: (deadlineMs) => close(server, unused, deadlineMs),
+  };
+}
+
+function limitedServer({ certificate, onRequest, onCut, bodyMs }: ListenOptions): Server {
   const requestCert = certificate.clientCa !== undefined;
   const server = createServer(
     { ...tlsOptions(certificate), ...timeLimits, requestCert, requireHostHeader: false },
@@ -57,18 +73,7 @@ export async function listen({ address, certificate, onRequest, onCut, bodyMs }:
   limitBodyTime(server, bodyMs);
   limitInput(server, () => onCut?.('input'));
   if (requestCert) server.on('tlsClientError', () => onCut?.('certificate'));
-  const unused = trackUnused(server);
-  let { clientCa } = certificate;
-  if (requestCert) closeAfterNewRoots(server, () => clientCa);
-  return {
-    port: await open(server, address),
-    useCertificate: (next) => {
-      requireValid(next);
-      server.setSecureContext(tlsOptions(next));
-      ({ clientCa } = next);
-    },
-    close: (deadlineMs) => close(server, unused, deadlineMs),
-  };
+  return server;
 }
 
 function answerWith(onRequest: ListenOptions['onRequest']) {

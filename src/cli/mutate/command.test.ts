@@ -335,6 +335,14 @@ test('--stamp uses the last commit that changed the file, or its merge', async (
     assert.match((await capture([...revision, '--stamp', path], { cwd })).stdout, /stamped-at: "2026-04-01T/, path);
 });
 
+test('`..` after a link means the parent of its target', async () => {
+  const cwd = folderWith({ 'a.yaml': deployment, 'k/a.yaml': deployment, 'k/sub/b': '' });
+  symlinkSync('k/sub', join(cwd, 'link'));
+  await capture([...revision, '--write', 'link/../a.yaml'], { cwd });
+  const texts = ['a.yaml', 'k/a.yaml'].map((name) => readFileSync(join(cwd, name), 'utf8'));
+  assert.deepEqual(texts, [deployment, labelled]);
+});
+
 test('an empty path does not mean the current folder', async () => {
   const cwd = folderWith({ 'a.yaml': deployment });
   const { code, stderr } = await capture([...revision, '--write', ''], { cwd });

@@ -1,8 +1,8 @@
 // Reads files, folders and standard input as UTF-8, each up to the limit of bytes. Every file is read once, under the name that the caller gave, in
 // an order that does not depend on the disk.
 import { isAscii, isUtf8 } from 'node:buffer';
-import { closeSync, openSync, readFileSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { isAbsolute, resolve } from 'node:path';
 import { type ByteText, invalidUtf8 } from '../../core/formats/manifest/index.ts';
 import { ManifestError, UsageError } from '../../core/std/errors.ts';
 import { pushAll } from '../../core/std/push-all.ts';
@@ -19,7 +19,8 @@ const standardInput = '-';
 /** The files of the arguments, including those in folders. `-` is kept. @throws UsageError if there are none */
 export async function findFiles(paths: readonly string[], cwd: string): Promise<readonly string[]> {
   const found: string[] = [];
-  for (const path of paths) pushAll(found, path === standardInput ? [path] : await filesAt(path, cwd));
+  for (const path of paths)
+    pushAll(found, path === standardInput ? [path] : await filesAt(followLinks(path, cwd), cwd));
   if (found.length === 0)
     throw new UsageError(`there are no manifests in ${paths.join(', ')}`, {
       hint: 'files are read if they end in .yaml, .yml or .json and .fairwayignore does not exclude them',
@@ -69,6 +70,14 @@ function readPipe(path: string, limitBytes: number): Buffer | undefined {
   } finally {
     closeSync(file);
   }
+}
+
+/** `resolve` removes `link/..`, but the system takes the parent of the link's target. Returns the real path if the results differ. */
+function followLinks(path: string, cwd: string): string {
+  const [written, resolved] = [isAbsolute(path) ? path : `${cwd}/${path}`, resolve(cwd, path)];
+  if (!path.includes('/..') || !existsSync(written)) return path;
+  const real = realpathSync.native(written);
+  return existsSync(resolved) && realpathSync.native(resolved) === real ? path : real;
 }
 
 async function filesAt(path: string, cwd: string): Promise<readonly string[]> {

@@ -109,6 +109,5 @@ export function adoptionFacts(
 }
 
 function templateOf(workload: Snapshot['workloads'][number]): PodTemplate {
-  const { key, namespace, podLabels = {}, hasOutdatedAgent, kindDependence, rejections, customInjection } = workload;
-  return { workload: key, namespace, labels: podLabels, hasOutdatedAgent, kindDependence, rejections, customInjection };
+  return { ...workload, workload: workload.key, labels: workload.podLabels ?? {} };
 }

@@ -9,7 +9,7 @@ import {
   workloadKey,
 } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
-import { proxyObstacle, unpinHint } from '../rollout/reach/index.ts';
+import { proxyObstacle, uninjectHint, unpinHint } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
@@ -154,8 +154,7 @@ function versionStep(
   const versions = { from: versionOf(from), to: versionOf(to) };
   if (outdated.length > 0 && startsForwardingHooks(versions)) return unpinHint(outdated);
   const tooNew = workloads.filter((each) => !each.outsideMesh && proxyObstacle(each, versions.to) === 'proxy-too-new');
-  if (tooNew.length > 0)
-    return `first deploy ${listNames(tooNew.map(workloadKey))} without the injected proxy, whose hooks the agent of ${to} does not support`;
+  if (tooNew.length > 0) return uninjectHint(tooNew.map(workloadKey), to);
   const rejected = workloads.filter((each) => !each.outsideMesh && startsRejecting(each.rejections, versions));
   return rejected.length === 0
     ? undefined

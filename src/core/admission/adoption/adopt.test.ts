@@ -147,6 +147,13 @@ const rows: readonly (readonly [
     'unpin',
   ],
   [
+    'injected hooks that the next agent does not support',
+    enabled,
+    { templates: [{ ...labelled, forwardsHooks: true }], rules: { ...rules(true), versionOf: () => '1.24.5' } },
+    'uninject',
+  ],
+  ['injected hooks before a new agent', enabled, { templates: [{ ...labelled, forwardsHooks: true }] }, 'remove'],
+  [
     'a pinned agent whose istiod already rewrites hooks',
     enabled,
     { templates: [{ ...labelled, hasOutdatedAgent: true }] },

@@ -21,7 +21,7 @@ import {
   nextStep,
   unique,
   withConfiguration,
-  withPinnedAgents,
+  withOldAgents,
   withRejections,
   withSidecarKinds,
 } from './next-step.ts';
@@ -75,7 +75,7 @@ function adoptionOf(
     { templates, unserved, gateways, selecting, isLabelled, coverage },
   ];
   const newPods = [...templates, ...operatorPods, ...ofKrispr];
-  const unpinned = withPinnedAgents(nextStep(progress), newPods, change, facts);
+  const unpinned = withOldAgents(nextStep(progress), newPods, change, facts);
   const withRelabelled = [...templates, ...relabelled];
   const unguarded = facts.isPolicy === true ? withRelabelled : templates;
   const first = withRejections(withSidecarKinds(unpinned, withRelabelled, change, facts), unguarded, change, facts);

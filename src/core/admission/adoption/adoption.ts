@@ -17,6 +17,7 @@ export interface PodTemplate {
   readonly namespace: string;
   readonly labels: Labels;
   readonly hasOutdatedAgent?: true | undefined;
+  readonly forwardsHooks?: true | undefined;
   readonly kindDependence?: KindDependence | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   readonly customInjection?: Labels | undefined;
@@ -54,6 +55,7 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
  * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
  * `configure`: change Istio's objects that the next revision would ignore. `unpin`: change proxy images that would not start with it.
+ * `uninject`: remove injected proxies whose hooks its agent does not support.
  * `copy`: add copies of the Gateways that it would ignore. `repair`: correct the annotations or templates that it rejects.
  * `admit`: let the namespace accept its sidecar. `keep-classic`, `keep-native`: annotate workloads that do not work with its kind of sidecar.
  * `ambient` comes first: choose one mode, because neither `fairway mutate` nor Krispr labels the pods of an ambient namespace.
@@ -68,6 +70,7 @@ export type Step =
   | 'configure'
   | 'copy'
   | 'unpin'
+  | 'uninject'
   | 'repair'
   | 'admit'
   | 'keep-classic'

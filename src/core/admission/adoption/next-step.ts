@@ -1,5 +1,6 @@
 // Chooses the first step that a namespace still needs.
 import { proxyVersions } from '../../rollout/fleet/index.ts';
+import { proxyObstacle } from '../../rollout/reach/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import {
   gatewaysWithoutRoutes,
@@ -65,23 +66,23 @@ export function withConfiguration(
   return affected.length === 0 ? next : { step: 'configure', affected };
 }
 
-/** An old agent in a pinned image does not start with the next istiod. */
-export function withPinnedAgents(
+/** An old agent does not start with forwarded hooks: those of the next istiod, or those that were injected into the template. */
+export function withOldAgents(
   next: NextStep,
   templates: readonly PodTemplate[],
-  change: Change,
+  { revisionsNow, revisionsThen }: Change,
   { rules }: AdoptionFacts,
 ): NextStep {
   const versionOf = ([revision = '']: readonly string[]) => (rules ?? proxyVersions(undefined)).versionOf(revision);
-  const failing = templates.filter((each) => {
-    const [now, then] = [change.revisionsNow(each), change.revisionsThen(each)];
-    return (
-      each.hasOutdatedAgent === true &&
-      now[0] !== then[0] &&
-      startsForwardingHooks({ from: versionOf(now), to: versionOf(then) })
-    );
-  });
-  return next.step === 'remove' && failing.length > 0 ? { step: 'unpin', affected: workloadsOf(failing) } : next;
+  if (next.step !== 'remove') return next;
+  const changes = templates
+    .filter((each) => each.hasOutdatedAgent ?? each.forwardsHooks)
+    .filter((each) => revisionsNow(each)[0] !== revisionsThen(each)[0])
+    .map((each) => ({ ...each, from: versionOf(revisionsNow(each)), to: versionOf(revisionsThen(each)) }));
+  const pinned = changes.filter((each) => each.hasOutdatedAgent === true && startsForwardingHooks(each));
+  if (pinned.length > 0) return { step: 'unpin', affected: workloadsOf(pinned) };
+  const injected = changes.filter((each) => proxyObstacle(each, each.to) === 'proxy-too-new');
+  return injected.length === 0 ? next : { step: 'uninject', affected: workloadsOf(injected) };
 }
 
 /** Krispr does not help a pod whose own label names the revision that rejects it, or that ignores its Gateway. */

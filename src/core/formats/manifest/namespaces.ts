@@ -15,8 +15,10 @@ export interface NamespaceObject {
 export function readNamespaces(source: ByteText): readonly NamespaceObject[] {
   const found = kindsNamed(source);
   const namespaces: NamespaceObject[] = [];
+  let next = 0;
   for (const { start, end } of found.length === 0 ? [] : splitStream(source).chunks) {
-    if (!found.some((at) => at >= start && at < end)) continue;
+    while ((found[next] ?? end) < start) next++;
+    if ((found[next] ?? end) >= end) continue;
     transformStream(byteText(source.slice(start, end)), (document) => {
       for (const object of objectsOf(document)) {
         const namespace = namespaceOf(document, object);

@@ -1,7 +1,7 @@
 // Public API of reach: workloads that do not move to another revision automatically, and the kinds that Krispr watches.
 
 export { isMovable, movableSizes } from './movable.ts';
-export { proxyObstacle } from './proxy-obstacle.ts';
+export { proxyObstacle, uninjectHint } from './proxy-obstacle.ts';
 export {
   gatewayOutage,
   nodeKeepingAnnotations,

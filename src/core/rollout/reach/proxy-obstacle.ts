@@ -1,4 +1,5 @@
 // Why the proxy that a pod template describes does not fit a version of Istio.
+import { listNames } from '../../std/list-names.ts';
 import { isImageOf, startsForwardingHooks } from '../../workload/index.ts';
 import type { Unreached } from './reach.ts';
 
@@ -14,4 +15,9 @@ export function proxyObstacle(
 ): Unreached | undefined {
   if (pinnedImage !== undefined && !isImageOf(pinnedImage, to)) return 'pinned-image';
   return forwardsHooks === true && !startsForwardingHooks({ from: undefined, to }) ? 'proxy-too-new' : undefined;
+}
+
+/** What to do before these workloads get a revision for which their proxy is too new. */
+export function uninjectHint(workloads: readonly string[], revision: string): string {
+  return `first deploy ${listNames(workloads)} without the injected proxy, whose hooks the agent of ${revision} does not support`;
 }
