@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { buildAgent } from '../../scripts/build-agent.ts';
-import { neverReadyCode } from '../../src/core/sidecar/proxy/index.ts';
+import { failedStartCode } from '../../src/core/sidecar/proxy/index.ts';
 import { freePorts, startScene, until } from './scene.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'agent-attack-'));
@@ -88,7 +88,7 @@ for (const [runtime, agentOf] of [
     const limit = runtime === 'built' ? 128 : 400;
     assert.ok(residentMb(scene.agent.process.pid ?? 0) < limit, `${residentMb(scene.agent.process.pid ?? 0)} MB`);
     scene.agent.process.kill('SIGTERM');
-    assert.equal((await scene.agent.ended).code, neverReadyCode);
+    assert.equal((await scene.agent.ended).code, failedStartCode);
   });
 }
 

@@ -109,6 +109,8 @@ export {
 } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';
+export { hasUncountedSleep, preStopSeconds } from './pre-stop-seconds.ts';
+export { endingRequest, longestHookSeconds } from './proxy-hook.ts';
 export {
   injectedRevision,
   managedGatewayKey,
@@ -136,7 +138,7 @@ export {
 export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
-export { leastDrain, longestHookSeconds, requestsAgentDrain, shortDrain } from './short-drain.ts';
+export { leastDrain, shortDrain } from './short-drain.ts';
 export {
   breaksPods,
   defaultKindChange,

@@ -2,10 +2,11 @@
 import { parseDurationMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
-import { asList, type JsonObject, objectAt } from '../std/json.ts';
+import type { JsonObject } from '../std/json.ts';
 import { hasFairwayAgent } from './agent-version.ts';
 import { lacksHookProgram } from './hold-hook.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
+import { longestHookSeconds } from './proxy-hook.ts';
 
 /** Istio's default for terminationDrainDuration and MINIMUM_DRAIN_DURATION. */
 const usualDrainMs = 5000;
@@ -59,36 +60,4 @@ export function leastDrain(proxyConfig: string, drainMs = usualDrainMs) {
     seconds: secondsOf('MINIMUM_DRAIN_DURATION', usualDrainMs),
     verb: 'may end',
   };
-}
-
-/** A hook that does more than request a drain and sleep may wait for the application, so it has no limit. */
-export function longestHookSeconds(hook: JsonObject): number {
-  const { seconds } = objectAt(hook, 'sleep');
-  if (typeof seconds === 'number') return seconds;
-  const commands = commandsOf(hook);
-  return commands.length === 0
-    ? Number.POSITIVE_INFINITY
-    : commands.reduce((sum, each) => sum + longestSecondsOf(each), 0);
-}
-
-/** Whether the hook calls the agent's /drain. Both agents then expect that the application has ended before their SIGTERM. */
-export function requestsAgentDrain(hook: JsonObject): boolean {
-  return commandsOf(hook).some((command) => isRequest(command) && /[ /]drain\b/.test(command));
-}
-
-function commandsOf(hook: JsonObject): readonly string[] {
-  const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
-  const script = words.join(' ').replace(/^[\w/]*sh -c /, '');
-  return script.split(/[;\n]|&&|(?<!>)& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
-}
-
-function longestSecondsOf(command: string): number {
-  if (/^echo [^$`|&]*$/.test(command)) return 0;
-  if (isRequest(command) && /[ /'"]drain(?:_listeners)?\b/.test(command)) return 0;
-  return Number(/^(?:[\w/]*\/)?sleep (\d+)s?$/.exec(command)?.[1] ?? Number.POSITIVE_INFINITY);
-}
-
-/** Whether the command calls the agent or Envoy, which answer at once. */
-function isRequest(command: string): boolean {
-  return /^(?:[\w/]*\/)?(?:pilot-agent request |(?:curl|wget) .*:150[02]0\/)/.test(command);
 }

@@ -2,7 +2,7 @@
 // nothing to supervise or to drain. The agent runs until a signal or a request to /quitquitquit.
 import {
   checkAgentReadiness,
-  neverReadyCode,
+  failedStartCode,
   type ProxyPolicy,
   type Readiness,
 } from '../../../core/sidecar/proxy/index.ts';
@@ -24,7 +24,7 @@ export function withoutEnvoy(agentFacts: () => AgentFacts, { enabled }: ProxyPol
     readyAfterMs: () => undefined,
     feed: ({ kind }) => {
       if (kind === 'quit') exit(0);
-      if (kind === 'terminate') exit(wasReady || readiness().ready || !enabled['exit-code'] ? 0 : neverReadyCode);
+      if (kind === 'terminate') exit(wasReady || readiness().ready || !enabled['exit-code'] ? 0 : failedStartCode);
     },
     stopOld: () => Promise.resolve(undefined),
     start: () => {

@@ -5,23 +5,17 @@ import type { Finding, Problem } from '../../std/errors.ts';
 import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
+  endingRequest,
   hasFairwayAgent,
+  hasUncountedSleep,
   nativeSidecarHint as hint,
   leastDrain,
   longestHookSeconds,
   longestSleepSeconds,
-  requestsAgentDrain,
+  preStopSeconds,
   shortDrain,
 } from '../../workload/index.ts';
-import {
-  deadlineWithoutGraceMs,
-  drainDeadlineMs,
-  drainTimesOf,
-  graceSeconds,
-  hasUncountedSleep,
-  parsePodPorts,
-  preStopSeconds,
-} from '../proxy/index.ts';
+import { deadlineWithoutGraceMs, drainDeadlineMs, drainTimesOf, graceSeconds, parsePodPorts } from '../proxy/index.ts';
 
 interface ClassicPod {
   readonly spec: JsonObject;
@@ -58,10 +52,9 @@ export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly 
 
 /** After /drain, the agent stops Envoy at SIGTERM, because a native sidecar gets that signal last. */
 function drainRequestRisk(pod: ClassicPod): readonly Problem[] {
-  const hook = objectAt(objectAt(pod.proxy, 'lifecycle'), 'preStop');
-  if (pod.apps.length === 0 || !requestsAgentDrain(hook) || staysToTheEnd(pod)) return [];
-  const message =
-    "the proxy's preStop hook calls /drain, so the proxy may end right after that hook, while the application still runs";
+  const request = endingRequest(objectAt(objectAt(pod.proxy, 'lifecycle'), 'preStop'));
+  if (pod.apps.length === 0 || request === undefined || staysToTheEnd(pod)) return [];
+  const message = `the proxy's preStop hook calls /${request}, so the proxy may end right after that hook, while the application still runs`;
   return [{ ...warning, message, hint: `${hint}, or remove the hook` }];
 }
 

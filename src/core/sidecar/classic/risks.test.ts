@@ -16,9 +16,18 @@ const callsAgent: JsonObject = {
   lifecycle: { preStop: { httpGet: { path: '/app-lifecycle/app/prestopz' } } },
 };
 const quits: JsonObject = { ...server, args: ['work; curl -X POST localhost:15020/quitquitquit'] };
+const polling = { command: ['sh', '-c', 'until curl localhost:15021/healthz/ready; do sleep 1; done'] };
+const polls = { ...server, lifecycle: { postStart: { exec: polling } } };
 
 const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly string[]])[] = [
   ['a server', { containers: [proxy(), server] }, []],
+  [
+    'an init container that waits for the proxy',
+    { initContainers: [polling], containers: [proxy(), server] },
+    ['proxy-starts-late'],
+  ],
+  ['a hook that waits for a later proxy', { containers: [polls, proxy()] }, ['proxy-starts-late']],
+  ['a hook that waits for an earlier proxy', { containers: [proxy(), polls] }, []],
   [
     'a shell hook in a distroless proxy',
     { containers: [proxy({ ...longHook, image: 'proxyv2:1.25.2-distroless' }), server] },

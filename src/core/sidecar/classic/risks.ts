@@ -33,12 +33,32 @@ export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): read
     ...lateStopRisk(proxy, sidecars, at),
     ...longDrainRisk(spec, proxy, at),
   ];
-  const late = [
+  const late = startRisks(spec, containers.slice(0, containers.indexOf(proxy)));
+  return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
+}
+
+/** @param earlier the containers before the proxy */
+function startRisks(spec: JsonObject, earlier: readonly JsonObject[]): readonly Problem[] {
+  return [
     ...lateStartRisks(spec),
     ...earlyLivenessRisks(spec),
-    ...containers.slice(0, containers.indexOf(proxy)).flatMap(earlyHookRisk),
+    ...earlier.flatMap(earlyHookRisk),
+    ...earlyWaitRisk(spec, earlier),
   ];
-  return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
+}
+
+/** The proxy starts only after the init containers have ended, and after the postStart hooks of earlier containers. */
+function earlyWaitRisk(spec: JsonObject, earlier: readonly JsonObject[]): readonly Problem[] {
+  const init = objectsAt(spec, 'initContainers');
+  const checksProxy = (part: unknown) =>
+    /(?:localhost|127\.0\.0\.1):(?:1502[01]\/healthz|15000)\/ready/.test(JSON.stringify(part));
+  const waiting = [
+    ...init.filter(({ restartPolicy, command, args }) => restartPolicy !== 'Always' && checksProxy([command, args])),
+    ...[...init, ...earlier].filter((each) => checksProxy(objectAt(objectAt(each, 'lifecycle'), 'postStart'))),
+  ];
+  if (waiting.length === 0) return [];
+  const message = `a command of ${listNames(waiting.map(nameOf))} checks whether the proxy is ready, but the proxy starts only after that command, so the pod may never start`;
+  return [{ code: 'proxy-starts-late', severity: 'warning', message, hint, path }];
 }
 
 /** Istio's injector also sends the probes and hooks of native sidecars through the agent. */

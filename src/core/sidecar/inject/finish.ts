@@ -103,7 +103,7 @@ function applyFixes(context: Context, { pod, original, template }: Stage): reado
     userProxy: findProxy(original),
   });
   setDrainDeadline(pod);
-  return [...warnings, ...podWarnings(pod)];
+  return [...warnings, ...podWarnings(pod, statusPort)];
 }
 
 /** A volume can have only one source. Another one, such as the CSI driver of SPIRE, replaces the template's emptyDir. */

@@ -166,11 +166,11 @@ const hookCases: readonly HookCase[] = [
     hooks: { preStop: drain() },
   },
   {
-    name: 'native sidecar without a startup probe: a hook delays the application',
+    name: 'native sidecar without a status port: no hook, because both would fail',
     pod: { annotations: { ...hold.annotations, 'status.sidecar.istio.io/port': '0' } },
     native: true,
-    hooks: { postStart: wait },
-    warns: /drains only on SIGTERM/,
+    hooks: undefined,
+    warns: /cannot delay the application.*drains only on SIGTERM/s,
   },
   {
     name: 'native sidecar: the drain request uses the agent’s port',

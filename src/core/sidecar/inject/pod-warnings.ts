@@ -6,12 +6,12 @@ import { classicProxyRisks } from '../classic/index.ts';
 import { sharedUserWarnings } from './application-user.ts';
 import { containersOf, findContainer, findProxy, proxyName } from './container.ts';
 
-export function podWarnings(pod: JsonObject): readonly string[] {
+export function podWarnings(pod: JsonObject, statusPort?: number): readonly string[] {
   if (findProxy(pod) === undefined) return needsNoProxy(pod) ? [] : [noProxy];
   return [
     ...sharedUserWarnings(pod),
     ...classicProxyRisks(objectAt(pod, 'spec')).map(({ message, hint }) => `${message}; ${hint}`),
-    ...portWarnings(pod),
+    ...portWarnings(pod, statusPort),
   ];
 }
 
@@ -23,13 +23,13 @@ function needsNoProxy(pod: JsonObject): boolean {
 }
 
 /** Two programs cannot listen on the same port. */
-function portWarnings(pod: JsonObject): readonly string[] {
+function portWarnings(pod: JsonObject, statusPort = 0): readonly string[] {
   const sidecars = containersOf(pod, 'initContainers').filter((each) => each['restartPolicy'] === 'Always');
   const others = [...sidecars, ...containersOf(pod, 'containers')].filter((each) => nameOf(each) !== proxyName);
   return others.flatMap((container) =>
     objectsAt(container, 'ports').flatMap(({ containerPort }) => {
       const port = JSON.stringify(containerPort);
-      const use = reservedPorts[port];
+      const use = reservedPorts[port] ?? (containerPort === statusPort ? 'its status port' : undefined);
       const name = nameOf(container);
       return use === undefined ? [] : [`container ${name}: the proxy needs port ${port} (${use}) too`];
     }),

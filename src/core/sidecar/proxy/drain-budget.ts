@@ -1,7 +1,7 @@
 // Whether a drain fits into a pod's grace period, and which change would make it fit. The injector computes the drain
 // deadline here, so that it and the findings about a drain use the same margin.
 import type { JsonObject } from '../../std/json.ts';
-import { preStopSeconds } from './pre-stop-seconds.ts';
+import { preStopSeconds } from '../../workload/index.ts';
 
 /** Time between the stop of Envoy and the end of the grace period: one second for Envoy to exit, one for the agent. */
 const stopMarginMs = 2000;

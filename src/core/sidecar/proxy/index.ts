@@ -11,7 +11,7 @@ export {
   graceSeconds,
 } from './drain-budget.ts';
 export { type LogLine, logLine, terminationMessage } from './log-line.ts';
-export { beginProxy, dueAtMs, isTerminating, neverReadyCode, transition } from './machine.ts';
+export { beginProxy, dueAtMs, failedStartCode, isTerminating, transition } from './machine.ts';
 export { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from './metrics-format.ts';
 export { requiredFieldProblems, withNodeSettings } from './node-settings.ts';
 export { parsePodPorts, podPortsVariable } from './pod-ports.ts';
@@ -28,7 +28,6 @@ export {
   type ProxyPolicy,
   proxyPolicy,
 } from './policy.ts';
-export { hasUncountedSleep, preStopSeconds } from './pre-stop-seconds.ts';
 export { effectiveProxyConfig, type ProxyConfig, type ProxyConfigSources } from './proxy-config.ts';
 export type { ExitStatus, ProxyEffect, ProxyEvent, ProxyInput, ProxyState, StopReason } from './proxy-state.ts';
 export {

@@ -85,7 +85,7 @@ test("in every state, Envoy's exit leads to `exited`, with 0 if the agent stoppe
       const policy = proxyPolicy(drainSettings);
       const { after: last, nowMs } = walk(policy, [[0, { kind: 'tick' }], ...steps]).at(-1) as Transition;
       const [exited] = transition(policy, last, { kind: 'exited', status: { kind: 'code', code: 7 } }, nowMs);
-      const code = last.at !== 'stopping' ? 7 : last.neverReady === true ? 69 : 0;
+      const code = last.at !== 'stopping' ? 7 : last.failedToStart === true ? 69 : 0;
       const expected = { at: 'exited', code: policy.enabled['exit-code'] ? code : 0 };
       assert.deepEqual(exited, last.at === 'exited' ? last : expected);
     }),

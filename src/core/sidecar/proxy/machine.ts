@@ -37,14 +37,18 @@ export function beginProxy(policy: ProxyPolicy, nowMs: number): Step {
 /** Accepts every input in every state. `nowMs` never decreases. */
 export function transition(policy: ProxyPolicy, state: ProxyState, input: ProxyInput, nowMs: number): Step {
   const [next, effects] = step(policy, state, input, nowMs);
-  return [markNeverReady(state, next, input), effects];
+  return [markFailedStart(state, next, input, nowMs), effects];
 }
 
-/** A proxy that has to stop before it was ever ready has failed. A finished job stops it with /quitquitquit. */
-function markNeverReady(before: ProxyState, after: ProxyState, { kind }: ProxyInput): ProxyState {
+/**
+ * A proxy that has to stop before it was ever ready has failed. So has one that gets ready too late: after a failed postStart hook, the
+ * kubelet runs the preStop hook before SIGTERM. A finished job stops the proxy with /quitquitquit.
+ */
+function markFailedStart(before: ProxyState, after: ProxyState, { kind }: ProxyInput, nowMs: number): ProxyState {
   if (after.at !== 'draining' && after.at !== 'stopping') return after;
-  const neverReady = before.at === 'starting' || 'neverReady' in before;
-  return neverReady && kind !== 'quit' && after.neverReady !== true ? { ...after, neverReady } : after;
+  const wasLate = before.at === 'serving' && nowMs - before.sinceMs < (before.lateStartMs ?? 0);
+  const failedToStart = before.at === 'starting' || wasLate || 'failedToStart' in before;
+  return failedToStart && kind !== 'quit' && after.failedToStart !== true ? { ...after, failedToStart } : after;
 }
 
 function step(policy: ProxyPolicy, state: ProxyState, input: ProxyInput, nowMs: number): Step {
@@ -80,15 +84,14 @@ export function isTerminating(state: ProxyState): boolean {
  * With restartPolicy OnFailure the kubelet restarts a container only after a code other than 0. It stops a proxy that is
  * not ready in time if the application waits for it.
  */
-export const neverReadyCode = 69;
+export const failedStartCode = 69;
 
 type Running = Extract<ProxyState, { at: 'starting' | 'serving' }>;
 
 function running(policy: ProxyPolicy, state: Running, input: ProxyInput, nowMs: number): Step {
   switch (input.kind) {
     case 'ready':
-      if (state.at === 'serving') return [state, []];
-      return [{ at: 'serving', sinceMs: nowMs }, [log({ kind: 'ready', afterMs: nowMs - state.sinceMs })]];
+      return state.at === 'serving' ? [state, []] : beginServing(nowMs - state.sinceMs, nowMs);
     case 'drain':
       return [
         { at: 'draining', phase: 'pre-stop', deadlineStartMs: nowMs },
@@ -104,6 +107,14 @@ function running(policy: ProxyPolicy, state: Running, input: ProxyInput, nowMs: 
     default:
       return [state, []];
   }
+}
+
+/** `wait` times out after 60 s. It starts a little earlier than Envoy. */
+const waitTimeoutMs = 55_000;
+
+function beginServing(afterMs: number, nowMs: number): Step {
+  const late = afterMs >= waitTimeoutMs && { lateStartMs: afterMs };
+  return [{ at: 'serving', sinceMs: nowMs, ...late }, [log({ kind: 'ready', afterMs })]];
 }
 
 function preStopDrain(policy: ProxyPolicy, state: PreStopDrain, input: ProxyInput, nowMs: number): Step {
@@ -123,12 +134,12 @@ function stopping(policy: ProxyPolicy, state: Stopping, input: ProxyInput, nowMs
 }
 
 /**
- * If the agent stopped Envoy, it ignores Envoy's status and exits with 0, or with 69 if Envoy was never ready.
+ * If the agent stopped Envoy, it ignores Envoy's status and exits with 0, or with 69 if Envoy was not ready in time.
  * Otherwise it exits with Envoy's status.
  */
 function exit(policy: ProxyPolicy, state: ProxyState, status: ExitStatus): Step {
   if (state.at === 'stopping') {
-    const stopped = state.neverReady === true && policy.enabled['exit-code'] ? neverReadyCode : 0;
+    const stopped = state.failedToStart === true && policy.enabled['exit-code'] ? failedStartCode : 0;
     const event = log({ kind: 'stopped', because: state.because, ...(stopped === 0 ? {} : { code: stopped }) });
     return [{ at: 'exited', code: stopped }, [event, { kind: 'exit', code: stopped }]];
   }

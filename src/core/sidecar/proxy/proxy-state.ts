@@ -4,7 +4,8 @@ import type { Reading } from './stats.ts';
 
 export type ProxyState =
   | { readonly at: 'starting'; readonly sinceMs: number }
-  | { readonly at: 'serving'; readonly sinceMs: number }
+  /** `lateStartMs`: the duration of the start, if a `wait` hook has probably timed out. */
+  | { readonly at: 'serving'; readonly sinceMs: number; readonly lateStartMs?: number }
   | PreStopDrain
   | TerminationDrain
   | Stopping
@@ -18,7 +19,7 @@ export interface PreStopDrain {
   readonly at: 'draining';
   readonly phase: 'pre-stop';
   readonly deadlineStartMs: number;
-  readonly neverReady?: true;
+  readonly failedToStart?: true;
 }
 
 /** After SIGTERM. */
@@ -32,7 +33,7 @@ export interface TerminationDrain {
   readonly closeAtMs?: number | undefined;
   readonly traffic: TrafficWatch;
   readonly app: AppWatch;
-  readonly neverReady?: true;
+  readonly failedToStart?: true;
 }
 
 export type TrafficWatch =
@@ -61,7 +62,7 @@ export interface Stopping {
   readonly because: StopReason;
   /** When SIGKILL follows SIGTERM; undefined after SIGKILL was sent. */
   readonly killAtMs: number | undefined;
-  readonly neverReady?: true;
+  readonly failedToStart?: true;
 }
 
 export type StopReason =

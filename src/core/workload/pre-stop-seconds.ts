@@ -1,5 +1,5 @@
 // Estimates the duration of a container's preStop hook from its spec.
-import { asList, asObject, type JsonObject, objectAt } from '../../std/json.ts';
+import { asList, asObject, type JsonObject, objectAt } from '../std/json.ts';
 
 /** The sum of the hook's sleeps. A sleep in a loop counts once, and other commands count as 0. */
 export function preStopSeconds(container: JsonObject): number {

@@ -1,0 +1,39 @@
+// What the preStop hook of a proxy does, as far as its text shows.
+import { asList, type JsonObject, objectAt } from '../std/json.ts';
+import { preStopSeconds } from './pre-stop-seconds.ts';
+
+/** The sum of the hook's sleeps. A hook with a loop or an unknown program may wait for the application, so it has no limit. */
+export function longestHookSeconds(preStop: JsonObject): number {
+  const { port } = objectAt(preStop, 'httpGet');
+  const isKnown = port === undefined ? commandsOf(preStop).every(hasKnownTime) : ownPorts.has(port);
+  return isKnown ? preStopSeconds({ lifecycle: { preStop } }) : Number.POSITIVE_INFINITY;
+}
+
+/** The path of the hook's request after which the proxy no longer waits for the application: `drain` or `quitquitquit`. */
+export function endingRequest(preStop: JsonObject): string | undefined {
+  return /[ /'"](drain|quitquitquit)\b/.exec(commandsOf(preStop).filter(isRequest).join('\n'))?.[1];
+}
+
+const ownPorts: ReadonlySet<unknown> = new Set([15_000, 15_020, 15_021]);
+
+/** Without the shell, comments and redirections. */
+function commandsOf(hook: JsonObject): readonly string[] {
+  const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
+  const script = words
+    .join(' ')
+    .replace(/^(?:[\w/]*env )?[\w/]*sh (?:-\w+ |pipefail ){1,9}/, '')
+    .replaceAll(/(?:^|\s)#.*|\\\n|(?: [\d&])?>>?&? ?[\w/.-]+/g, '');
+  return script.split(/[;\n]|&&|\|\||& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
+}
+
+const quickCommand = /^(?:[\w/]*\/)?(?:echo|printf|date|touch|rm|set|exit|true|:)(?: [^(`|]*)?$/;
+const plainSleep = /^(?:[\w/]*\/)?sleep(?: +["']?\d{1,6}(?:\.\d+)?[smhd]?["']?){1,9}$/;
+
+function hasKnownTime(command: string): boolean {
+  return quickCommand.test(command) || plainSleep.test(command) || isRequest(command);
+}
+
+/** Whether the command calls the agent or Envoy, which answer at once. */
+function isRequest(command: string): boolean {
+  return /^(?:[\w/]*\/)?(?:pilot-agent request |(?:curl|wget) .*:150(?:00|20|21)\/)/.test(command);
+}
