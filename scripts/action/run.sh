@@ -116,6 +116,13 @@ has_object() {
   [ "$(git cat-file --batch-check='%(objecttype)' --follow-symlinks <<<"$2" 2>/dev/null)" = "$1" ]
 }
 
+# Whether a partial clone has not fetched the file or its folder. `fairway plan` reports that.
+lacks_content() {
+  local entry
+  [[ $2 != ./../* ]] || return 1
+  ! entry=$(git ls-tree "$1" -- "$2" 2>/dev/null) || [[ $entry == 100* ]]
+}
+
 plan() {
   find_base
   local from commit old note=
@@ -126,7 +133,7 @@ plan() {
   has_object tree "$commit:./$old/" || old=$(realpath -m --relative-to=. -- "$folder")
   from=$commit:./$old/$(basename -- "$ROLLOUTS")
   from=${from/:.\/.\//:./}
-  has_object blob "$from" || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }
+  has_object blob "$from" || lacks_content "$commit" "${from#*:}" || { from=none; note=$'\nThe base has no such file, so all namespaces count as new.\n'; }
   local args=(--from "$from" --to "$ROLLOUTS" -o markdown)
   [ -z "${SNAPSHOT:-}" ] || args+=(--snapshot "$SNAPSHOT")
   [ -z "${NAMESPACES:-}" ] || args+=(--namespaces "$NAMESPACES")

@@ -1,7 +1,7 @@
 // The GitHub Action as a runner would run it: its scripts in a real repository, with a `gh` that records what it is asked.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, test } from 'node:test';
@@ -37,6 +37,8 @@ interface Runner {
   readonly complete?: boolean;
   /** The checkout has all branches, but can no longer fetch. */
   readonly offline?: boolean;
+  /** The checkout lacks this object of the base, as a partial clone does. */
+  readonly lacks?: string;
   /** `gh` may not write, as for a pull request from a fork. */
   readonly readOnly?: boolean;
   /** The target of a link that the pull request adds as link.yaml. */
@@ -54,6 +56,7 @@ function run(
     shallow = false,
     complete,
     offline,
+    lacks,
     readOnly = false,
     link,
     links = {},
@@ -77,6 +80,10 @@ function run(
   if (offline) {
     git('fetch', '--quiet');
     git('remote', 'set-url', 'origin', 'nowhere');
+  }
+  if (lacks !== undefined) {
+    const id = execFileSync('git', ['rev-parse', lacks], { cwd, encoding: 'utf8' }).trim();
+    rmSync(join(cwd, '.git/objects', id.slice(0, 2), id.slice(2)));
   }
   if (complete) {
     const origin = cwd;
@@ -172,6 +179,14 @@ test('action: works with the shallow clone of actions/checkout, and with a compl
     const { status, body, stderr } = run('production: {1-25-2: 100}\n', runner);
     assert.equal(status, 0, stderr);
     assert.match(body, /2 of 2 namespaces move/);
+  }
+});
+
+test('action: an old file that Git cannot read does not count as absent', () => {
+  for (const lacks of ['main:rollouts.yml', 'main^{tree}']) {
+    const { status, stderr } = run('production: {1-25-2: 100}\n', { lacks, env: { BASE: 'main' } });
+    assert.equal(status, 2);
+    assert.match(stderr, /Git cannot read .*\n.*partial clone/);
   }
 });
 

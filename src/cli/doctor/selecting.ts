@@ -1,7 +1,9 @@
 // Reads the objects that may select pods by their revision.
 import {
+  type Injector,
   type RuleFacts,
   type RunningLabels,
+  revisionBehind,
   type Snapshot,
   selectingFindings,
   type TemplateLabels,
@@ -17,13 +19,14 @@ export interface LostOptions {
   readonly workloads: readonly Workload[];
   readonly pods: readonly Named[];
   readonly rules: RuleFacts | undefined;
+  readonly injectors: readonly Injector[] | undefined;
   readonly versions: ProxyVersions;
 }
 
 /** The objects that lose pods of the workloads. */
 export async function readLost(
   cluster: Cluster,
-  { workloads, pods, rules, versions }: LostOptions,
+  { workloads, pods, rules, injectors = [], versions }: LostOptions,
 ): Promise<Pick<Snapshot, 'lost' | 'selectingServices'>> {
   const selecting = await readSelecting(cluster);
   if (selecting.length === 0) return { lost: [], selectingServices: [] };
@@ -33,6 +36,7 @@ export async function readLost(
     running: runningLabels(pods),
     rules,
     versions,
+    revisionBehind: (label) => revisionBehind(injectors, label),
   });
   return { lost, selectingServices: selecting.filter(({ kind }) => kind === 'Service') };
 }

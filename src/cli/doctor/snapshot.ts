@@ -67,7 +67,7 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     readServices(options, configurations),
     readPolicy(cluster, { read, facts, hasWebhook: krisprsOf(configurations).length > 0 }),
     readStuck(cluster, workloads),
-    readLost(cluster, { workloads, pods, rules, versions: versionsOf(read, istiods) }),
+    readLost(cluster, { workloads, pods, rules, injectors: facts.injectors, versions: versionsOf(read, istiods) }),
     factsOf(cluster, workloads),
     probesOf(options, configurations, namespaces, rules),
   ]);

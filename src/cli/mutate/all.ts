@@ -3,14 +3,12 @@ import { readNamespaces, type StringMap } from '../../core/formats/manifest/inde
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import {
   deployStamp,
-  lostPods,
   type MutateResult,
   type Mutator,
-  mergedPatches,
   mutateStream,
   type NamespaceLabels,
-  renderedNamespaces,
   revisionLabel,
+  sharedRemarks,
   shutdownGuard,
 } from '../../core/rollout/mutate/index.ts';
 import { ManifestError, type Problem } from '../../core/std/errors.ts';
@@ -59,8 +57,9 @@ export async function mutateAll(sources: readonly Source[], setting: Setting): P
     // If two mutators change the same path, the error names the later one, which must be the user's.
     const mutators = [...(await builtInMutators(source, setting, labelsOf)), ...custom];
     const { namespace } = flags;
-    const { kinds, revisionOf } = revisions;
-    const options = { mutators, kinds, revisionOf, ...(namespace === undefined ? {} : { namespace }) };
+    const { kinds, revisionOf, fleet } = revisions;
+    const isRetired = fleet && retiredIn(fleet);
+    const options = { mutators, kinds, revisionOf, isRetired, ...(namespace === undefined ? {} : { namespace }) };
     const result = mutateStream(source, options);
     const found = [...result.problems, ...(await verificationProblems(result, mutators))];
     for (const problem of found) problems.push({ ...problem, file: source.name });
@@ -70,7 +69,6 @@ export async function mutateAll(sources: readonly Source[], setting: Setting): P
   return await withSharedRemarks(mutated, setting);
 }
 
-/** Adds the warnings that need all sources: a Service or a kustomization and its workload are in two files. */
 async function withSharedRemarks(
   mutated: readonly Mutated[],
   { flags, revisions: { kinds, fleet, revisionOf } }: Setting,
@@ -80,11 +78,9 @@ async function withSharedRemarks(
   );
   const versions = isNeeded ? await versionsIn(fleet) : noVersions;
   const { namespace } = flags;
-  const lost = lostPods(mutated, { kinds, namespace, versions });
-  const rendered = renderedNamespaces(mutated, { kinds, namespace, revisionOf });
-  const merged = mergedPatches(mutated, kinds);
+  const shared = sharedRemarks(mutated, { kinds, namespace, versions, revisionOf });
   return mutated.map(({ source, result }, i) => {
-    const added = [lost, rendered, merged].flatMap((remarks) => remarks[i] ?? []);
+    const added = shared[i] ?? [];
     if (added.length === 0) return { source, result };
     const remarks = [...result.remarks, ...added].sort((a, b) => a.offset - b.offset);
     return { source, result: { ...result, remarks } };
@@ -102,7 +98,7 @@ async function builtInMutators(source: Source, setting: Setting, labelsOf: Names
   const { flags, io, revisions } = setting;
   const { overwriteJobs = false, stamp = false } = flags;
   const { revisionOf, fleet } = revisions;
-  const isRetired = (revision: string) => fleet?.revisions?.get(revision)?.retired === true;
+  const isRetired = retiredIn(fleet);
   const unlabelled = await unlabelledIn(fleet);
   const versionOf = fleet === undefined ? versionOfRevision : (await versionsIn(fleet)).versionOf;
   const kubernetesMinor = fleet && (await import('../../core/rollout/fleet/index.ts')).commonKubernetesMinor(fleet);
@@ -117,6 +113,10 @@ async function builtInMutators(source: Source, setting: Setting, labelsOf: Names
   });
   const stamps = stamp ? [deployStamp({ atMs: await stampTime(source, flags, io), nowMs: io.nowMs(), labelsOf })] : [];
   return [label, ...guards(setting, labelsOf, versionOf), ...stamps];
+}
+
+function retiredIn(fleet: Fleet | undefined): (revision: string) => boolean {
+  return (revision) => fleet?.revisions?.get(revision)?.retired === true;
 }
 
 /** Loads the module only if there is a fairway.yml, because its patterns take 15 ms to load. */

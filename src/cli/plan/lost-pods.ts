@@ -4,11 +4,10 @@ import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import type { Inventory } from '../../core/rollout/inventory/index.ts';
 import {
   findingOf,
-  lostPods,
   mutateStream,
   type RevisionOf,
-  renderedNamespaces,
   revisionLabel,
+  sharedRemarks,
 } from '../../core/rollout/mutate/index.ts';
 import { type Side, tagTest } from '../../core/rollout/plan/index.ts';
 import { createResolver } from '../../core/rollout/spec/index.ts';
@@ -34,19 +33,12 @@ export function lostPodProblems(sources: readonly Source[], { to, inventory, nam
   const options = { mutators: [label], kinds, ...(namespace === undefined ? {} : { namespace }) };
   const streams = sources.map((source) => ({ source, result: mutateStream(source, options) }));
   const versions = proxyVersions(to.fleet);
-  const lost = lostPods(streams, {
-    kinds,
-    namespace,
-    versions,
-    krispr: { revisionOf, isTag: tagTest([to], inventory) },
-  });
-  const rendered = renderedNamespaces(streams, { kinds, namespace, revisionOf });
+  const krispr = { revisionOf, isTag: tagTest([to], inventory) };
+  const shared = sharedRemarks(streams, { kinds, namespace, versions, revisionOf, krispr });
   return streams.flatMap(({ source, result }, i) =>
-    [...result.remarks.filter(({ code }) => unplanned.has(code)), ...(lost[i] ?? []), ...(rendered[i] ?? [])].map(
-      (remark) => ({
-        ...findingOf(remark, source),
-        severity: 'warning' as const,
-      }),
-    ),
+    [...result.remarks.filter(({ code }) => unplanned.has(code)), ...(shared[i] ?? [])].map((remark) => ({
+      ...findingOf(remark, source),
+      severity: 'warning' as const,
+    })),
   );
 }

@@ -56,13 +56,18 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
   const { cwd, path } = (await hasFolder(revision, written, io)) ? written : gitPlace(place, io);
   const git = gitAt(cwd, io);
   await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`]).catch(explain(revision, cwd, io));
-  try {
-    const text = await readBlob(git, `${revision}:${path}`);
-    return text === undefined ? undefined : { name: showPlace(place), text };
-  } catch (error) {
-    if (error instanceof UsageError) throw error;
-    return undefined;
-  }
+  if (path.startsWith('./../')) return undefined;
+  const text = await readBlob(git, `${revision}:${path}`).catch((cause: unknown) => failToRead(place, cause));
+  if (text !== undefined) return { name: showPlace(place), text };
+  // Git can also report a file as missing if a partial clone lacks its content.
+  const entry = await git(['ls-tree', revision, '--', path]).catch((cause: unknown) => failToRead(place, cause));
+  return entry.startsWith('100') ? failToRead(place) : undefined;
+}
+
+function failToRead(place: Place, cause?: unknown): never {
+  if (cause instanceof UsageError) throw cause;
+  const hint = 'if this is a partial clone, give Git credentials for the remote, or clone without a filter';
+  throw new UsageError(`Git cannot read ${showPlace(place)}`, { cause, hint });
 }
 
 /** Whether the revision has the file's folder. If so, links in the working tree are ignored, because a pull request can change them. */

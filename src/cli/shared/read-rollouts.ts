@@ -4,13 +4,17 @@ import type { Parsed } from '../../core/formats/spec-file/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import {
   type BundleFiles,
+  fleetPathsAbove,
+  ignoredFleet,
+  ignoredOuterFleet,
   loadFleet,
   otherEnding,
   type RolloutChoice,
+  type RolloutPaths,
   rolloutPaths,
   type TextFile,
 } from '../../core/rollout/index.ts';
-import { SpecError, UsageError } from '../../core/std/errors.ts';
+import { type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
 
 /** Reads a file from the working tree, a Git revision or a folder; returns undefined if it does not exist. */
 export type ReadFile = (path: string) => Promise<TextFile | undefined>;
@@ -42,6 +46,15 @@ export async function readFleetFiles(read: ReadFile): Promise<BundleFiles> {
 export async function similarFile(path: string, read: ReadFile): Promise<string | undefined> {
   const other = otherEnding(path);
   return other !== undefined && (await read(other)) !== undefined ? other : undefined;
+}
+
+/** For a missing fairway.yml: the warning of a file that was probably meant. */
+export async function ignoredFleets({ fleet, rollouts }: RolloutPaths, read: ReadFile): Promise<readonly Problem[]> {
+  const similar = await similarFile(fleet, read);
+  if (similar !== undefined) return [ignoredFleet(similar)];
+  for (const path of fleetPathsAbove(rollouts))
+    if ((await read(path).catch(() => undefined)) !== undefined) return [ignoredOuterFleet(path, rollouts)];
+  return [];
 }
 
 export async function readFleet(choice: RolloutChoice, read: ReadFile): Promise<Parsed<Fleet> | undefined> {

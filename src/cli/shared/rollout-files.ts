@@ -5,7 +5,6 @@ import { basename, dirname, resolve } from 'node:path';
 import type { RuleFiles } from '../../core/admission/review/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import {
-  ignoredFleet,
   loadFleet,
   loadRollouts,
   type RolloutPaths,
@@ -17,7 +16,7 @@ import { type Problem, UsageError } from '../../core/std/errors.ts';
 import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { ConfigFiles } from './config-files.ts';
 import type { Io } from './io.ts';
-import { type ReadFile, readFiles, readFleet, required, similarFile } from './read-rollouts.ts';
+import { ignoredFleets, type ReadFile, readFiles, readFleet, required, similarFile } from './read-rollouts.ts';
 import { readText } from './read-text.ts';
 import type { RolloutFlags } from './rollout-flags.ts';
 
@@ -78,8 +77,7 @@ export async function findRolloutFiles(
   if (typeof flags.lock === 'string' && lock === undefined && flags.writeLock !== true)
     throw new UsageError(`there is no ${flags.lock}`, { hint: '`fairway plan --write-lock` writes it' });
   const { value, problems } = required(loadRollouts({ rollouts, fleet, lock, cluster: flags.cluster, tolerated }));
-  const ignored = fleet === undefined ? await similarFile(paths.fleet, read) : undefined;
-  const warnings = ignored === undefined ? problems : [ignoredFleet(ignored), ...problems];
+  const warnings = fleet === undefined ? [...(await ignoredFleets(paths, read)), ...problems] : problems;
   return { kind: 'found', value: { ...value, paths, warnings } };
 }
 
@@ -156,8 +154,8 @@ export async function loadLocalFleet(fleet: string | undefined, io: Io): Promise
 
 /** Prints a warning for a fairway.yaml without a fairway.yml, and returns whether it did. `findRolloutFiles` returns its own warning. */
 export async function warnOfIgnoredFleet(flags: RolloutFlags, io: Io): Promise<boolean> {
-  const [read, path] = [readerOf(flags, io), rolloutPaths(flags).fleet];
-  const ignored = (await read(path)) === undefined ? await similarFile(path, read) : undefined;
-  if (ignored !== undefined) (await import('./print.ts')).writeProblems([ignoredFleet(ignored)], io);
-  return ignored !== undefined;
+  const [read, paths] = [readerOf(flags, io), rolloutPaths(flags)];
+  const ignored = (await read(paths.fleet)) === undefined ? await ignoredFleets(paths, read) : [];
+  if (ignored.length > 0) (await import('./print.ts')).writeProblems(ignored, io);
+  return ignored.length > 0;
 }

@@ -1,7 +1,9 @@
 // Public API of the loader. The modules of rollout have their own index.ts.
 export { type BundleFiles, formatBundle, parseBundle } from './bundle.ts';
 export {
+  fleetPathsAbove,
   ignoredFleet,
+  ignoredOuterFleet,
   loadFleet,
   loadRollouts,
   otherEnding,

@@ -112,6 +112,20 @@ export function ignoredFleet(file: string): Problem {
   return { code: 'fleet-ignored', severity: 'warning', file, message, hint: 'rename it to fairway.yml' };
 }
 
+/** The paths of a fairway.yml in the outer folders of a path as it is written, the nearest first. No program reads them. */
+export function fleetPathsAbove(path: string): readonly string[] {
+  const folders = path.split(/[/\\]/).slice(0, -1);
+  return folders
+    .flatMap((name, i) => (['', '.', '..'].includes(name) ? [] : [...folders.slice(0, i), 'fairway.yml'].join('/')))
+    .toReversed();
+}
+
+/** The warning for a fairway.yml above the folder of the rollouts file. */
+export function ignoredOuterFleet(file: string, rollouts: string): Problem {
+  const hint = `it is not beside ${rollouts}: name it with --fleet. For a cluster's own file, name the shared rollouts.yml and the cluster`;
+  return { ...ignoredFleet(file), hint };
+}
+
 /** The fleet's settings for one cluster, without the namespaces that the cluster excludes. Without a fairway.yml, every setting has its default. */
 export function loadFleet(fleet: Parsed<Fleet> | undefined, cluster?: string): Parsed<Fleet> {
   if (fleet?.kind === 'invalid') return fleet;

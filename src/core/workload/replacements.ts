@@ -8,19 +8,34 @@ import type { ChangedPods, ProxyVersions, Selecting } from './selecting.ts';
 type Applies = (selecting: Selecting, pods: ChangedPods, labels: Labels) => boolean;
 
 /** The function returns whether other objects replace one that loses the pods. */
-export function replacementTest(all: readonly Selecting[], { versionOf }: ProxyVersions, applies: Applies) {
+export function replacementTest(all: readonly Selecting[], versions: ProxyVersions, applies: Applies) {
   const stemsOf = stemFinder(all, applies);
   return (selecting: Selecting, pods: ChangedPods): boolean => {
     const purpose = purposeOf(selecting);
     if (purpose === undefined) return false;
     // Pods without the label are assumed to have had the revision of this object.
-    const revision = pods.before[revisionKey] ?? selecting.selector.matchLabels?.[revisionKey] ?? '';
+    const revision =
+      pods.before[revisionKey] ?? selecting.selector.matchLabels?.[revisionKey] ?? guessRevision(selecting, versions);
     const [before, after] = [stemsOf(purpose, pods, revision), stemsOf(purpose, pods)];
     const [old = 0, now = 0] = [before, after].map(({ byStem }) => byStem.get(stemOf(selecting))?.length);
     // Without the old version, it is not known which other patches have applied.
-    const isUnknown = selecting.versions !== undefined && versionOf(revision) === undefined;
+    const isUnknown = selecting.versions !== undefined && versions.versionOf(revision) === undefined;
     return now >= (isUnknown ? 1 : Math.max(1, old)) || (before.count > 0 && after.count >= before.count);
   };
+}
+
+/** The name of a revision with the newest version that the pattern of a patch names and matches; '' if there is none. */
+function guessRevision({ versions: wanted, namespace }: Selecting, { matches }: ProxyVersions): string {
+  const { pattern = '' } = wanted ?? {};
+  // `^1\.2[3-5].*` becomes `^1.25.*`, and `1\.(24|25)` becomes `1.25`.
+  const plain = pattern
+    .slice(0, 200)
+    .replaceAll('\\', '')
+    .replaceAll(/\[[\d-]*(\d)\]|\([\d|]*\|(\d+)\)/g, '$1$2');
+  const [, minor, patch = '0'] = /^.*\b1\.(\d\d)(?:\.(\d+))?/.exec(plain) ?? [];
+  return minor !== undefined && matches(pattern, `1.${minor}.${patch}`, namespace) === true
+    ? `1-${minor}-${patch}`
+    : '';
 }
 
 interface Stems {
@@ -38,7 +53,8 @@ function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
   const find: StemsOf = (purpose, pods, oldRevision) => {
     byPurpose ??= Map.groupBy(all, purposeOf);
     const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
-    const found = byPurpose.get(purpose)?.filter((each) => applies(each, pods, labels)) ?? [];
+    const assumed = oldRevision === undefined ? pods : { ...pods, before: labels };
+    const found = byPurpose.get(purpose)?.filter((each) => applies(each, assumed, labels)) ?? [];
     return { byStem: Map.groupBy(found, stemOf), count: found.length };
   };
   return (purpose, pods, oldRevision) => {

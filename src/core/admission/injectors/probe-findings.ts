@@ -70,11 +70,16 @@ function rejected(
       "the namespace accepts pods of another revision, so compare the injectors' values, such as pilot.cni.enabled";
     return { code: 'order-broken', severity: 'error', path: onlyIn, message, hint };
   }
-  if (webhook === undefined)
-    return { code: 'order-broken', severity: 'warning', message, hint: 'choose another namespace with --namespace' };
+  if (webhook === undefined) return { code: 'order-broken', severity: 'warning', message, hint: forbiddenHint(reason) };
   const hint =
     'no pod that this webhook selects can start: repair its server, or delete its configuration if its revision is removed. Krispr may have changed the label of the dry-run pod';
   return { code: 'injector-silent', severity: 'error', path: webhook, message, hint };
+}
+
+function forbiddenHint(reason: string): string {
+  return reason.includes('cannot create resource')
+    ? 'the injectors were not tested: a dry run needs the right to create pods in the namespace of --namespace'
+    : 'choose another namespace with --namespace';
 }
 
 /** The webhook in the API server's message, if it has not answered, or if it is an injector and has denied the pod. */

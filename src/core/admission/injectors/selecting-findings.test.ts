@@ -105,3 +105,15 @@ for (const [what, objects, running, count] of [
     const selecting = objects.flatMap(selectingOf);
     assert.equal(selectingFindings({ selecting, templates, running, rules, versions }).length, count);
   });
+
+test('configuration follows the revision behind a tag, and a Service follows the tag', () => {
+  const selecting = [policy('a-1'), service({ 'istio.io/rev': 'a-1' })].flatMap(selectingOf);
+  const found = selectingFindings({
+    selecting,
+    templates,
+    rules: { revisionOf: () => 'stable' },
+    versions,
+    revisionBehind: () => 'a-1',
+  });
+  assert.equal(found.map(({ path }) => path).join(), 'shop/Service/web');
+});

@@ -46,22 +46,31 @@ export interface SelectingFacts {
   /** Without rules, the revision in a template is the current one. */
   readonly rules: Pick<RuleFacts, 'revisionOf'> | undefined;
   readonly versions: ProxyVersions;
+  /** The revision for which a tag stands. */
+  readonly revisionBehind?: (label: string) => string;
 }
 
 export function selectingFindings(facts: SelectingFacts): readonly Problem[] {
-  const { selecting, templates, rules, versions } = facts;
+  const { selecting, versions } = facts;
   if (selecting.length === 0) return [];
-  const pods = templates.flatMap(({ namespace, labels: { [revisionKey]: present, ...before } }) => {
-    const revision = rules?.revisionOf(namespace) ?? present;
-    return revision === undefined ? [] : [{ namespace, before, after: { ...before, [revisionKey]: revision } }];
-  });
-  const losing = lostSelections(selecting, pods, versions);
+  const losing = [...Map.groupBy(selecting, isConfiguration)].flatMap(([isByProxy, selectors]) =>
+    lostSelections(selectors, nextPods(facts, isByProxy), versions),
+  );
   const reported = new Set(losing.map((lost) => objectKey(lost.selecting)));
   const empty = emptySelections(facts).filter((lost) => !reported.has(objectKey(lost.selecting)));
   return [
     ...losing.map((lost) => lostProblem(lost, versions, 'pods with the current revision of their namespace')),
     ...empty.map((lost) => lostProblem(lost, versions, 'any running pod')),
   ];
+}
+
+function nextPods({ templates, rules, revisionBehind }: SelectingFacts, isByProxy: boolean): readonly ChangedPods[] {
+  return templates.flatMap(({ namespace, labels: { [revisionKey]: present, ...before } }) => {
+    const label = rules?.revisionOf(namespace) ?? present;
+    if (label === undefined) return [];
+    const revision = isByProxy ? (revisionBehind?.(label) ?? label) : label;
+    return [{ namespace, before, after: { ...before, [revisionKey]: revision } }];
+  });
 }
 
 const objectKey = ({ namespace, kind, name }: Selecting): string => `${namespace}/${kind}/${name}`;

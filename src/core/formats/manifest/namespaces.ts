@@ -12,9 +12,9 @@ export interface NamespaceObject {
 }
 
 /** The Namespace objects of a stream. Reads only documents that hold one, and ignores broken documents. */
-export function readNamespaces(source: ByteText): readonly NamespaceObject[] {
+export function readNamespaces(source: ByteText): readonly PlacedNamespace[] {
   const found = kindsNamed(source);
-  const namespaces: NamespaceObject[] = [];
+  const namespaces: PlacedNamespace[] = [];
   let next = 0;
   for (const { start, end } of found.length === 0 ? [] : splitStream(source).chunks) {
     while ((found[next] ?? end) < start) next++;
@@ -22,12 +22,17 @@ export function readNamespaces(source: ByteText): readonly NamespaceObject[] {
     transformStream(byteText(source.slice(start, end)), (document) => {
       for (const object of objectsOf(document)) {
         const namespace = namespaceOf(document, object);
-        if (namespace !== undefined) namespaces.push(namespace);
+        if (namespace !== undefined) namespaces.push({ ...namespace, offset: start });
       }
       return [];
     });
   }
   return namespaces;
+}
+
+interface PlacedNamespace extends NamespaceObject {
+  /** Of its document in the stream. */
+  readonly offset: number;
 }
 
 /** The Namespace that an object is, or undefined. */

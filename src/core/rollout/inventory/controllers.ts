@@ -1,5 +1,5 @@
 // `kubectl get all` also prints the pods, ReplicaSets and Jobs of other workloads. They are counted as the object that controls them.
-import { revisionKey } from '../../workload/index.ts';
+import { proxyRevision, revisionKey, validRevisionName } from '../../workload/index.ts';
 import { type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { compareRevisions } from '../spec/index.ts';
 
@@ -14,6 +14,22 @@ export function topWorkloads(workloads: readonly Workload[]): readonly Workload[
     if (first === undefined || controller === undefined) return some;
     return { ...first, ...controller, replicas: some.reduce((sum, { replicas = 1 }) => sum + replicas, 0) };
   });
+}
+
+/** The number of pods with each revision of the proxy, by the key of their controller. */
+export function runningProxies(workloads: readonly Workload[]): ReadonlyMap<string, Readonly<Record<string, number>>> {
+  const byKey = new Map(workloads.map((each) => [workloadKey(each), each]));
+  const counts = new Map<string, Map<string, number>>();
+  for (const workload of workloads) {
+    const [controller, proxy] = [controllerOf(workload), workload.pod && proxyRevision(workload.pod)];
+    if (workload.kind !== 'Pod' || controller === undefined || proxy === undefined) continue;
+    // A Job or a ReplicaSet can have a controller too.
+    const listed = byKey.get(workloadKey(controller));
+    const [key, revision] = [workloadKey((listed && controllerOf(listed)) ?? controller), validRevisionName(proxy)];
+    const own = counts.get(key) ?? new Map<string, number>();
+    counts.set(key, own.set(revision, (own.get(revision) ?? 0) + 1));
+  }
+  return new Map(Array.from(counts, ([key, own]) => [key, Object.fromEntries(own)]));
 }
 
 /** A Rollout has ReplicaSets of several revisions. The oldest revision with pods is the one that must still move. */

@@ -13,7 +13,7 @@ import {
 } from '../../workload/index.ts';
 import { type ManifestFacts, type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { type Unreached, unreachedBecause } from '../reach/index.ts';
-import { topWorkloads } from './controllers.ts';
+import { runningProxies, topWorkloads } from './controllers.ts';
 import { type Inventory, type InventoryWorkload, joinInventories } from './inventory.ts';
 
 export interface ManifestOptions {
@@ -51,13 +51,17 @@ function folderOf({ file }: FileFacts): string {
 }
 
 function inventoryOf(files: readonly FileFacts[], { namespace: usual, ownerLabel }: ManifestOptions): Inventory {
-  const top = topWorkloads(files.flatMap(({ workloads }) => withNamespaces(workloads, usual)));
+  const all = files.flatMap(({ workloads }) => withNamespaces(workloads, usual));
+  const [top, running] = [topWorkloads(all), runningProxies(all)];
   const kept = new Set(budgetsByFolder(files, usual).flatMap((budgets) => [...unevictable(top, budgets, usual)]));
   const [namespaces, gateways] = [files.flatMap((file) => file.namespaces), files.flatMap((file) => file.gateways)];
   const summaries = top.flatMap((workload) =>
     workload.namespace === undefined
       ? []
-      : [summary({ ...workload, isUnevictable: kept.has(workload) }, workload.namespace, ownerLabel)],
+      : {
+          ...summary({ ...workload, isUnevictable: kept.has(workload) }, workload.namespace, ownerLabel),
+          ...withoutUndefined({ running: running.get(workloadKey(workload)) }),
+        },
   );
   return {
     namespaces: namespaces.map(({ name, labels }) => ({ name, labels: new Map(Object.entries(labels)) })),

@@ -3,8 +3,6 @@ export { declaredMutator } from './declared.ts';
 export { leftEncrypted } from './encrypted.ts';
 export { findingOf } from './finding-of.ts';
 export { labelValueOf } from './label-value.ts';
-export { lostPods } from './lost-pods.ts';
-export { mergedPatches } from './merged-patches.ts';
 export { localConfigKey, type NamespaceLabels, outsideMesh } from './mesh.ts';
 export { type Mutator, namesOf, type PatchOperation, type Remark, setMember, type Verdict } from './mutator.ts';
 export { deployStamp, isStampAhead, stampAnnotation } from './mutators/deploy-stamp.ts';
@@ -13,8 +11,8 @@ export { guardAnnotation, guardProblems, type ShutdownGuardOptions, shutdownGuar
 export { type Named, nameOf } from './named.ts';
 export type { PlacedRemark } from './object-remark.ts';
 export { patchOf, runMutators } from './pipeline.ts';
-export { renderedNamespaces } from './rendered-namespace.ts';
 export { type FunctionConfig, type FunctionResult, resourceListConfig, withResults } from './resource-list.ts';
+export { sharedRemarks } from './shared-remarks.ts';
 export {
   type MutateOptions,
   type MutateResult,

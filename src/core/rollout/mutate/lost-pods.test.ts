@@ -321,6 +321,12 @@ for (const [what, text, isLost] of filters)
       );
   });
 
+test('without the old label, each patch of an EnvoyFilter needs its own replacement', () => {
+  const count = (...patterns: string[]) => warnings(filter(patterns), 'app: shop').length;
+  for (const old of ['^1\\.25.*', '1.25.2', '^1\\.2[3-5]', '^1\\.(24|25)'])
+    assert.deepEqual([count(old, '^1\\.2[4-9]'), count(old, old, '1.26'), count(old, '1.26')], [1, 1, 0], old);
+});
+
 test('if the new version is unknown, the warning says what to check', () => {
   const to = [revisionLabel({ revisionOf: () => ({ kind: 'assigned', revision: 'next' }) })];
   const found = warnings(filter(['^1\\.25.*', '1.25']), 'app: shop, istio.io/rev: stable', to);

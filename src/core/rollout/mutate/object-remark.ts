@@ -7,6 +7,7 @@ import { incompleteObject } from './incomplete.ts';
 import type { Remark } from './mutator.ts';
 import type { Named } from './named.ts';
 import { renderedLabel } from './rendered-label.ts';
+import { type RetiredSetting, retiredLabel } from './retired-label.ts';
 
 /** A remark with its object and place. */
 export interface PlacedRemark extends Remark, Named {
@@ -19,12 +20,13 @@ export interface PlacedRemark extends Remark, Named {
 export function objectRemark(
   document: ParsedDocument,
   object: ManifestObject,
-  setting: GatewaySetting,
+  setting: GatewaySetting & RetiredSetting,
 ): PlacedRemark | undefined {
   const remark =
     joinedObjects(document, object) ??
     incompleteObject(document, object) ??
     gatewayRemark(document, object, setting) ??
+    retiredLabel(document, object, setting) ??
     renderedLabel(document, object);
   if (remark === undefined) return undefined;
   const { apiVersion, kind, namespace, name, offset } = readIdentity(document, object);

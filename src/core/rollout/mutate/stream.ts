@@ -25,11 +25,12 @@ import type { RevisionOf } from './mutators/revision-label.ts';
 import { type Named, nameOf } from './named.ts';
 import { objectRemark, type PlacedRemark } from './object-remark.ts';
 import { type Failure, runMutators } from './pipeline.ts';
+import type { RetiredSetting } from './retired-label.ts';
 import { type RevisionSelector, revisionFinder, revisionSelectors } from './revision-selectors.ts';
 import type { Subject } from './subject.ts';
 import { type TemplateFinders, templateFinders, unlistedTemplate } from './unlisted-kind.ts';
 
-export interface MutateOptions {
+export interface MutateOptions extends RetiredSetting {
   readonly mutators: readonly Mutator[];
   readonly kinds?: readonly KindRule[];
   /** For manifests that name no namespace. */

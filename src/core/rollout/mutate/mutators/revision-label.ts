@@ -130,7 +130,7 @@ function withoutRevision(assignment: Exclude<NamespaceRevision, { kind: 'assigne
 /** Says more about a label that stays, if its revision is retired. */
 function withRetired(verdict: Verdict, subject: Subject, { isRetired }: Pick<Settings, 'isRetired'>): Verdict {
   if (verdict.kind !== 'skips') return verdict;
-  const isExcluded = verdict.remark.code === 'excluded';
+  const isExcluded = verdict.remark.code === 'excluded' || verdict.remark.code === 'ambient';
   if (!isExcluded && verdict.remark.severity !== 'warning') return verdict;
   const present = textOf(subject.at('template', path)) ?? '';
   if (!isRetired(present)) return verdict;

@@ -1,0 +1,107 @@
+// Warnings that depend on more than one file.
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { capture } from '../testing/capture.ts';
+
+type Files = Readonly<Record<string, string | object>>;
+
+const top = mkdtempSync(join(tmpdir(), 'fairway-several-'));
+after(() => rmSync(top, { recursive: true }));
+
+const rules = {
+  'rollouts.yml': 'production: {b: 100}\nstaging: {c: 100}\n',
+  'fairway.yml': { revisions: { a: { retired: true }, b: {}, c: {} }, exclude: ['db'] },
+};
+
+async function messages(command: string, files: Files): Promise<string> {
+  const cwd = mkdtempSync(join(top, 'run-'));
+  for (const [name, content] of Object.entries({ ...rules, ...files })) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content));
+  }
+  const { stdout, stderr } = await capture(command.split(' '), { cwd });
+  return stdout + stderr;
+}
+
+const workload = (name: string, namespace: string, labels = {}) => ({
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name, namespace },
+  spec: { template: { metadata: { labels }, spec: {} } },
+});
+const namespace = (name: string, labels = {}) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
+const patched = (target: object, resources = ['shop.yaml', 'staging.yaml', 'db.yaml']): Files => ({
+  ...Object.fromEntries(['shop', 'staging', 'db'].map((name) => [`k/${name}.yaml`, workload(name, name)])),
+  'k/patch.yaml': workload('any', 'default'),
+  'k/kustomization.yaml': { resources, patches: [{ path: 'patch.yaml', target }] },
+});
+const [retired, off, ambient] = [
+  { 'istio.io/rev': 'a' },
+  { 'istio-injection': 'disabled' },
+  { 'istio.io/dataplane-mode': 'ambient' },
+];
+const twice = (name: string, a: object, b = {}): Files => ({
+  'k/a.yaml': namespace(name, a),
+  'k/b.yaml': namespace(name, b),
+});
+const gateway = {
+  apiVersion: 'gateway.networking.k8s.io/v1',
+  kind: 'Gateway',
+  metadata: { name: 'g', namespace: 'db', labels: retired },
+  spec: { gatewayClassName: 'istio' },
+};
+
+const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[] = [
+  ['a patch for another revision', patched({ kind: 'StatefulSet' }), /rev=b to .*staging, which needs c/],
+  ['a patch for an excluded workload', patched({ name: 'db' }), /db, which needs none/],
+  ['a patch for the same revision', patched({ namespace: 'shop' })],
+  ['a patch for unknown workloads', patched({}, []), /workloads that are not in the input/],
+  ['injection that is off in one file', twice('shop', off), /those in k\/b.yaml do not/],
+  ['the ambient mode in one file', twice('shop', {}, ambient), /those in k\/a.yaml do not/],
+  ['injection that is off in both files', twice('shop', off, off)],
+  ['different labels of an excluded namespace', twice('db', off)],
+  ['a retired label of a Namespace', { 'k/a.yaml': namespace('db', retired) }, /retired revision a/],
+  ['a retired label without effect', { 'k/a.yaml': namespace('db', { ...retired, ...off }) }],
+  ['a retired label of an excluded Gateway', { 'k/a.yaml': gateway }, /retired revision a/],
+  [
+    'a retired label of an ambient workload',
+    { 'k/a.yaml': workload('w', 'db', { ...retired, ...ambient }) },
+    /a is retired/,
+  ],
+  [
+    'a transformer',
+    { 'k/a.yaml': { apiVersion: 'builtin', kind: 'LabelTransformer', labels: retired } },
+    /rendered-label/,
+  ],
+];
+
+for (const [what, files, warning] of rows)
+  test(`${what} ${warning === undefined ? 'is not' : 'is'} reported`, async () =>
+    assert.match(await messages('mutate --check k', files), warning ?? /^(?!.*warning).* workloads would change/s));
+
+test('a fairway.yml above the rollouts file is reported', async () => {
+  const files = { 'x/y/eu.yml': 'production: {a: 100}\n' };
+  for (const command of ['validate --rollouts x/y/eu.yml', 'plan --from none --to ./x/y/eu.yml'])
+    assert.match(await messages(command, files), /fairway\.yml.*this file is not read/);
+  assert.doesNotMatch(await messages('validate --rollouts x/y/eu.yml --fleet fairway.yml', files), /is not read/);
+});
+
+test('--check fails without input', async () => assert.match(await messages('mutate --check', {}), /input is empty/));
+
+test('plan reports the retired proxy of a pod whose template has moved', async () => {
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'w', controller: true }];
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"a"}' };
+  const files = {
+    'k/set.yaml': workload('w', 'shop', { 'istio.io/rev': 'b' }),
+    'k/pod.yaml': {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'w-0', namespace: 'shop', ownerReferences, annotations },
+      spec: {},
+    },
+  };
+  assert.match(await messages('plan --from rollouts.yml --manifests k', files), /still have it: shop\/StatefulSet\/w/);
+});

@@ -1,0 +1,21 @@
+// The warnings that need all files of a run: a Service or a kustomization and its workload are in two files.
+import { lostPods } from './lost-pods.ts';
+import { mergedPatches } from './merged-patches.ts';
+import { namespaceConflicts } from './namespace-conflicts.ts';
+import type { PlacedRemark } from './object-remark.ts';
+import { renderedNamespaces } from './rendered-namespace.ts';
+import { type MutatedFile, targetedPatches } from './targeted-patches.ts';
+
+type Setting = Parameters<typeof lostPods>[1] & Parameters<typeof renderedNamespaces>[1];
+
+/** The warnings for each file. */
+export function sharedRemarks(files: readonly MutatedFile[], setting: Setting): readonly (readonly PlacedRemark[])[] {
+  const found = [
+    lostPods(files, setting),
+    renderedNamespaces(files, setting),
+    mergedPatches(files, setting.kinds),
+    targetedPatches(files, setting.kinds),
+    namespaceConflicts(files, setting.revisionOf),
+  ];
+  return files.map((_, i) => found.flatMap((remarks) => remarks[i] ?? []));
+}
