@@ -155,7 +155,7 @@ plan() {
   if [ -s "$work/out" ]; then
     { printf '%s\n\n%s\n' "$marker" "$title"; printf '%s' "$note"; tail -n +4 "$work/out"; } >"$work/plan.md"
   else
-    { printf '%s\n\n%s\n\nNo plan: a file is invalid.\n\n' "$marker" "$title"; code_block "$work/log" text; } >"$work/plan.md"
+    { printf '%s\n\n%s\n\nNo plan: a file is invalid, or cannot be read.\n\n' "$marker" "$title"; code_block "$work/log" text; } >"$work/plan.md"
   fi
   head -c 1000000 "$work/plan.md" >>"$summary"
   [ "$status" -ne 1 ] || echo 'moves=true' >>"${GITHUB_OUTPUT:-/dev/null}"

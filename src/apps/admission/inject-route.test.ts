@@ -189,8 +189,10 @@ test('an injection that does not end rejects its pod, and the next pod is inject
       for (;;);
     },
   };
-  const answerTo = (metadata: object) => answered(reviewer?.review(review(metadata), 20_000)).answer;
+  const answerTo = (metadata: object, length = 20_000) => answered(reviewer?.review(review(metadata), length)).answer;
   const before = answerTo({});
   assert.match(answerTo({ annotations }).rejection ?? '', /^injection took more than 2 s/);
+  Object.assign(annotations, { 'inject.istio.io/templates': 'sidecar' });
+  assert.match(answerTo({ annotations }, 500).rejection ?? '', /^injection took/);
   assert.deepEqual([answerTo({}), before.rejection], [before, undefined]);
 });

@@ -12,8 +12,8 @@ import {
   type ReviewContext,
 } from '../../core/sidecar/inject/index.ts';
 import { detachText } from '../../core/std/detach.ts';
-import type { JsonObject } from '../../core/std/json.ts';
-import { controlPlaneNamespace } from '../../core/workload/index.ts';
+import { type JsonObject, objectAt } from '../../core/std/json.ts';
+import { controlPlaneNamespace, templatesKey } from '../../core/workload/index.ts';
 import type { Log } from '../../ports/log.ts';
 import { answerCache } from './answer-cache.ts';
 import type { InjectorConfigs } from './injector-configs.ts';
@@ -65,7 +65,7 @@ function review(body: unknown, length: number, context: ReviewContext, log: Log)
   }
   const { uid, namespace, dryRun, pod: object } = incoming.request;
   const { revision } = context;
-  const result = (length > usualLength ? injectInTime : injectReview)({ object, namespace }, context);
+  const result = injectInTime({ object, namespace }, length, context);
   const fields = { pod: displayName(object, namespace), revision, dryRun };
   if (result.kind === 'rejected') return rejectPod(uid, { ...fields, message: detachText(result.message) }, log);
   const { verdict, because, patch } =
@@ -77,12 +77,21 @@ function review(body: unknown, length: number, context: ReviewContext, log: Log)
   return { kind: 'answered', answer, verdict, because, dryRun, afterwards };
 }
 
-/** Shorter reviews have no time limit, because it would add a sixth to their processor time. */
 const usualLength = 16_000;
 const limitSeconds = 2;
 
-/** The limits on a pod's size cannot cover all that a template does with it. */
-function injectInTime(request: JsonObject, context: ReviewContext): ReturnType<typeof injectReview> {
+/**
+ * The limits on a pod's size cannot cover all that a template does with it. Small pods without their own templates or ProxyConfigs have
+ * no time limit, because it would add a sixth to their processor time.
+ */
+function injectInTime(
+  request: { object: JsonObject; namespace: string },
+  length: number,
+  context: ReviewContext,
+): ReturnType<typeof injectReview> {
+  const namesTemplates = templatesKey in objectAt(objectAt(request.object, 'metadata'), 'annotations');
+  const hasConfigs = context.proxyConfigs?.has(request.namespace) === true;
+  if (length <= usualLength && !namesTemplates && !hasConfigs) return injectReview(request, context);
   const message = `injection took more than ${limitSeconds} s: try again, or make the pod or its annotations smaller`;
   return runWithin(limitSeconds * 1000, () => injectReview(request, context)) ?? { kind: 'rejected', message };
 }

@@ -1,8 +1,10 @@
 // `proxy` on a host in virtual time: which requests and signals Envoy gets, and when.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runProxy } from './agent.ts';
 import { answer, fakeHost, readyEnvoy, refused } from './testing/fake-host.ts';
+import { runWait } from './wait.ts';
 
 const env = {
   PROXY_CONFIG: '{"customConfigFile":"/b.json","configPath":"/etc/p"}',
@@ -204,6 +206,20 @@ for (const [what, more] of [
     };
     assert.deepEqual([await exitCode([]), await exitCode(['--compat', 'istio'])], [69, 0]);
   });
+
+test('after SIGTERM a ready proxy exits with 69 only if its last `wait` has timed out', async () => {
+  const exitCode = async (...timeouts: number[]): Promise<number> => {
+    const host = fakeHost();
+    host.files.write('./etc/istio/proxy', '');
+    const code = runProxy(['sidecar'], env, host);
+    for (const seconds of timeouts)
+      await Promise.all([runWait([`--timeoutSeconds=${seconds}`], host), host.advance(1000)]);
+    host.terminate();
+    await host.advance(30_000);
+    return code;
+  };
+  assert.deepEqual([await exitCode(0), await exitCode(1), await exitCode(0, 1)], [69, 0, 0]);
+});
 
 test('if Envoy exits by itself, the agent returns its status and writes the termination message', async () => {
   const host = fakeHost();

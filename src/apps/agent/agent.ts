@@ -1,4 +1,5 @@
 // `proxy`: starts everything that a proxy needs, waits until Envoy exits, and stops everything. `run` shows the order.
+
 import { nameTableType, proxyConfigType, trustAnchorsIn } from '../../core/sidecar/xds/index.ts';
 import type { Host } from '../../ports/host.ts';
 import { grpcBootstrapProblem, writeGrpcBootstrap } from './bootstrap/grpc.ts';
@@ -15,6 +16,7 @@ import { createPorts } from './ports.ts';
 import { proxyTable } from './settings/proxy.ts';
 import { readTable } from './settings/table.ts';
 import type { Env } from './sources.ts';
+import { failedWaitFile } from './wait.ts';
 import type { OwnTypes } from './xds/server.ts';
 import { createXdsProxy } from './xds/xds.ts';
 
@@ -54,7 +56,7 @@ async function run(config: AgentConfig, context: Context): Promise<number> {
 
   host.processes.onTerminate(() => {
     handOver();
-    proxy.feed({ kind: 'terminate' });
+    proxy.feed({ kind: 'terminate', hasWaitFailed: host.files.exists(failedWaitFile) });
   });
   // The status server starts first, so that probes get a response during the start. Envoy starts last, because it needs all other parts.
   const problem =

@@ -33,10 +33,9 @@ const workload = (name: string, namespace: string, labels = {}) => ({
   spec: { template: { metadata: { labels }, spec: {} } },
 });
 const namespace = (name: string, labels = {}) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
-const patched = (target: object, resources = ['shop.yaml', 'staging.yaml', 'db.yaml']): Files => ({
-  ...Object.fromEntries(['shop', 'staging', 'db'].map((name) => [`k/${name}.yaml`, workload(name, name)])),
+const patched = (target: object, more = {}): Files => ({
   'k/patch.yaml': workload('any', 'default'),
-  'k/kustomization.yaml': { resources, patches: [{ path: 'patch.yaml', target }] },
+  'k/kustomization.yaml': { ...more, patches: [{ path: 'patch.yaml', target }] },
 });
 const [retired, off, ambient] = [
   { 'istio.io/rev': 'a' },
@@ -55,10 +54,13 @@ const gateway = {
 };
 
 const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[] = [
-  ['a patch for another revision', patched({ kind: 'StatefulSet' }), /rev=b to .*staging, which needs c/],
-  ['a patch for an excluded workload', patched({ name: 'db' }), /db, which needs none/],
+  ['a patch for all namespaces', patched({ kind: 'StatefulSet' }), /its patch patch.yaml gives the same/],
+  ['a patch for a pattern of namespaces', patched({ namespace: 's.*' }), /rendered-label/],
+  ['a patch for another revision', patched({ name: 'any', namespace: 'staging' }), /rendered-label/],
+  ['a patch for an excluded namespace', patched({}, { namespace: 'db' }), /rendered-label/],
   ['a patch for the same revision', patched({ namespace: 'shop' })],
-  ['a patch for unknown workloads', patched({}, []), /workloads that are not in the input/],
+  ['a patch in a kustomization with the same revision', patched({}, { namespace: 'shop' })],
+  ['a patch for its own workload', patched({ name: 'any' })],
   ['injection that is off in one file', twice('shop', off), /those in k\/b.yaml do not/],
   ['the ambient mode in one file', twice('shop', {}, ambient), /those in k\/a.yaml do not/],
   ['injection that is off in both files', twice('shop', off, off)],

@@ -66,7 +66,7 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
 
 function failToRead(place: Place, cause?: unknown): never {
   if (cause instanceof UsageError) throw cause;
-  const hint = 'if this is a partial clone, give Git credentials for the remote, or clone without a filter';
+  const hint = 'check the path. In a partial clone, give Git credentials for the remote, or clone without a filter';
   throw new UsageError(`Git cannot read ${showPlace(place)}`, { cause, hint });
 }
 

@@ -25,3 +25,6 @@ test('the number of values is limited too', () => {
 
 test('a string of two million backslashes is read once', () =>
   assert.equal(nestsBeyond(`"${'\\'.repeat(2_000_000)}"[[`, 1), true));
+
+test('numbers count more as keys, but not as values', () =>
+  assert.deepEqual([nestsBeyond('{"34":{}}', 9, 5), nestsBeyond('{"a":"34","b":{}}', 9, 5)], [true, false]));

@@ -4,16 +4,22 @@ const quote = 0x22;
 const backslash = 0x5c;
 const comma = 0x2c;
 
+/** V8 needs up to 370 bytes for an object with a number as its key, and 64 for another one. */
+const numberKeyCount = 5;
+
 /**
  * Whether `{` and `[` outside of strings are nested deeper than the limit, or whether there are more than `maxCount` of them and of
- * commas together, which is at least the number of values. Takes linear time.
+ * commas together, which is at least the number of values. A key that starts with a digit counts more. Takes linear time.
  */
 export function nestsBeyond(text: string, limit: number, maxCount = Number.POSITIVE_INFINITY): boolean {
   let [depth, count] = [0, 0];
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    if (code === quote) i = endOfString(text, i);
-    else if (code === 0x7b || code === 0x5b) {
+    if (code === quote) {
+      const first = text.charCodeAt(i + 1);
+      i = endOfString(text, i);
+      if (first >= 0x30 && first <= 0x39 && text[i + 1] === ':') count += numberKeyCount;
+    } else if (code === 0x7b || code === 0x5b) {
       depth++;
       if (depth > limit || ++count > maxCount) return true;
     } else if (code === comma) {

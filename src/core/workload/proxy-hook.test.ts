@@ -4,6 +4,8 @@ import { endingRequest, longestHookSeconds } from './proxy-hook.ts';
 
 const rows: readonly (readonly [command: string[], seconds: number, ending?: string])[] = [
   [['sleep', '1m'], 60],
+  [['sh', '-c', '# sleep 60\necho "sleep 5 (or more); bye"; sleep 5'], 5],
+  [['sh', '-c', 'echo "step #1"; /wait-for-app'], Infinity],
   [['sh', '-ec', 'sleep 5'], 5],
   [['/usr/bin/env', 'bash', '-eo', 'pipefail', '-c', 'set -x\n# wait\nsleep "2.5" >/dev/null 2>&1 || true'], 2.5],
   [['sh', '-c', 'curl -X POST \\\n localhost:15000/healthcheck/fail; echo $POD > /proc/1/fd/1; sleep 5'], 5],

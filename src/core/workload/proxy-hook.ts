@@ -5,8 +5,11 @@ import { preStopSeconds } from './pre-stop-seconds.ts';
 /** The sum of the hook's sleeps. A hook with a loop or an unknown program may wait for the application, so it has no limit. */
 export function longestHookSeconds(preStop: JsonObject): number {
   const { port } = objectAt(preStop, 'httpGet');
-  const isKnown = port === undefined ? commandsOf(preStop).every(hasKnownTime) : ownPorts.has(port);
-  return isKnown ? preStopSeconds({ lifecycle: { preStop } }) : Number.POSITIVE_INFINITY;
+  if (port !== undefined) return ownPorts.has(port) ? 0 : Number.POSITIVE_INFINITY;
+  const commands = commandsOf(preStop);
+  if (!commands.every(hasKnownTime)) return Number.POSITIVE_INFINITY;
+  const exec = { command: commands.filter((each) => plainSleep.test(each)) };
+  return preStopSeconds({ lifecycle: { preStop: { ...preStop, exec } } });
 }
 
 /** The path of the hook's request after which the proxy no longer waits for the application: `drain` or `quitquitquit`. */
@@ -16,17 +19,18 @@ export function endingRequest(preStop: JsonObject): string | undefined {
 
 const ownPorts: ReadonlySet<unknown> = new Set([15_000, 15_020, 15_021]);
 
-/** Without the shell, comments and redirections. */
+/** Without the shell, printed texts, comments and redirections. */
 function commandsOf(hook: JsonObject): readonly string[] {
   const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
   const script = words
     .join(' ')
     .replace(/^(?:[\w/]*env )?[\w/]*sh (?:-\w+ |pipefail ){1,9}/, '')
+    .replaceAll(/\b(echo|printf) ("[^"]*"|'[^']*')/g, (all, name: string) => (/\$\(|`/.test(all) ? all : name))
     .replaceAll(/(?:^|\s)#.*|\\\n|(?: [\d&])?>>?&? ?[\w/.-]+/g, '');
   return script.split(/[;\n]|&&|\|\||& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
 }
 
-const quickCommand = /^(?:[\w/]*\/)?(?:echo|printf|date|touch|rm|set|exit|true|:)(?: [^(`|]*)?$/;
+const quickCommand = /^(?:[\w/]*\/)?(?:echo|printf|date|touch|rm|set|exit|true|:)(?: [^(`|&]*)?$/;
 const plainSleep = /^(?:[\w/]*\/)?sleep(?: +["']?\d{1,6}(?:\.\d+)?[smhd]?["']?){1,9}$/;
 
 function hasKnownTime(command: string): boolean {

@@ -1,6 +1,7 @@
 // A copy of the configuration for the new revision replaces the one for the old revision. Its name differs only in numbers. Other names
 // count if the pods get as many objects as they lose. Each patch of an EnvoyFilter counts as an object.
 import { boundPath } from './bound-config.ts';
+import { minorOf } from './istio-version.ts';
 import { type Labels, revisionKey } from './labels.ts';
 import type { ChangedPods, ProxyVersions, Selecting } from './selecting.ts';
 
@@ -15,7 +16,9 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
     if (purpose === undefined) return false;
     // Pods without the label are assumed to have had the revision of this object.
     const revision =
-      pods.before[revisionKey] ?? selecting.selector.matchLabels?.[revisionKey] ?? guessRevision(selecting, versions);
+      pods.before[revisionKey] ??
+      selecting.selector.matchLabels?.[revisionKey] ??
+      guessRevision(selecting, pods, versions);
     const [before, after] = [stemsOf(purpose, pods, revision), stemsOf(purpose, pods)];
     const [old = 0, now = 0] = [before, after].map(({ byStem }) => byStem.get(stemOf(selecting))?.length);
     // Without the old version, it is not known which other patches have applied.
@@ -24,18 +27,17 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
   };
 }
 
-/** The name of a revision with the newest version that the pattern of a patch names and matches; '' if there is none. */
-function guessRevision({ versions: wanted, namespace }: Selecting, { matches }: ProxyVersions): string {
-  const { pattern = '' } = wanted ?? {};
-  // `^1\.2[3-5].*` becomes `^1.25.*`, and `1\.(24|25)` becomes `1.25`.
-  const plain = pattern
-    .slice(0, 200)
-    .replaceAll('\\', '')
-    .replaceAll(/\[[\d-]*(\d)\]|\([\d|]*\|(\d+)\)/g, '$1$2');
-  const [, minor, patch = '0'] = /^.*\b1\.(\d\d)(?:\.(\d+))?/.exec(plain) ?? [];
-  return minor !== undefined && matches(pattern, `1.${minor}.${patch}`, namespace) === true
-    ? `1-${minor}-${patch}`
-    : '';
+/** Istio supports upgrades by one or two minor versions. Returns a revision of such a version that the patch matches; '' if there is none. */
+function guessRevision(
+  { versions: wanted, namespace }: Selecting,
+  { after }: ChangedPods,
+  { matches, versionOf }: ProxyVersions,
+): string {
+  const next = versionOf(after[revisionKey] ?? '');
+  if (wanted === undefined || next === undefined) return '';
+  const [, patch = '0'] = /\d\d\\?\.(\d\d?)/.exec(wanted.pattern) ?? [];
+  const earlier = [1, 2].map((back) => `1.${minorOf(next) - back}.${patch}`);
+  return earlier.find((version) => matches(wanted.pattern, version, namespace))?.replaceAll('.', '-') ?? '';
 }
 
 interface Stems {

@@ -11,20 +11,20 @@ import type { AgentFacts } from './readiness.ts';
 
 export function withoutEnvoy(agentFacts: () => AgentFacts, { enabled }: ProxyPolicy): Proxy {
   const { promise: exited, resolve: exit } = Promise.withResolvers<number>();
-  let isStarted = false;
-  let wasReady = false;
+  let [isStarted, wasReady] = [false, false];
   const readiness = (): Readiness => {
     if (!isStarted) return { ready: false, reason: 'the agent is starting' };
     const verdict = checkAgentReadiness(agentFacts());
     wasReady ||= verdict.ready;
     return verdict;
   };
+  const wasInTime = ({ hasWaitFailed = false }): boolean => !hasWaitFailed && (wasReady || readiness().ready);
   return {
     readiness: () => Promise.resolve(readiness()),
     readyAfterMs: () => undefined,
-    feed: ({ kind }) => {
-      if (kind === 'quit') exit(0);
-      if (kind === 'terminate') exit(wasReady || readiness().ready || !enabled['exit-code'] ? 0 : failedStartCode);
+    feed: (input) => {
+      if (input.kind === 'quit') exit(0);
+      if (input.kind === 'terminate') exit(wasInTime(input) || !enabled['exit-code'] ? 0 : failedStartCode);
     },
     stopOld: () => Promise.resolve(undefined),
     start: () => {

@@ -217,7 +217,12 @@ function merge(reader: Reader, target: Record<string, Json>, value: Json): void 
   for (const source of Array.isArray(value) ? (value as readonly Json[]) : [value]) {
     if (typeof source !== 'object' || source === null || Array.isArray(source))
       fail(reader, 'map merge requires map or sequence of maps as the value');
-    for (const [key, inner] of Object.entries(source)) if (!Object.hasOwn(target, key)) put(target, key, inner);
+    const entries = Object.entries(source);
+    // Each level of nested merges copies all keys again.
+    reader.repeated += entries.length;
+    if (reader.repeated > maxRepeated)
+      fail(reader, `merges and aliases repeat more than ${maxRepeated} keys and characters`);
+    for (const [key, inner] of entries) if (!Object.hasOwn(target, key)) put(target, key, inner);
   }
 }
 

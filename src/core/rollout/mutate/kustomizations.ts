@@ -15,8 +15,15 @@ interface Kustomization {
   readonly offset: number;
   /** The paths of the files and folders that it renders. */
   readonly resources: readonly string[];
-  /** Its patches in files that have a target. `name` is the path as it is written. */
-  readonly patches: readonly Readonly<{ name: string; path: string; target: JsonObject }>[];
+  readonly patches: readonly TargetedPatch[];
+}
+
+/** An item of `patches` with a file and a target. */
+export interface TargetedPatch {
+  /** The path as it is written. */
+  readonly name: string;
+  readonly path: string;
+  readonly target: JsonObject;
 }
 
 /** By folder. */
@@ -51,7 +58,7 @@ function resourcesOf(kustomization: JsonObject): readonly string[] {
   });
 }
 
-function patchesOf(kustomization: JsonObject, folder: string): Kustomization['patches'] {
+function patchesOf(kustomization: JsonObject, folder: string): readonly TargetedPatch[] {
   return objectsAt(kustomization, 'patches').flatMap(({ path: name, target }) =>
     typeof name === 'string' && isObject(target) ? [{ name, path: below(folder, name), target }] : [],
   );

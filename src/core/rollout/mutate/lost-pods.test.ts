@@ -325,6 +325,7 @@ test('without the old label, each patch of an EnvoyFilter needs its own replacem
   const count = (...patterns: string[]) => warnings(filter(patterns), 'app: shop').length;
   for (const old of ['^1\\.25.*', '1.25.2', '^1\\.2[3-5]', '^1\\.(24|25)'])
     assert.deepEqual([count(old, '^1\\.2[4-9]'), count(old, old, '1.26'), count(old, '1.26')], [1, 1, 0], old);
+  for (const other of ['1.18', '1.27']) assert.equal(count(other, other, '1.26'), 0, other);
 });
 
 test('if the new version is unknown, the warning says what to check', () => {

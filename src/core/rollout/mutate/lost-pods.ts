@@ -75,13 +75,17 @@ function withoutTag(pods: Moved, { versions }: Setting): Moved {
 
 function movedOf({ source, result }: MutatedStream, { kinds, namespace }: Setting): readonly Moved[] {
   if (result.edits.length === 0) return [];
-  const after = readWorkloads(byteText(mutatedText(source, result)), kinds).workloads;
+  const after = mutatedWorkloads({ source, result }, kinds);
   return readWorkloads(source, kinds).workloads.flatMap((workload, i) => {
     const [old, now] = [workload.pod?.labels ?? {}, after[i]?.pod?.labels ?? {}];
     return old[revisionKey] === now[revisionKey]
       ? []
       : [{ workload, namespace: workload.namespace ?? namespace, before: old, after: now }];
   });
+}
+
+export function mutatedWorkloads({ source, result }: MutatedStream, kinds: readonly KindRule[]): readonly Workload[] {
+  return readWorkloads(byteText(mutatedText(source, result)), kinds).workloads;
 }
 
 /** One object for each controller and set of labels. Krispr keeps a tag, and a label by which the owner selects. */

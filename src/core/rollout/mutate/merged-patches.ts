@@ -1,11 +1,9 @@
 // Warns of a workload that must have no sidecar, but gets the revision label when kustomize merges it with its patch or its base.
-import { byteText } from '../../formats/manifest/index.ts';
 import { type KindRule, keysOf, membershipOf, revisionKey } from '../../workload/index.ts';
-import { readWorkloads, type Workload } from '../../workload/manifests/index.ts';
-import type { MutatedStream } from './lost-pods.ts';
+import type { Workload } from '../../workload/manifests/index.ts';
+import { type MutatedStream, mutatedWorkloads } from './lost-pods.ts';
 import type { Named } from './named.ts';
 import type { PlacedRemark } from './object-remark.ts';
-import { mutatedText } from './stream.ts';
 
 /** Injectors ignore these reasons to skip a workload. */
 const unknownToInjectors: ReadonlySet<string> = new Set(['windows', 'ambient']);
@@ -17,9 +15,7 @@ export function mergedPatches(
 ): readonly (readonly PlacedRemark[])[] {
   const skipped = streams.map(({ result }) => result.remarks.filter(({ code }) => unknownToInjectors.has(code)));
   if (skipped.every((remarks) => remarks.length === 0)) return skipped;
-  const workloads = streams.flatMap(
-    ({ source, result }) => readWorkloads(byteText(mutatedText(source, result)), kinds).workloads,
-  );
+  const workloads = streams.flatMap((stream) => mutatedWorkloads(stream, kinds));
   const byName = Map.groupBy(workloads, keyOf);
   return skipped.map((remarks) =>
     remarks.filter((each) => getsSidecar(each, byName.get(keyOf(each)) ?? [])).map(warningOf),

@@ -14,7 +14,7 @@ export function sharedRemarks(files: readonly MutatedFile[], setting: Setting): 
     lostPods(files, setting),
     renderedNamespaces(files, setting),
     mergedPatches(files, setting.kinds),
-    targetedPatches(files, setting.kinds),
+    targetedPatches(files, setting),
     namespaceConflicts(files, setting.revisionOf),
   ];
   return files.map((_, i) => found.flatMap((remarks) => remarks[i] ?? []));

@@ -45,7 +45,7 @@ export function finish(context: Context, stage: Stage): readonly string[] {
   if (context.isFairway) warnings.push(...applyFixes(context, stage));
   setMetadata(request, pod, context.isFairway ? withoutUserVolumes(stage) : template);
   orderContainers(pod, context.holdsApplication);
-  return warnings;
+  return context.isFairway ? [...warnings, ...podWarnings(pod, agentPort(pod, context))] : warnings;
 }
 
 /** Istio's injector names the port of the mesh, also if the pod's agent has another one, or none. */
@@ -103,7 +103,7 @@ function applyFixes(context: Context, { pod, original, template }: Stage): reado
     userProxy: findProxy(original),
   });
   setDrainDeadline(pod);
-  return [...warnings, ...podWarnings(pod, statusPort)];
+  return warnings;
 }
 
 /** A volume can have only one source. Another one, such as the CSI driver of SPIRE, replaces the template's emptyDir. */

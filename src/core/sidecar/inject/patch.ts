@@ -10,11 +10,15 @@ export type PatchOperation =
   | { readonly op: 'move'; readonly from: string; readonly path: string }
   | { readonly op: 'remove'; readonly path: string };
 
+/** Below a longer path the whole value is replaced, because each operation would repeat the path. */
+const maxPathLength = 200;
+
 /** The operations that change `from` to `to`. */
 export function diff(from: JsonValue, to: JsonValue, path = ''): PatchOperation[] {
   if (from === to) return [];
-  if (isObject(from) && isObject(to)) return diffObjects(from, to, path);
-  if (Array.isArray(from) && Array.isArray(to)) return diffLists(from, to, path);
+  const isShort = path.length <= maxPathLength;
+  if (isShort && isObject(from) && isObject(to)) return diffObjects(from, to, path);
+  if (isShort && Array.isArray(from) && Array.isArray(to)) return diffLists(from, to, path);
   return sameJson(from, to) ? [] : [{ op: 'replace', path, value: to }];
 }
 

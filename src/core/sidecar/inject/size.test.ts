@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { JsonValue } from '../../std/json.ts';
 import { defaultConfigText, defaultValuesText, injectReview, type JsonObject, parseInjector } from './index.ts';
 import { strategicMerge } from './merge.ts';
+import { diff } from './patch.ts';
 import { wholePod } from './schema/schema.ts';
 import { checkRenderedSize } from './size.ts';
 
@@ -170,4 +171,23 @@ test('a patch cannot repeat an item many times', () => {
 test('a short result of a template cannot have thousands of containers', () => {
   const patch = { spec: { initContainers: many(2300, () => ({ name: 'a' })) } };
   assert.throws(() => checkRenderedSize(patch, { length: 30_000, templates: 1 }), /2300 containers/);
+});
+
+const keys = Array.from({ length: 1000 }, (_, i) => `k${i}`);
+
+test('a patch does not repeat a long key', () => {
+  const long = 'x'.repeat(10_000);
+  const patch = diff({ [long]: Object.fromEntries(keys.map((key) => [key, 0])) }, { [long]: {} });
+  assert.deepEqual(patch, [{ op: 'replace', path: `/${long}`, value: {} }]);
+});
+
+test('nested YAML merges copy a limited number of keys', () => {
+  const config = `${'{<<: '.repeat(90)}{${keys.join()}}${'}'.repeat(90)}`;
+  assert.match(resultOf({ annotations: { 'proxy.istio.io/config': config } }), /merges and aliases repeat/);
+});
+
+test('warnings use the final order of the containers', () => {
+  const lifecycle = { postStart: { exec: { command: ['curl', 'localhost:15021/healthz/ready'] } } };
+  const object = { metadata: { name: 'p' }, spec: { containers: [{ name: 'app', lifecycle }] } };
+  assert.match(JSON.stringify(injectReview({ object }, { ...context, nativeSidecars: false })), /may never start/);
 });

@@ -42,7 +42,7 @@ export function logLine(event: ProxyEvent): LogLine {
     case 'stopped':
       return event.code === undefined
         ? info('proxy has exited', { because: event.because })
-        : warn('proxy has exited without having been ready', { because: event.because, exitCode: event.code });
+        : warn('proxy has exited without having been ready in time', { because: event.because, exitCode: event.code });
     case 'died':
       return died(event);
   }

@@ -37,18 +37,18 @@ export function beginProxy(policy: ProxyPolicy, nowMs: number): Step {
 /** Accepts every input in every state. `nowMs` never decreases. */
 export function transition(policy: ProxyPolicy, state: ProxyState, input: ProxyInput, nowMs: number): Step {
   const [next, effects] = step(policy, state, input, nowMs);
-  return [markFailedStart(state, next, input, nowMs), effects];
+  return [markFailedStart(state, next, input), effects];
 }
 
 /**
  * A proxy that has to stop before it was ever ready has failed. So has one that gets ready too late: after a failed postStart hook, the
  * kubelet runs the preStop hook before SIGTERM. A finished job stops the proxy with /quitquitquit.
  */
-function markFailedStart(before: ProxyState, after: ProxyState, { kind }: ProxyInput, nowMs: number): ProxyState {
+function markFailedStart(before: ProxyState, after: ProxyState, input: ProxyInput): ProxyState {
   if (after.at !== 'draining' && after.at !== 'stopping') return after;
-  const wasLate = before.at === 'serving' && nowMs - before.sinceMs < (before.lateStartMs ?? 0);
+  const wasLate = input.kind === 'terminate' && input.hasWaitFailed === true;
   const failedToStart = before.at === 'starting' || wasLate || 'failedToStart' in before;
-  return failedToStart && kind !== 'quit' && after.failedToStart !== true ? { ...after, failedToStart } : after;
+  return failedToStart && input.kind !== 'quit' && after.failedToStart !== true ? { ...after, failedToStart } : after;
 }
 
 function step(policy: ProxyPolicy, state: ProxyState, input: ProxyInput, nowMs: number): Step {
@@ -91,7 +91,8 @@ type Running = Extract<ProxyState, { at: 'starting' | 'serving' }>;
 function running(policy: ProxyPolicy, state: Running, input: ProxyInput, nowMs: number): Step {
   switch (input.kind) {
     case 'ready':
-      return state.at === 'serving' ? [state, []] : beginServing(nowMs - state.sinceMs, nowMs);
+      if (state.at === 'serving') return [state, []];
+      return [{ at: 'serving', sinceMs: nowMs }, [log({ kind: 'ready', afterMs: nowMs - state.sinceMs })]];
     case 'drain':
       return [
         { at: 'draining', phase: 'pre-stop', deadlineStartMs: nowMs },
@@ -107,14 +108,6 @@ function running(policy: ProxyPolicy, state: Running, input: ProxyInput, nowMs: 
     default:
       return [state, []];
   }
-}
-
-/** `wait` times out after 60 s. It starts a little earlier than Envoy. */
-const waitTimeoutMs = 55_000;
-
-function beginServing(afterMs: number, nowMs: number): Step {
-  const late = afterMs >= waitTimeoutMs && { lateStartMs: afterMs };
-  return [{ at: 'serving', sinceMs: nowMs, ...late }, [log({ kind: 'ready', afterMs })]];
 }
 
 function preStopDrain(policy: ProxyPolicy, state: PreStopDrain, input: ProxyInput, nowMs: number): Step {

@@ -24,7 +24,7 @@ export const improvementDocs = {
   'status-until-exit': 'the status port answers until the agent exits; `/healthz/ready` returns 503 from SIGTERM on',
   'held-certificate': 'a certificate is served until it expires, even if the CA fails to renew it',
   'exit-code':
-    'if Envoy exits by itself, the agent exits with its status (128+n for a signal) and writes the reason to the termination log. If SIGTERM arrives before Envoy was ever ready, the agent exits with 69, so that the kubelet restarts it with restartPolicy OnFailure. It also does if the start took 55 s or more, and Envoy has been ready for less than that time',
+    'if Envoy exits by itself, the agent exits with its status (128+n for a signal) and writes the reason to the termination log. If SIGTERM arrives before Envoy was ever ready, or after `wait` has timed out, the agent exits with 69, so that the kubelet restarts it with restartPolicy OnFailure',
 } as const;
 
 export type Improvement = keyof typeof improvementDocs;

@@ -4,8 +4,7 @@ import type { Reading } from './stats.ts';
 
 export type ProxyState =
   | { readonly at: 'starting'; readonly sinceMs: number }
-  /** `lateStartMs`: the duration of the start, if a `wait` hook has probably timed out. */
-  | { readonly at: 'serving'; readonly sinceMs: number; readonly lateStartMs?: number }
+  | { readonly at: 'serving'; readonly sinceMs: number }
   | PreStopDrain
   | TerminationDrain
   | Stopping
@@ -79,7 +78,7 @@ export type ProxyInput =
   /** The first successful readiness check. */
   | { readonly kind: 'ready' }
   /** SIGTERM or SIGINT. */
-  | { readonly kind: 'terminate' }
+  | { readonly kind: 'terminate'; readonly hasWaitFailed?: boolean }
   /** POST /drain, which a native sidecar's preStop hook sends. */
   | { readonly kind: 'drain' }
   /** POST /quitquitquit, which a finished job sends. */

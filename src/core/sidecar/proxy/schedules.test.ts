@@ -481,42 +481,6 @@ const rows: readonly (readonly [
     ['0 start', `60 ${inbound}`, '65 SIGTERM', '65.01 exit 69'],
   ],
   [
-    'a proxy that gets ready after its postStart hook has failed exits with 69',
-    {},
-    {
-      neverReady: true,
-      inputs: [
-        [63, { kind: 'ready' }],
-        [75, terminate],
-      ],
-    },
-    ['0 start', `75 ${inbound}`, '80 SIGTERM', '80.01 exit 69'],
-  ],
-  [
-    'a proxy that has served long after a late start exits with 0',
-    {},
-    {
-      neverReady: true,
-      inputs: [
-        [63, { kind: 'ready' }],
-        [200, terminate],
-      ],
-    },
-    ['0 start', `200 ${inbound}`, '205 SIGTERM', '205.01 exit 0'],
-  ],
-  [
-    'a proxy that was ready in time exits with 0',
-    {},
-    {
-      neverReady: true,
-      inputs: [
-        [50, { kind: 'ready' }],
-        [51, terminate],
-      ],
-    },
-    ['0 start', `51 ${inbound}`, '56 SIGTERM', '56.01 exit 0'],
-  ],
-  [
     'a second SIGTERM does not change the exit code of an Envoy that was never ready',
     {},
     {
