@@ -116,7 +116,7 @@ has_object() {
   [ "$(git cat-file --batch-check='%(objecttype)' --follow-symlinks <<<"$2" 2>/dev/null)" = "$1" ]
 }
 
-# Whether a partial clone has not fetched the file or its folder. `fairway plan` reports that.
+# Whether a partial clone has not fetched the file or its folder. `fairway plan` reports that. The mode of a regular file starts with 100.
 lacks_content() {
   local entry
   [[ $2 != ./../* ]] || return 1

@@ -11,7 +11,7 @@ import type { Metrics } from './metrics.ts';
 import type { ReviewResult } from './review-result.ts';
 
 export interface Reviewer {
-  /** `length` is that of the body's text. */
+  /** `length` is the number of characters in the request. */
   readonly review: (body: unknown, length?: number) => ReviewResult;
   /** Objects other than the body that the answer depends on; required for a route with a cache. */
   readonly dependencies?: AnswerDependencies;

@@ -76,7 +76,10 @@ async function readSources(paths: readonly string[], flags: MutateFlags, io: Io)
     }
   }
   if (problems.length > 0) throw new ManifestError(problems);
-  if (flags.check === true && sources.some(({ path, bytes }) => path === undefined && bytes.length === 0))
+  if (
+    flags.check === true &&
+    sources.some(({ path, bytes }) => path === undefined && bytes.every((byte) => byte <= 0x20))
+  )
     throw new UsageError('standard input is empty', { hint: 'check the command that writes the manifests' });
   return sources;
 }

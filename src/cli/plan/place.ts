@@ -56,10 +56,11 @@ export async function readPlace(place: Place, io: Io): Promise<TextFile | undefi
   const { cwd, path } = (await hasFolder(revision, written, io)) ? written : gitPlace(place, io);
   const git = gitAt(cwd, io);
   await git(['rev-parse', '--verify', '--quiet', `${revision}^{commit}`]).catch(explain(revision, cwd, io));
-  if (path.startsWith('./../')) return undefined;
+  const isOutsideRepository = path.startsWith('./../');
+  if (isOutsideRepository) return undefined;
   const text = await readBlob(git, `${revision}:${path}`).catch((cause: unknown) => failToRead(place, cause));
   if (text !== undefined) return { name: showPlace(place), text };
-  // Git can also report a file as missing if a partial clone lacks its content.
+  // Git can also report a file as missing if a partial clone lacks its content. The mode of a regular file starts with 100.
   const entry = await git(['ls-tree', revision, '--', path]).catch((cause: unknown) => failToRead(place, cause));
   return entry.startsWith('100') ? failToRead(place) : undefined;
 }

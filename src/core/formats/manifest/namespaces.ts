@@ -31,7 +31,7 @@ export function readNamespaces(source: ByteText): readonly PlacedNamespace[] {
 }
 
 interface PlacedNamespace extends NamespaceObject {
-  /** Of its document in the stream. */
+  /** Where its document starts in the stream. */
   readonly offset: number;
 }
 

@@ -26,7 +26,7 @@ export interface TargetedPatch {
   readonly target: JsonObject;
 }
 
-/** By folder. */
+/** Returns the kustomizations by the path of their folder. */
 export function kustomizationsIn(files: readonly ManifestFile[]): ReadonlyMap<string, Kustomization> {
   return new Map(files.flatMap(kustomizationOf).map((each) => [each.folder, each]));
 }

@@ -108,26 +108,30 @@ function write(proxy: JsonObject, { postStart, preStop }: Hooks): void {
 
 function generatedHooks(proxy: JsonObject, grace: number, input: LifecycleInput, warnings: string[]): Hooks {
   const { native, statusPort } = input;
-  const holds = input.holds && canWait(proxy, statusPort, warnings);
+  const holds = input.holds && canWait(proxy, warnings);
+  const waits = holds ? holdStartHook(statusPort, warnings) : {};
   // The startup probe of a native sidecar delays the next containers. Without the probe, a postStart hook must do that.
-  if (native) {
-    const waits = holds && proxy['startupProbe'] === undefined;
-    return { ...(waits ? { postStart: waitHook } : {}), ...drainHook(proxy, statusPort, warnings) };
-  }
-  if (!input.holds || !supports(proxy, 'waitCommand', 'fairway')) return {};
+  if (native) return { ...(proxy['startupProbe'] === undefined && waits), ...drainHook(proxy, statusPort, warnings) };
+  if (!holds) return {};
   const image = textAt(proxy, 'image') ?? '';
   const preStop = holdHook(image, grace);
   if (hasNoShell(image) && !hasFairwayAgent(image))
     warnings.push('the distroless image has no shell for the preStop hook, so the proxy stops with the application');
-  return { ...(holds && { postStart: waitHook }), ...(preStop === undefined ? {} : { preStop }) };
+  return { ...waits, ...(preStop === undefined ? {} : { preStop }) };
 }
 
-/** A container whose postStart hook fails is killed. Envoy forwards the hook's requests to the status port. */
-function canWait(proxy: JsonObject, port: number, warnings: string[]): boolean {
-  if (port !== 0 && supports(proxy, 'waitCommand', 'fairway')) return true;
-  const agent = port === 0 ? 'an agent without a status port' : agentName(proxy);
-  warnings.push(`${agent} cannot delay the application until the proxy is ready`);
+/** A container whose postStart hook fails is killed. */
+function canWait(proxy: JsonObject, warnings: string[]): boolean {
+  if (supports(proxy, 'waitCommand', 'fairway')) return true;
+  warnings.push(`${agentName(proxy)} cannot delay the application until the proxy is ready`);
   return false;
+}
+
+/** Envoy forwards the requests of this hook to the status port. */
+function holdStartHook(port: number, warnings: string[]): Hooks {
+  if (port !== 0) return { postStart: waitHook };
+  warnings.push('an agent without a status port cannot delay the application until the proxy is ready');
+  return {};
 }
 
 function drainHook(proxy: JsonObject, port: number, warnings: string[]): Hooks {

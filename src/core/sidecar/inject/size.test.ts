@@ -182,8 +182,8 @@ test('a patch does not repeat a long key', () => {
 });
 
 test('nested YAML merges copy a limited number of keys', () => {
-  const config = `${'{<<: '.repeat(90)}{${keys.join()}}${'}'.repeat(90)}`;
-  assert.match(resultOf({ annotations: { 'proxy.istio.io/config': config } }), /merges and aliases repeat/);
+  const text = `${'{<<: '.repeat(90)}{${keys.join()}}${'}'.repeat(90)}`;
+  assert.match(resultOf({ annotations: { 'proxy.istio.io/config': text } }), /merges and aliases repeat/);
 });
 
 test('warnings use the final order of the containers', () => {

@@ -130,12 +130,12 @@ function withoutRevision(assignment: Exclude<NamespaceRevision, { kind: 'assigne
 /** Says more about a label that stays, if its revision is retired. */
 function withRetired(verdict: Verdict, subject: Subject, { isRetired }: Pick<Settings, 'isRetired'>): Verdict {
   if (verdict.kind !== 'skips') return verdict;
-  const isExcluded = verdict.remark.code === 'excluded' || verdict.remark.code === 'ambient';
-  if (!isExcluded && verdict.remark.severity !== 'warning') return verdict;
+  const isUnmanaged = verdict.remark.code === 'excluded' || verdict.remark.code === 'ambient';
+  if (!isUnmanaged && verdict.remark.severity !== 'warning') return verdict;
   const present = textOf(subject.at('template', path)) ?? '';
   if (!isRetired(present)) return verdict;
   const message = `${verdict.remark.message}. ${present} is retired, so new pods start without a sidecar`;
-  const remark = isExcluded
+  const remark = isUnmanaged
     ? { ...warning('revision-in-use', message), hint: 'change the label yourself, or remove it' }
     : { ...verdict.remark, message, hint: 'recreate it with the new label' };
   return { kind: 'skips', remark };
