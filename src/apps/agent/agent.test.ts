@@ -207,6 +207,15 @@ for (const [what, more] of [
     assert.deepEqual([await exitCode([]), await exitCode(['--compat', 'istio'])], [69, 0]);
   });
 
+test('an application without ports has the whole drain after the sleep of the shutdown guard', async () => {
+  const host = fakeHost({ files: filesWithAnnotations('fairway.dev/shutdown-guard="7"') });
+  const code = runProxy(['sidecar'], env, host);
+  await host.advance(1000);
+  host.terminate();
+  await host.advance(30_000);
+  assert.deepEqual([await code, host.signals], [0, ['14000 SIGTERM']]);
+});
+
 test('after SIGTERM a ready proxy exits with 69 only if its last `wait` has timed out', async () => {
   const exitCode = async (...timeouts: number[]): Promise<number> => {
     const host = fakeHost();

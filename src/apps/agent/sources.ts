@@ -19,6 +19,7 @@ import {
 import type { Problem } from '../../core/std/errors.ts';
 import { hostPort } from '../../core/std/host-port.ts';
 import { textAt } from '../../core/std/json.ts';
+import { guardAnnotation, guardSeconds } from '../../core/workload/index.ts';
 import type { Host } from '../../ports/host.ts';
 import { podAddresses } from './addresses.ts';
 import { readAnnotations } from './pod-info.ts';
@@ -69,6 +70,7 @@ export async function readSources({ settings, role: name, env }: Invocation, hos
   const { value: proxyConfig, ...found } = await readProxyConfig(settings, annotations ?? {}, host);
   const app = readApplication(settings, proxyConfig, host);
   const override = readOverride(settings, host);
+  const guardMs = 1000 * guardSeconds(annotations?.[guardAnnotation]);
   const value: Sources = {
     role: role ?? 'sidecar',
     settings,
@@ -77,7 +79,7 @@ export async function readSources({ settings, role: name, env }: Invocation, hos
     annotations,
     addresses: podAddresses(settings.instanceIp, annotations ?? {}, host),
     bootstrapOverride: override.value,
-    policy: proxyPolicy({ ...drainSettings(role ?? 'sidecar', settings, proxyConfig), ...app.value.exit }),
+    policy: proxyPolicy({ ...drainSettings(role ?? 'sidecar', settings, proxyConfig), ...app.value.exit, guardMs }),
     probes: app.value.probes,
     scrapeTargets: app.value.scrapeTargets,
   };

@@ -17,6 +17,7 @@ export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.t
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
+export { guardAnnotation, guardSeconds } from './guard-annotation.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
 export { followsUnusualValues, injectValueProblem, meaningOf, unusualInjectValue } from './inject-value.ts';
 export { isAtLeast, isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';

@@ -13,6 +13,7 @@ export { readOnlyFindings } from './read-only-files.ts';
 export { durationMs } from './scenario/duration.ts';
 export { type Scenario, scenarioJsonSchema } from './scenario/format.ts';
 export { readScenario } from './scenario/read.ts';
+export { signalPrefixFindings } from './signal-prefix.ts';
 export { policyFor, type Simulation, simulate } from './simulate.ts';
 export { type SimulatedPod, startSimulatedPod } from './simulated-pod.ts';
 export { simulateTermination } from './termination.ts';

@@ -27,14 +27,14 @@ function mayStopApplication(hook: NonNullable<Container['lifecycle']>['preStop']
 /** Commands and keywords that often follow the application at the end of a script. */
 const closingCommand = /^(?:exit|echo|rm|true|:|fi|esac|\})(?:\s[^|]*)?$/;
 
-function scriptOf(words: readonly string[]): string {
+export function scriptOf(words: readonly string[]): string {
   const [shell = '', ...args] = words.slice(/(?:^|\/)(?:env|busybox)$/.test(words[0] ?? '') ? 1 : 0);
   const flag = /(?:^|\/)(?:ba|a|da|k|z)?sh$/.test(shell) ? args.findIndex((arg) => /^-[a-z]*c[a-z]*$/.test(arg)) : -1;
   return flag === -1 ? '' : (args.slice(flag + 1).find((arg) => !arg.startsWith('-')) ?? '');
 }
 
 /** Splits a script into commands, and hides quoted text, comments and substitutions. A pipe is one command, and one in the background ends with `&`. */
-function commandsOf(script: string): readonly string[] {
+export function commandsOf(script: string): readonly string[] {
   const inner = /\$\([^()]*\)/g;
   return script
     .replaceAll(/\\.|'[^']*'|"(?:[^"\\]|\\.)*"|`[^`]*`|(?<!\S)#[^\n]*/gs, (text) => (/^#|^\\\n/.test(text) ? '' : 'x'))

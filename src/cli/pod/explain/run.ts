@@ -21,6 +21,7 @@ import {
   hookDurationOf,
   policyFor,
   readOnlyFindings,
+  signalPrefixFindings,
   simulateTermination,
   terminationFindings,
   unknownFileFindings,
@@ -77,6 +78,7 @@ function risksOf(
   return [
     ...classicProxyRisks(asObject(spec), { endsMs, unknownHooks }),
     ...bridgeRisks(spec),
+    ...signalPrefixFindings(spec),
     ...budgetFindings(spec, termination),
   ];
 }

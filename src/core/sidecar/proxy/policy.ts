@@ -54,8 +54,11 @@ export interface ProxyPolicy {
 /** How the agent finds out that the application has exited. */
 export type AppExitCheck =
   | { readonly kind: 'none' }
-  /** All of these TCP ports refuse connections, and the application has no outbound connection. The list may be empty. */
-  | { readonly kind: 'ports'; readonly ports: readonly number[] }
+  /**
+   * All of these TCP ports refuse connections, and the application has no outbound connection. The list may be empty. The first check is
+   * `afterMs` after SIGTERM.
+   */
+  | { readonly kind: 'ports'; readonly ports: readonly number[]; readonly afterMs?: number }
   /**
    * None of these files exists. The program that runs the pod keeps one for each running container of the application.
    * Without files: no process of another container runs, in a pod whose containers share their processes.
@@ -80,6 +83,8 @@ export interface DrainSettings {
   /** Another proxy serves the outbound ports of the same application. */
   readonly drainOutbound?: boolean;
   readonly appPorts: readonly number[];
+  /** The sleep of the shutdown guard, which delays the application's SIGTERM. */
+  readonly guardMs?: number;
   /** FAIRWAY_APP_RUNNING; replaces `appPorts` if not empty. */
   readonly appFiles?: readonly string[];
   /** Whether the agent sees the processes of the pod's other containers (`shareProcessNamespace`). */
@@ -120,15 +125,23 @@ function enabledImprovements(settings: DrainSettings): Record<Improvement, boole
 }
 
 /** Processes are the safer sign: an application can close its port before it has finished its work. */
-function appExitCheck({ appPorts, appFiles = [], seesProcesses = false }: DrainSettings): AppExitCheck {
+function appExitCheck(settings: DrainSettings): AppExitCheck {
+  const { appPorts: ports, appFiles = [], seesProcesses = false, guardMs = 0 } = settings;
   if (appFiles.length > 0 || seesProcesses) return { kind: 'processes', files: appFiles };
-  return { kind: 'ports', ports: appPorts };
+  // An application without ports has only the drain duration for its last requests. The guard must not use that time up.
+  const isGuardedWorker = ports.length === 0 && guardMs > 0;
+  return { kind: 'ports', ports, ...(isGuardedWorker && { afterMs: guardMs + leastDrainMs(settings) }) };
 }
 
-function deadline({ deadlineMs, exitOnZero, minimumDrainMs, terminationDrainMs }: DrainSettings): Deadline {
-  if (deadlineMs !== undefined) return { ms: deadlineMs, source: 'given' };
-  const configured = exitOnZero === 'off' ? terminationDrainMs : minimumDrainMs;
-  return { ms: deadlineWithoutGraceMs(configured), source: 'assumed' };
+function deadline(settings: DrainSettings): Deadline {
+  if (settings.deadlineMs !== undefined) return { ms: settings.deadlineMs, source: 'given' };
+  return { ms: deadlineWithoutGraceMs(leastDrainMs(settings)), source: 'assumed' };
+}
+
+type DrainDurations = Pick<DrainSettings, 'exitOnZero' | 'minimumDrainMs' | 'terminationDrainMs'>;
+
+export function leastDrainMs({ exitOnZero, minimumDrainMs, terminationDrainMs }: DrainDurations): number {
+  return exitOnZero === 'off' ? terminationDrainMs : minimumDrainMs;
 }
 
 /** In milliseconds. If the configured drain is longer than usual, the grace period must be longer than the default too. */

@@ -1,7 +1,7 @@
 // The drain after SIGTERM. It watches the traffic and the application at the same time, with at most one query in
 // flight for each. Envoy may stop when both have ended. The deadline, /quitquitquit and a second SIGTERM end the drain
 // earlier.
-import type { AppExitCheck, ProxyPolicy } from './policy.ts';
+import { type AppExitCheck, leastDrainMs, type ProxyPolicy } from './policy.ts';
 import {
   type AppWatch,
   log,
@@ -96,7 +96,7 @@ function startAppWatch(waitsFor: AppExitCheck, nowMs: number): AppWatch {
     case 'none':
       return { kind: 'exited' };
     case 'ports':
-      return { kind: 'due', atMs: nowMs, refusals: 0 };
+      return { kind: 'due', atMs: nowMs + (waitsFor.afterMs ?? 0), refusals: 0 };
     case 'processes':
       return { kind: 'watched' };
   }
@@ -158,7 +158,7 @@ function drainingEvent(
   return {
     kind: 'draining',
     exitOnZero,
-    atLeastMs: exitOnZero === 'off' ? policy.terminationDrainMs : policy.minimumDrainMs,
+    atLeastMs: leastDrainMs(policy),
     waitsFor,
     deadline,
     leftMs: deadline === undefined ? undefined : Math.max(0, deadlineStartMs + deadline.ms - sigtermMs),

@@ -4,7 +4,14 @@
 import type { Value } from '../../../formats/manifest/index.ts';
 import type { Problem } from '../../../std/errors.ts';
 import { asObject, objectAt } from '../../../std/json.ts';
-import { nativeSidecarKey, pinnedImage, revisionKey, sleepActionMinor } from '../../../workload/index.ts';
+import {
+  guardAnnotation,
+  guardSeconds,
+  nativeSidecarKey,
+  pinnedImage,
+  revisionKey,
+  sleepActionMinor,
+} from '../../../workload/index.ts';
 import type { Fleet } from '../../fleet/index.ts';
 import { type NamespaceLabels, outsideMesh } from '../mesh.ts';
 import { type Mutator, type PatchOperation, type Remark, setMember, skips, type Verdict } from '../mutator.ts';
@@ -13,9 +20,6 @@ import { carriesProxy, containersOf, hasPreStop, isMap, isProxy, isUnguarded } f
 import { guardedDrain, type Proxies } from './guarded-drain.ts';
 import type { RevisionOf } from './revision-label.ts';
 import { skipsPatch } from './skips-patch.ts';
-
-/** Annotation with the seconds that were added to the grace period, so that a second run does not add them again. */
-export const guardAnnotation = 'fairway.dev/shutdown-guard';
 
 export interface ShutdownGuardOptions {
   /** Seconds of the sleep. `auto` is the time until the readiness probe fails, at least 5 and at most 15. */
@@ -131,8 +135,8 @@ function annotationOf(subject: Subject, key: string): string {
 
 /** What an earlier run has added to the grace period. 0 if the grace period is not longer than that, because the owner has then changed it. */
 function addedSeconds(subject: Subject): number {
-  const annotation = annotationOf(subject, guardAnnotation);
-  return /^\d{1,4}$/.test(annotation) && Number(annotation) < graceOf(subject) ? Number(annotation) : 0;
+  const seconds = guardSeconds(annotationOf(subject, guardAnnotation));
+  return seconds < graceOf(subject) ? seconds : 0;
 }
 
 /** Whether the pods belong to a Job: only those may have another restartPolicy than Always (batch/v1, validation of restartPolicy). */
