@@ -1,6 +1,7 @@
 // Public API of the simulated pod.
 export { assumptionsOf } from './assumptions.ts';
 export { createVirtualClock } from './clock.ts';
+export { dashFindings } from './dash-syntax.ts';
 export { hookDurationOf } from './hook-duration.ts';
 export { apiObject } from './output/api.ts';
 export { chartOf } from './output/chart.ts';
@@ -13,7 +14,6 @@ export { readOnlyFindings } from './read-only-files.ts';
 export { durationMs } from './scenario/duration.ts';
 export { type Scenario, scenarioJsonSchema } from './scenario/format.ts';
 export { readScenario } from './scenario/read.ts';
-export { signalPrefixFindings } from './signal-prefix.ts';
 export { policyFor, type Simulation, simulate } from './simulate.ts';
 export { type SimulatedPod, startSimulatedPod } from './simulated-pod.ts';
 export { simulateTermination } from './termination.ts';

@@ -17,11 +17,11 @@ import { asObject } from '../../../core/std/json.ts';
 import { injectKey, proxyName, revisionKey } from '../../../core/workload/index.ts';
 import {
   assumptionsOf,
+  dashFindings,
   describeTermination,
   hookDurationOf,
   policyFor,
   readOnlyFindings,
-  signalPrefixFindings,
   simulateTermination,
   terminationFindings,
   unknownFileFindings,
@@ -78,7 +78,7 @@ function risksOf(
   return [
     ...classicProxyRisks(asObject(spec), { endsMs, unknownHooks }),
     ...bridgeRisks(spec),
-    ...signalPrefixFindings(spec),
+    ...dashFindings(spec),
     ...budgetFindings(spec, termination),
   ];
 }
