@@ -219,15 +219,16 @@ test('an application without ports has the whole drain after the sleep of the sh
 test('after SIGTERM a ready proxy exits with 69 only if its last `wait` has timed out', async () => {
   const exitCode = async (...timeouts: number[]): Promise<number> => {
     const host = fakeHost();
-    host.files.write('./etc/istio/proxy', '');
+    for (const path of ['./etc/istio/proxy', './etc/istio/proxy/wait-failed']) host.files.write(path, '');
     const code = runProxy(['sidecar'], env, host);
+    await host.advance(1000);
     for (const seconds of timeouts)
       await Promise.all([runWait([`--timeoutSeconds=${seconds}`], host), host.advance(1000)]);
     host.terminate();
     await host.advance(30_000);
     return code;
   };
-  assert.deepEqual([await exitCode(0), await exitCode(1), await exitCode(0, 1)], [69, 0, 0]);
+  assert.deepEqual([await exitCode(0), await exitCode(), await exitCode(0, 1)], [69, 0, 0]);
 });
 
 test('if Envoy exits by itself, the agent returns its status and writes the termination message', async () => {

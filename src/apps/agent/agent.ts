@@ -36,6 +36,7 @@ export async function runProxy(args: readonly string[], env: Env, machine: Host)
   host.processes.onUnexpected((error) =>
     log('error', 'unexpected error; the agent continues', { problem: stack(error) }),
   );
+  host.files.remove(failedWaitFile);
   return run(reading.config, { host, log });
 }
 

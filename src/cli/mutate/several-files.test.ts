@@ -34,8 +34,10 @@ const workload = (name: string, namespace: string, labels = {}) => ({
 });
 const namespace = (name: string, labels = {}) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
 const patched = (target: object, more = {}): Files => ({
+  'k/shop.yaml': workload('any', 'shop'),
+  'k/staging.yaml': workload('any', 'staging'),
   'k/patch.yaml': workload('any', 'default'),
-  'k/kustomization.yaml': { ...more, patches: [{ path: 'patch.yaml', target }] },
+  'k/kustomization.yaml': { resources: ['../base'], ...more, patches: [{ path: 'patch.yaml', target }] },
 });
 const [retired, off, ambient] = [
   { 'istio.io/rev': 'a' },
@@ -61,6 +63,13 @@ const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[]
   ['a patch for the same revision', patched({ namespace: 'shop' })],
   ['a patch in a kustomization with the same revision', patched({}, { namespace: 'shop' })],
   ['a patch for its own workload', patched({ name: 'any' })],
+  [
+    'a patch for its name in another namespace',
+    patched({ name: 'any' }, { resources: ['staging.yaml'] }),
+    /rendered-label/,
+  ],
+  ['a patch whose targets all have its revision', patched({}, { resources: ['shop.yaml'] })],
+  ['a patch of a Component', patched({}, { kind: 'Component', resources: ['shop.yaml'] }), /rendered-label/],
   ['injection that is off in one file', twice('shop', off), /those in k\/b.yaml do not/],
   ['the ambient mode in one file', twice('shop', {}, ambient), /those in k\/a.yaml do not/],
   ['injection that is off in both files', twice('shop', off, off)],

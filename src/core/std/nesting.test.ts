@@ -28,3 +28,5 @@ test('a string of two million backslashes is read once', () =>
 
 test('numbers count more as keys, but not as values', () =>
   assert.deepEqual([nestsBeyond('{"34":{}}', 9, 5), nestsBeyond('{"a":"34","b":{}}', 9, 5)], [true, false]));
+
+test('a key with an escape may be a number', () => assert.ok(nestsBeyond('{"\\u00334":{}}', 9, 5)));

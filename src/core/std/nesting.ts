@@ -9,7 +9,8 @@ const numberKeyCount = 5;
 
 /**
  * Whether `{` and `[` outside of strings are nested deeper than the limit, or whether there are more than `maxCount` of them and of
- * commas together, which is at least the number of values. A key that starts with a digit counts more. Takes linear time.
+ * commas together, which is at least the number of values. In compact JSON, as API servers write it, a key that may be a number counts more.
+ * Takes linear time.
  */
 export function nestsBeyond(text: string, limit: number, maxCount = Number.POSITIVE_INFINITY): boolean {
   let [depth, count] = [0, 0];
@@ -18,7 +19,8 @@ export function nestsBeyond(text: string, limit: number, maxCount = Number.POSIT
     if (code === quote) {
       const first = text.charCodeAt(i + 1);
       i = endOfString(text, i);
-      if (first >= 0x30 && first <= 0x39 && text[i + 1] === ':') count += numberKeyCount;
+      const mayBeNumber = (first >= 0x30 && first <= 0x39) || first === backslash;
+      if (mayBeNumber && text[i + 1] === ':') count += numberKeyCount;
     } else if (code === 0x7b || code === 0x5b) {
       depth++;
       if (depth > limit || ++count > maxCount) return true;

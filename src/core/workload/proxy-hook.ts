@@ -25,7 +25,9 @@ function commandsOf(hook: JsonObject): readonly string[] {
   const script = words
     .join(' ')
     .replace(/^(?:[\w/]*env )?[\w/]*sh (?:-\w+ |pipefail ){1,9}/, '')
-    .replaceAll(/\b(echo|printf) ("[^"]*"|'[^']*')/g, (all, name: string) => (/\$\(|`/.test(all) ? all : name))
+    .replaceAll(/\b(echo|printf) (?:-[en]+ )?("[^"]*"|'[^']*')/g, (all, name: string) =>
+      /\$\(|`/.test(all) ? all : name,
+    )
     .replaceAll(/(?:^|\s)#.*|\\\n|(?: [\d&])?>>?&? ?[\w/.-]+/g, '');
   return script.split(/[;\n]|&&|\|\||& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
 }

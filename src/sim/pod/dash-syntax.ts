@@ -7,10 +7,10 @@ type Rule = readonly [command: RegExp, what: string, hint: string];
 
 const everywhere: readonly Rule[] = [
   [/^trap .* SIG[A-Z]/, 'a trap for a signal with the prefix SIG', 'remove the prefix, as in `trap … TERM`'],
-  [/^(?:\w+ )?(?:\[|test) .* == /, '`==` in a test', 'write `=`'],
+  [/^(?:\w+ )?(?:! )?(?:\[|test) .* == /, '`==` in a test', 'write `=`'],
 ];
 
-/** In the command of a container, these would already fail at its start. */
+/** In the command of a container, these usually fail at its start, so a running container has another shell. */
 const inHooks: readonly Rule[] = [
   [/^set .*pipefail/, 'the option pipefail', 'remove it, or use bash'],
   [/^(?:\w+ )?\[\[ /, '`[[`', 'write `[`, or use bash'],
@@ -21,7 +21,7 @@ export function dashFindings({ containers, initContainers = [] }: PodSpec): read
 }
 
 function containerFindings({ name, image = '', command = [], args = [], lifecycle }: Container): readonly Problem[] {
-  if (/busybox|alpine/.test(image)) return [];
+  if (/busybox|alpine|curlimages|\bubi\d/.test(image)) return [];
   return [
     ...scriptFindings(`the command of ${name}`, [...command, ...args], everywhere),
     ...scriptFindings(`the preStop hook of ${name}`, lifecycle?.preStop?.exec?.command ?? [], [

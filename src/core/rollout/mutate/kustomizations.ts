@@ -8,11 +8,13 @@ export interface ManifestFile {
   readonly source: ByteText & { readonly name: string; readonly path: string | undefined };
 }
 
-interface Kustomization {
+export interface Kustomization {
   readonly file: ManifestFile;
   readonly folder: string;
   readonly namespace: string | undefined;
   readonly offset: number;
+  /** The patches of a Component also apply to the resources of the kustomizations that use it. */
+  readonly isComponent: boolean;
   /** The paths of the files and folders that it renders. */
   readonly resources: readonly string[];
   readonly patches: readonly TargetedPatch[];
@@ -44,7 +46,8 @@ function kustomizationOf(file: ManifestFile): readonly Kustomization[] {
         namespace === undefined ? root : locate(document.tape, root, ['namespace']),
       );
       const resources = resourcesOf(value).map((path) => below(folder, path));
-      found.push({ file, folder, namespace, offset, resources, patches: patchesOf(value, folder) });
+      const isComponent = value['kind'] === 'Component';
+      found.push({ file, folder, namespace, offset, isComponent, resources, patches: patchesOf(value, folder) });
     }
     return [];
   });

@@ -1,10 +1,16 @@
 // Warns of a kustomize patch with a `target` that has the revision label. kustomize ignores the name and the namespace in such a patch, and
 // gives its label to all workloads of the target.
-import { textAt } from '../../std/json.ts';
-import { isNamespaceName } from '../../std/object-name.ts';
+import { type JsonObject, textAt } from '../../std/json.ts';
 import { type KindRule, revisionKey } from '../../workload/index.ts';
 import type { Workload } from '../../workload/manifests/index.ts';
-import { kustomizationsIn, type ManifestFile, type TargetedPatch, warningOn } from './kustomizations.ts';
+import {
+  type Kustomization,
+  kustomizationsIn,
+  type ManifestFile,
+  pathsOf,
+  type TargetedPatch,
+  warningOn,
+} from './kustomizations.ts';
 import { type MutatedStream, mutatedWorkloads } from './lost-pods.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
 import type { PlacedRemark } from './object-remark.ts';
@@ -24,32 +30,56 @@ export function targetedPatches(
   files: readonly MutatedFile[],
   { kinds, revisionOf }: Setting,
 ): readonly (readonly PlacedRemark[])[] {
-  const kustomizations = [...kustomizationsIn(files).values()];
-  const paths = new Set(kustomizations.flatMap(({ patches }) => patches.map(({ path }) => path)));
-  const patchFiles = files.filter(({ source }) => paths.has(source.path ?? ''));
-  const contents = new Map(patchFiles.map((file) => [file.source.path, mutatedWorkloads(file, kinds)[0]]));
-  const remarks = kustomizations.map((each) => {
-    const wrong = each.patches.filter((patch) =>
-      mayMislabel(patch, contents.get(patch.path), each.namespace, revisionOf),
-    );
+  const kustomizations = kustomizationsIn(files);
+  const input = { kustomizations, workloadsAt: workloadReader(files, kinds), revisionOf };
+  const remarks = Array.from(kustomizations.values(), (each) => {
+    const wrong = each.patches.filter((patch) => mayMislabel(patch, each, input));
     return [each.file, wrong.map((patch) => ({ ...warningOn(each, textOf(patch)), hint }))] as const;
   });
   const byFile = new Map(remarks);
   return files.map((file) => byFile.get(file) ?? []);
 }
 
-/** The label is right if it fits the namespace of the targets, or if the only target is the workload that the patch names. */
-function mayMislabel(
-  { target }: TargetedPatch,
-  content: Workload | undefined,
-  renderedNamespace: string | undefined,
-  revisionOf: RevisionOf,
-): boolean {
-  const label = content?.pod?.labels[revisionKey];
-  const namespace = renderedNamespace ?? textAt(target, 'namespace');
-  if (label === undefined || (namespace === undefined && target['name'] === content?.name)) return false;
-  const assignment = revisionOf(isNamespaceName(namespace ?? '') ? namespace : undefined);
-  return assignment.kind !== 'assigned' || assignment.revision !== label;
+interface Input extends Pick<Setting, 'revisionOf'> {
+  readonly kustomizations: ReadonlyMap<string, Kustomization>;
+  /** Returns undefined for a file that is not in the input. */
+  readonly workloadsAt: (path: string) => readonly Workload[] | undefined;
+}
+
+/** Reads each mutated file at most once, because many overlays share a base. */
+function workloadReader(files: readonly MutatedFile[], kinds: readonly KindRule[]): Input['workloadsAt'] {
+  const byPath = new Map(files.map((file) => [file.source.path, file]));
+  const known = new Map<string, readonly Workload[]>();
+  return (path) => {
+    const file = byPath.get(path);
+    if (file !== undefined && !known.has(path)) known.set(path, mutatedWorkloads(file, kinds));
+    return known.get(path);
+  };
+}
+
+/** If some targets are not in the input, only a patch that has the name of its target is assumed to be right. */
+function mayMislabel({ path, target }: TargetedPatch, owner: Kustomization, input: Input): boolean {
+  const { kustomizations, workloadsAt, revisionOf } = input;
+  const [patch] = workloadsAt(path) ?? [];
+  const label = patch && labelOf(patch);
+  if (label === undefined) return false;
+  const assignment = revisionOf(owner.namespace ?? plainName(target, 'namespace'));
+  if (assignment.kind !== 'no-namespace') return assignment.kind !== 'assigned' || assignment.revision !== label;
+  const rendered = [...pathsOf(owner, kustomizations)].filter((each) => !kustomizations.has(each)).map(workloadsAt);
+  if (rendered.some((some) => some?.some((each) => mayMatch(target, each) && labelOf(each) !== label))) return true;
+  return (owner.isComponent || rendered.includes(undefined)) && target['name'] !== patch?.name;
+}
+
+const labelOf = ({ pod }: Workload): string | undefined => pod?.labels[revisionKey];
+
+/** Patterns and selectors are assumed to match. */
+function mayMatch(target: JsonObject, { kind, name }: Workload): boolean {
+  return (plainName(target, 'kind') ?? kind) === kind && (plainName(target, 'name') ?? name) === name;
+}
+
+/** Returns undefined for a pattern. */
+function plainName(target: JsonObject, key: string): string | undefined {
+  return /^[\w-]+$/.exec(textAt(target, key) ?? '')?.[0];
 }
 
 function textOf({ name }: TargetedPatch): Pick<PlacedRemark, 'code' | 'message'> {

@@ -109,15 +109,16 @@ function write(proxy: JsonObject, { postStart, preStop }: Hooks): void {
 function generatedHooks(proxy: JsonObject, grace: number, input: LifecycleInput, warnings: string[]): Hooks {
   const { native, statusPort } = input;
   const holds = input.holds && canWait(proxy, warnings);
-  const waits = holds ? holdStartHook(statusPort, warnings) : {};
+  const startHook = holds ? holdStartHook(statusPort, warnings) : {};
   // The startup probe of a native sidecar delays the next containers. Without the probe, a postStart hook must do that.
-  if (native) return { ...(proxy['startupProbe'] === undefined && waits), ...drainHook(proxy, statusPort, warnings) };
+  if (native)
+    return { ...(proxy['startupProbe'] === undefined && startHook), ...drainHook(proxy, statusPort, warnings) };
   if (!holds) return {};
   const image = textAt(proxy, 'image') ?? '';
   const preStop = holdHook(image, grace);
   if (hasNoShell(image) && !hasFairwayAgent(image))
     warnings.push('the distroless image has no shell for the preStop hook, so the proxy stops with the application');
-  return { ...waits, ...(preStop === undefined ? {} : { preStop }) };
+  return { ...startHook, ...(preStop === undefined ? {} : { preStop }) };
 }
 
 /** A container whose postStart hook fails is killed. */

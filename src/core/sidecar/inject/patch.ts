@@ -10,7 +10,7 @@ export type PatchOperation =
   | { readonly op: 'move'; readonly from: string; readonly path: string }
   | { readonly op: 'remove'; readonly path: string };
 
-/** Below a longer path the whole value is replaced, because each operation would repeat the path. */
+/** If the path is longer, the whole value is replaced, because each operation would repeat the path. */
 const maxPathLength = 200;
 
 /** The operations that change `from` to `to`. */

@@ -5,7 +5,7 @@
 export const improvementDocs = {
   'drain-deadline': 'the drain ends before the grace period does, even if connections are still active',
   'wait-for-app':
-    "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down",
+    "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down. Without ports, the drain also lasts longer by the sleep of the shutdown guard",
   'listeners-by-address':
     "the agent recognises its own listeners by address and port; Istio's agent compares names, which misses IPv6 and loopback",
   'missing-counter':
@@ -24,7 +24,7 @@ export const improvementDocs = {
   'status-until-exit': 'the status port answers until the agent exits; `/healthz/ready` returns 503 from SIGTERM on',
   'held-certificate': 'a certificate is served until it expires, even if the CA fails to renew it',
   'exit-code':
-    'if Envoy exits by itself, the agent exits with its status (128+n for a signal) and writes the reason to the termination log. If SIGTERM arrives before Envoy was ever ready, or after `wait` has timed out, the agent exits with 69, so that the kubelet restarts it with restartPolicy OnFailure',
+    'if Envoy exits by itself, the agent exits with its status (128+n for a signal) and writes the reason to the termination log. If SIGTERM arrives before Envoy was ever ready, or after `wait` has timed out, the agent exits with 69, so that the kubelet restarts it with restartPolicy OnFailure. For this, `wait` must be able to write ./etc/istio/proxy/wait-failed',
 } as const;
 
 export type Improvement = keyof typeof improvementDocs;
