@@ -5,8 +5,8 @@ const context = createContext({ work: undefined });
 const callWork = new Script('work()');
 
 /**
- * Returns the result of `work`; undefined if it was stopped. It can stop at any statement, and no `finally` runs, so its caches must
- * always be valid. Each call starts a thread, which takes about 0.3 ms.
+ * Returns the result of `work`; undefined if it was stopped. `work` can stop at any statement without running `finally`,
+ * so it must never leave a cache half updated. Each call starts a thread, which takes about 0.3 ms.
  */
 export function runWithin<T extends object>(limitMs: number, work: () => T): T | undefined {
   context['work'] = work;

@@ -76,12 +76,14 @@ async function readSources(paths: readonly string[], flags: MutateFlags, io: Io)
     }
   }
   if (problems.length > 0) throw new ManifestError(problems);
-  if (
-    flags.check === true &&
-    sources.some(({ path, bytes }) => path === undefined && bytes.every((byte) => byte <= 0x20))
-  )
+  if (flags.check === true && sources.some(isEmptyStdin))
     throw new UsageError('standard input is empty', { hint: 'check the command that writes the manifests' });
   return sources;
+}
+
+/** White space counts as empty. */
+function isEmptyStdin({ path, bytes }: Source): boolean {
+  return path === undefined && bytes.every((byte) => byte <= 0x20);
 }
 
 /** Prints remarks to stderr. Returns the number of warnings. */

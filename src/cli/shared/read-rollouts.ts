@@ -48,7 +48,7 @@ export async function similarFile(path: string, read: ReadFile): Promise<string 
   return other !== undefined && (await read(other)) !== undefined ? other : undefined;
 }
 
-/** For a missing fairway.yml: the warning of a file that was probably meant. */
+/** Returns a warning if the missing fairway.yml exists as fairway.yaml, or in a parent folder. */
 export async function ignoredFleets({ fleet, rollouts }: RolloutPaths, read: ReadFile): Promise<readonly Problem[]> {
   const similar = await similarFile(fleet, read);
   if (similar !== undefined) return [ignoredFleet(similar)];

@@ -152,7 +152,7 @@ export async function loadLocalFleet(fleet: string | undefined, io: Io): Promise
   return await loadFleetFile(fleet === undefined ? {} : { fleet }, io);
 }
 
-/** Prints a warning for a fairway.yaml without a fairway.yml, and returns whether it did. `findRolloutFiles` returns its own warning. */
+/** Prints the warning of `ignoredFleets`, and returns whether it did. `findRolloutFiles` returns its own warning. */
 export async function warnOfIgnoredFleet(flags: RolloutFlags, io: Io): Promise<boolean> {
   const [read, paths] = [readerOf(flags, io), rolloutPaths(flags)];
   const ignored = (await read(paths.fleet)) === undefined ? await ignoredFleets(paths, read) : [];

@@ -112,7 +112,7 @@ export function ignoredFleet(file: string): Problem {
   return { code: 'fleet-ignored', severity: 'warning', file, message, hint: 'rename it to fairway.yml' };
 }
 
-/** The paths of a fairway.yml in the outer folders of a path as it is written, the nearest first. No program reads them. */
+/** Where a misplaced fairway.yml may be. For a/b/eu.yml, returns a/fairway.yml and fairway.yml. */
 export function fleetPathsAbove(path: string): readonly string[] {
   const folders = path.split(/[/\\]/).slice(0, -1);
   return folders

@@ -12,14 +12,14 @@ export function longestHookSeconds(preStop: JsonObject): number {
   return preStopSeconds({ lifecycle: { preStop: { ...preStop, exec } } });
 }
 
-/** The path of the hook's request after which the proxy no longer waits for the application: `drain` or `quitquitquit`. */
+/** Returns `drain` or `quitquitquit` if the hook calls that endpoint. The proxy then no longer waits for the application. */
 export function endingRequest(preStop: JsonObject): string | undefined {
   return /[ /'"](drain|quitquitquit)\b/.exec(commandsOf(preStop).filter(isRequest).join('\n'))?.[1];
 }
 
 const ownPorts: ReadonlySet<unknown> = new Set([15_000, 15_020, 15_021]);
 
-/** Without the shell, printed texts, comments and redirections. */
+/** Splits the hook into commands. Removes the call of the shell, printed texts, comments and redirections. */
 function commandsOf(hook: JsonObject): readonly string[] {
   const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
   const script = words

@@ -27,7 +27,7 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
   };
 }
 
-/** Istio supports upgrades by one or two minor versions. Returns a revision of such a version that the patch matches; '' if there is none. */
+/** Guesses the old revision: one or two minor versions before the new one. Returns '' if the patch matches neither. */
 function guessRevision(
   { versions: wanted, namespace }: Selecting,
   { after }: ChangedPods,

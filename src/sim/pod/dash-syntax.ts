@@ -10,7 +10,7 @@ const everywhere: readonly Rule[] = [
   [/^(?:\w+ )?(?:! )?(?:\[|test) .* == /, '`==` in a test', 'write `=`'],
 ];
 
-/** In the command of a container, these usually fail at its start, so a running container has another shell. */
+/** Only checked in hooks. In a container's command, such a failure usually shows at the first start. */
 const inHooks: readonly Rule[] = [
   [/^set .*pipefail/, 'the option pipefail', 'remove it, or use bash'],
   [/^(?:\w+ )?\[\[ /, '`[[`', 'write `[`, or use bash'],

@@ -23,7 +23,7 @@ export function readSimilar(text: string, known: KnownText[]): JsonValue {
   for (const [i, entry] of known.entries()) {
     const changes = changesTo(entry, text);
     if (changes === undefined) continue;
-    // A time limit can stop `copyWith` while the entry has the values of this text. It is then not used again.
+    // `copyWith` changes the entry for a moment. Remove it meanwhile, so that a time-out cannot leave a changed entry in the cache.
     known.splice(i, 1);
     const copy = copyWith(entry, changes);
     known.unshift(entry);

@@ -20,9 +20,9 @@ export function topWorkloads(workloads: readonly Workload[]): readonly Workload[
 export function runningProxies(workloads: readonly Workload[]): ReadonlyMap<string, Readonly<Record<string, number>>> {
   const byKey = new Map(workloads.map((each) => [workloadKey(each), each]));
   const counts = new Map<string, Map<string, number>>();
-  for (const workload of workloads) {
+  for (const workload of workloads.filter(({ kind }) => kind === 'Pod')) {
     const [controller, proxy] = [controllerOf(workload), workload.pod && proxyRevision(workload.pod)];
-    if (workload.kind !== 'Pod' || controller === undefined || proxy === undefined) continue;
+    if (controller === undefined || proxy === undefined) continue;
     // A Job or a ReplicaSet can have a controller too.
     const listed = byKey.get(workloadKey(controller));
     const [key, revision] = [workloadKey((listed && controllerOf(listed)) ?? controller), validRevisionName(proxy)];

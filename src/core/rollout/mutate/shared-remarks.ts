@@ -1,4 +1,4 @@
-// The warnings that need all files of a run: a Service or a kustomization and its workload are in two files.
+// The warnings that need all files of a run. For example, a Service and its workload can be in different files.
 import { lostPods } from './lost-pods.ts';
 import { mergedPatches } from './merged-patches.ts';
 import { namespaceConflicts } from './namespace-conflicts.ts';

@@ -66,8 +66,10 @@ function mayMislabel({ path, target }: TargetedPatch, owner: Kustomization, inpu
   const assignment = revisionOf(owner.namespace ?? plainName(target, 'namespace'));
   if (assignment.kind !== 'no-namespace') return assignment.kind !== 'assigned' || assignment.revision !== label;
   const rendered = [...pathsOf(owner, kustomizations)].filter((each) => !kustomizations.has(each)).map(workloadsAt);
-  if (rendered.some((some) => some?.some((each) => mayMatch(target, each) && labelOf(each) !== label))) return true;
-  return (owner.isComponent || rendered.includes(undefined)) && target['name'] !== patch?.name;
+  const needsOtherLabel = (workload: Workload): boolean => mayMatch(target, workload) && labelOf(workload) !== label;
+  if (rendered.some((workloads) => workloads?.some(needsOtherLabel))) return true;
+  const hasUnknownTargets = owner.isComponent || rendered.includes(undefined);
+  return hasUnknownTargets && target['name'] !== patch?.name;
 }
 
 const labelOf = ({ pod }: Workload): string | undefined => pod?.labels[revisionKey];
