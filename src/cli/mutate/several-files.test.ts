@@ -55,6 +55,21 @@ const gateway = {
   spec: { gatewayClassName: 'istio' },
 };
 
+const transformed = (transformer: object): Files => ({
+  ...patched({}),
+  'k/t/t.yaml': { apiVersion: 'builtin', ...transformer },
+  'k/kustomization.yaml': { resources: ['staging.yaml'], transformers: ['t/t.yaml'] },
+});
+const toShop = { kind: 'NamespaceTransformer', metadata: { namespace: 'shop' } };
+const flux = (path: string, targetNamespace: string): Files => ({
+  'k/app/shop.yaml': workload('any', 'shop'),
+  'k/eu/app.yaml': {
+    apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+    kind: 'Kustomization',
+    spec: { path, targetNamespace },
+  },
+});
+
 const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[] = [
   ['a patch for all namespaces', patched({ kind: 'StatefulSet' }), /its patch patch.yaml gives the same/],
   ['a patch for a pattern of namespaces', patched({ namespace: 's.*' }), /rendered-label/],
@@ -70,6 +85,16 @@ const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[]
   ],
   ['a patch whose targets all have its revision', patched({}, { resources: ['shop.yaml'] })],
   ['a patch of a Component', patched({}, { kind: 'Component', resources: ['shop.yaml'] }), /rendered-label/],
+  ['a PatchTransformer', transformed({ kind: 'PatchTransformer', path: 'patch.yaml', target: {} }), /its patch/],
+  ['a NamespaceTransformer', transformed(toShop), /rendered-namespace/],
+  ['a NamespaceTransformer that keeps namespaces', transformed({ ...toShop, unsetOnly: true })],
+  ['a targetNamespace with another revision', flux('./k/app', 'staging'), /c is right for staging/],
+  ['a targetNamespace with the same revision', flux('./k/app', 'web')],
+  [
+    'a targetNamespace of other files',
+    { ...flux('./k/app', 'staging'), 'k/app/kustomization.yaml': { resources: [] } },
+  ],
+  ['a targetNamespace of a whole repository', flux('./', 'staging')],
   ['injection that is off in one file', twice('shop', off), /those in k\/b.yaml do not/],
   ['the ambient mode in one file', twice('shop', {}, ambient), /those in k\/a.yaml do not/],
   ['injection that is off in both files', twice('shop', off, off)],
@@ -92,6 +117,12 @@ const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[]
 for (const [what, files, warning] of rows)
   test(`${what} ${warning === undefined ? 'is not' : 'is'} reported`, async () =>
     assert.match(await messages('mutate --check k', files), warning ?? /^(?!.*warning).* workloads would change/s));
+
+test('with --revision, a patch is reported only if a target is excluded', async () => {
+  const [command, files] = ['mutate --check --revision b k', patched({}, { resources: ['db.yaml'] })];
+  assert.match(await messages(command, { ...files, 'k/db.yaml': workload('any', 'db') }), /its patch/);
+  assert.doesNotMatch(await messages(command, files), /warning/);
+});
 
 test('a fairway.yml above the rollouts file is reported', async () => {
   const files = { 'x/y/eu.yml': 'production: {a: 100}\n' };

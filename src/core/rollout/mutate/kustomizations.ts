@@ -1,6 +1,6 @@
 // Reads the kustomizations among the files of a run.
 import { type ByteText, locate, objectsOf, readValue, startOf, transformStream } from '../../formats/manifest/index.ts';
-import { asObject, isObject, type JsonObject, objectsAt, textAt } from '../../std/json.ts';
+import { asList, asObject, isObject, type JsonObject, objectsAt, textAt } from '../../std/json.ts';
 import type { PlacedRemark } from './object-remark.ts';
 
 /** A file of manifests. `path` is absolute, or undefined for standard input. */
@@ -12,6 +12,7 @@ export interface Kustomization {
   readonly file: ManifestFile;
   readonly folder: string;
   readonly namespace: string | undefined;
+  readonly document: number;
   readonly offset: number;
   /** The patches of a Component also apply to the resources of the kustomizations that use it. */
   readonly isComponent: boolean;
@@ -20,7 +21,7 @@ export interface Kustomization {
   readonly patches: readonly TargetedPatch[];
 }
 
-/** An item of `patches` with a file and a target. */
+/** An item of `patches`, or a PatchTransformer, with a file and a target. */
 export interface TargetedPatch {
   /** The path as it is written. */
   readonly name: string;
@@ -28,46 +29,56 @@ export interface TargetedPatch {
   readonly target: JsonObject;
 }
 
-/** Returns the kustomizations by the path of their folder. */
-export function kustomizationsIn(files: readonly ManifestFile[]): ReadonlyMap<string, Kustomization> {
-  return new Map(files.flatMap(kustomizationOf).map((each) => [each.folder, each]));
+/** By the path of their folder. */
+export type Kustomizations = ReadonlyMap<string, Kustomization>;
+
+export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
+  const byPath = new Map(files.map((file) => [file.source.path, file]));
+  const found = files.flatMap((file) => {
+    const folder = /^(.*)\/kustomization\.ya?ml$/.exec(file.source.path ?? '')?.[1];
+    if (folder === undefined) return [];
+    return objectsIn(file, ['namespace']).map(({ value, ...place }) => {
+      const listed = pathsAt(value, 'transformers', folder).flatMap((path) => byPath.get(path) ?? []);
+      const transformers = listed.flatMap((each) => objectsIn(each).map((object) => object.value));
+      return { file, folder, ...place, ...contentOf(value, transformers, folder) };
+    });
+  });
+  return new Map(found.map((each) => [each.folder, each]));
 }
 
-function kustomizationOf(file: ManifestFile): readonly Kustomization[] {
-  const folder = /^(.*)\/kustomization\.ya?ml$/.exec(file.source.path ?? '')?.[1];
-  if (folder === undefined) return [];
-  const found: Kustomization[] = [];
-  transformStream(file.source, (document) => {
+/** Each `offset` is that of the value at `path`, or else that of the object. */
+export function objectsIn({ source }: ManifestFile, path: readonly string[] = []) {
+  const found: { value: JsonObject; document: number; offset: number }[] = [];
+  transformStream(source, (document) => {
+    const { tape, number } = document;
     for (const { root } of objectsOf(document)) {
-      const value = asObject(readValue(document.tape, root));
-      const namespace = textAt(value, 'namespace') || undefined;
-      const offset = startOf(
-        document.tape,
-        namespace === undefined ? root : locate(document.tape, root, ['namespace']),
-      );
-      const resources = resourcesOf(value).map((path) => below(folder, path));
-      const isComponent = value['kind'] === 'Component';
-      found.push({ file, folder, namespace, offset, isComponent, resources, patches: patchesOf(value, folder) });
+      const offset = startOf(tape, Math.max(root, locate(tape, root, path)));
+      found.push({ value: asObject(readValue(tape, root)), document: number, offset });
     }
     return [];
   });
   return found;
 }
 
-function resourcesOf(kustomization: JsonObject): readonly string[] {
-  return ['resources', 'bases', 'components'].flatMap((key) => {
-    const listed = kustomization[key];
-    return Array.isArray(listed) ? listed.filter((path) => typeof path === 'string') : [];
-  });
+/** Transformers run after the fields of the kustomization. Their paths are relative to its folder. */
+function contentOf(value: JsonObject, transformers: readonly JsonObject[], folder: string) {
+  const ofKind = (name: string) => transformers.filter(({ kind }) => kind === name);
+  const last = ofKind('NamespaceTransformer').findLast(({ unsetOnly }) => unsetOnly !== true);
+  return {
+    namespace: textAt(last === undefined ? value : asObject(last['metadata']), 'namespace') || undefined,
+    isComponent: value['kind'] === 'Component',
+    resources: ['resources', 'bases', 'components'].flatMap((key) => pathsAt(value, key, folder)),
+    patches: [...objectsAt(value, 'patches'), ...ofKind('PatchTransformer')].flatMap(({ path: name, target }) =>
+      typeof name === 'string' && isObject(target) ? [{ name, path: below(folder, name), target }] : [],
+    ),
+  };
 }
 
-function patchesOf(kustomization: JsonObject, folder: string): readonly TargetedPatch[] {
-  return objectsAt(kustomization, 'patches').flatMap(({ path: name, target }) =>
-    typeof name === 'string' && isObject(target) ? [{ name, path: below(folder, name), target }] : [],
-  );
+function pathsAt(value: JsonObject, key: string, folder: string): readonly string[] {
+  return asList(value[key]).flatMap((path) => (typeof path === 'string' ? [below(folder, path)] : []));
 }
 
-function below(folder: string, path: string): string {
+export function below(folder: string, path: string): string {
   const parts = folder.split('/');
   for (const part of path.split('/')) {
     if (part === '..') parts.pop();
@@ -79,7 +90,7 @@ function below(folder: string, path: string): string {
 /** The files that a kustomization renders, also those of the kustomizations below it. */
 export function pathsOf(
   start: Kustomization,
-  kustomizations: ReadonlyMap<string, Kustomization>,
+  kustomizations: Kustomizations,
   paths = new Set<string>(),
 ): ReadonlySet<string> {
   for (const path of start.resources) {
@@ -91,9 +102,12 @@ export function pathsOf(
   return paths;
 }
 
-export function warningOn({ file, offset }: Kustomization, text: Pick<PlacedRemark, 'code' | 'message'>): PlacedRemark {
+export function warningOn(
+  { file, document, offset }: Kustomization,
+  text: Pick<PlacedRemark, 'code' | 'message'>,
+): PlacedRemark {
   const folder = file.source.name.replace(/\/?[^/]*$/, '');
-  const object = { namespace: undefined, apiVersion: '', kind: 'Kustomization', name: '', document: 1, offset };
+  const object = { namespace: undefined, apiVersion: '', kind: 'Kustomization', name: '', document, offset };
   const hint = `run \`mutate\` on the rendered manifests: kustomize build ${folder || '.'} | fairway mutate`;
   return { severity: 'warning', ...text, hint, ...object };
 }

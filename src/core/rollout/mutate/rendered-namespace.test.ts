@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { byteText } from '../../formats/manifest/index.ts';
+import { kustomizationsIn } from './kustomizations.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
 import { renderedNamespaces } from './rendered-namespace.ts';
 
@@ -69,7 +70,7 @@ for (const [what, texts, namespace, warned] of rows)
     const files = Object.entries(texts).map(([name, text]) => ({
       source: Object.assign(byteText(text), { name, path: `/repo/${name}` }),
     }));
-    const remarks = renderedNamespaces(files, { kinds: [], namespace, revisionOf });
+    const remarks = renderedNamespaces(files, kustomizationsIn(files), { kinds: [], namespace, revisionOf });
     assert.deepEqual(
       files.flatMap(({ source }, i) => (remarks[i]?.length === 1 ? [source.name] : [])),
       warned,

@@ -2,7 +2,8 @@
 // manifest may be rendered for several namespaces, so only the rendered manifests can have the right labels.
 import type { KindRule } from '../../workload/index.ts';
 import { readWorkloads } from '../../workload/manifests/index.ts';
-import { kustomizationsIn, type ManifestFile, pathsOf, warningOn } from './kustomizations.ts';
+import { fluxKustomizations } from './flux-kustomizations.ts';
+import { type Kustomization, type Kustomizations, type ManifestFile, pathsOf, warningOn } from './kustomizations.ts';
 import type { RevisionOf } from './mutators/revision-label.ts';
 import { nameOf } from './named.ts';
 import type { PlacedRemark } from './object-remark.ts';
@@ -17,21 +18,27 @@ interface Setting {
 /** The warnings for each file. */
 export function renderedNamespaces(
   files: readonly ManifestFile[],
+  kustomizations: Kustomizations,
   setting: Setting,
 ): readonly (readonly PlacedRemark[])[] {
-  const kustomizations = kustomizationsIn(files);
   const byPath = new Map(files.map((file) => [file.source.path, file]));
-  const remarks = [...kustomizations.values()].flatMap((each) => {
+  const warningsOf = (each: Kustomization, more = {}) => {
     const { namespace } = each;
     if (namespace === undefined) return [];
     const rendered = [...pathsOf(each, kustomizations)].flatMap((path) => byPath.get(path) ?? []);
     const [wrong] = rendered.flatMap((file) => wrongLabel(file, namespace, setting));
     if (wrong === undefined) return [];
     const message = `replaces the namespace of its manifests by ${namespace} after \`mutate\` has run: ${wrong}`;
-    return [{ file: each.file, remark: warningOn(each, { code: 'rendered-namespace', message }) }];
-  });
+    return [{ file: each.file, remark: { ...warningOn(each, { code: 'rendered-namespace', message }), ...more } }];
+  };
+  const remarks = [
+    ...[...kustomizations.values()].flatMap((each) => warningsOf(each)),
+    ...fluxKustomizations(files, kustomizations).flatMap((each) => warningsOf(each, { hint: fluxHint })),
+  ];
   return files.map((file) => remarks.flatMap((each) => (each.file === file ? [each.remark] : [])));
 }
+
+const fluxHint = 'put that namespace into the manifests, or give it with -n if they have none';
 
 /** Names the workloads whose revision changes with their namespace. */
 function wrongLabel({ source }: ManifestFile, namespace: string, setting: Setting): readonly string[] {

@@ -5,7 +5,7 @@ import { type KindRule, revisionKey } from '../../workload/index.ts';
 import type { Workload } from '../../workload/manifests/index.ts';
 import {
   type Kustomization,
-  kustomizationsIn,
+  type Kustomizations,
   type ManifestFile,
   pathsOf,
   type TargetedPatch,
@@ -28,9 +28,9 @@ const hint =
 /** The warnings for each file. */
 export function targetedPatches(
   files: readonly MutatedFile[],
+  kustomizations: Kustomizations,
   { kinds, revisionOf }: Setting,
 ): readonly (readonly PlacedRemark[])[] {
-  const kustomizations = kustomizationsIn(files);
   const input = { kustomizations, workloadsAt: workloadReader(files, kinds), revisionOf };
   const remarks = Array.from(kustomizations.values(), (each) => {
     const wrong = each.patches.filter((patch) => mayMislabel(patch, each, input));
@@ -41,7 +41,7 @@ export function targetedPatches(
 }
 
 interface Input extends Pick<Setting, 'revisionOf'> {
-  readonly kustomizations: ReadonlyMap<string, Kustomization>;
+  readonly kustomizations: Kustomizations;
   /** Returns undefined for a file that is not in the input. */
   readonly workloadsAt: (path: string) => readonly Workload[] | undefined;
 }
@@ -57,19 +57,21 @@ function workloadReader(files: readonly MutatedFile[], kinds: readonly KindRule[
   };
 }
 
-/** If some targets are not in the input, only a patch that has the name of its target is assumed to be right. */
+/** If some targets are not in the input, only a patch that has the name of its target, or the label of --revision, is assumed to be right. */
 function mayMislabel({ path, target }: TargetedPatch, owner: Kustomization, input: Input): boolean {
   const { kustomizations, workloadsAt, revisionOf } = input;
   const [patch] = workloadsAt(path) ?? [];
   const label = patch && labelOf(patch);
   if (label === undefined) return false;
-  const assignment = revisionOf(owner.namespace ?? plainName(target, 'namespace'));
-  if (assignment.kind !== 'no-namespace') return assignment.kind !== 'assigned' || assignment.revision !== label;
+  const namespace = owner.namespace ?? plainName(target, 'namespace');
+  const assignment = revisionOf(namespace);
+  const isAssigned = assignment.kind === 'assigned' && assignment.revision === label;
+  if (namespace !== undefined) return !isAssigned;
   const rendered = [...pathsOf(owner, kustomizations)].filter((each) => !kustomizations.has(each)).map(workloadsAt);
   const needsOtherLabel = (workload: Workload): boolean => mayMatch(target, workload) && labelOf(workload) !== label;
   if (rendered.some((workloads) => workloads?.some(needsOtherLabel))) return true;
   const hasUnknownTargets = owner.isComponent || rendered.includes(undefined);
-  return hasUnknownTargets && target['name'] !== patch?.name;
+  return hasUnknownTargets && !isAssigned && target['name'] !== patch?.name;
 }
 
 const labelOf = ({ pod }: Workload): string | undefined => pod?.labels[revisionKey];

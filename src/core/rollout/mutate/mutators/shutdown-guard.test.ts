@@ -191,3 +191,12 @@ test('the sleep of hold follows the grace period that the guard has extended', (
   assert.match(text, /terminationGracePeriodSeconds: 10/);
   assert.deepEqual(run(text, { seconds: 15, proxies: { ...classic, lifecycle: { hold: true } } }).codes, []);
 });
+
+test('the drain deadline of an injected proxy grows with the grace period, once', () => {
+  const proxy = '\n      - {name: istio-proxy, env: [{name: FAIRWAY_DRAIN_DEADLINE, value: 28s}]}';
+  for (const own of [deployment(proxy), deployment('', `\n      initContainers:${proxy}`)]) {
+    const injected = own.replace('  template:\n', "$&    metadata: {annotations: {sidecar.istio.io/status: '{}'}}\n");
+    assert.match(run(run(injected).text).text, /value: "?33s/);
+    assert.match(run(own).text, /value: 28s/);
+  }
+});

@@ -18,6 +18,7 @@ import { type Mutator, type PatchOperation, type Remark, setMember, skips, type 
 import { type Subject, textOf } from '../subject.ts';
 import { carriesProxy, containersOf, hasPreStop, isMap, isProxy, isUnguarded } from './guarded-containers.ts';
 import { guardedDrain, type Proxies } from './guarded-drain.ts';
+import { raiseDrainDeadline } from './raise-drain-deadline.ts';
 import type { RevisionOf } from './revision-label.ts';
 import { skipsPatch } from './skips-patch.ts';
 
@@ -47,6 +48,7 @@ export function shutdownGuard(options: ShutdownGuardOptions): Mutator {
     target: 'template',
     scope: [
       '/spec/containers',
+      '/spec/initContainers',
       '/spec/terminationGracePeriodSeconds',
       '/metadata/annotations/fairway.dev~1shutdown-guard',
     ],
@@ -164,6 +166,7 @@ function operationsFor(subject: Subject, setting: number | 'auto'): readonly Pat
   const grace = graceOf(subject) + Math.max(0, seconds - raised);
   return [
     ...hooks,
+    ...raiseDrainDeadline(subject, grace - graceOf(subject)),
     ...setMember(subject, 'template', gracePath, grace),
     ...setMember(subject, 'template', ['metadata', 'annotations', guardAnnotation], String(Math.max(seconds, raised))),
   ];
