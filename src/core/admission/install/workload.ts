@@ -166,8 +166,8 @@ const probes = {
     timeoutSeconds: 5,
     failureThreshold: 1,
   },
-  // The caches of the largest clusters take a minute to fill.
-  startupProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 1, failureThreshold: 120 },
+  // The caches of the largest clusters take a minute to fill, and much longer with very large objects. A restart would begin again.
+  startupProbe: { httpGet: { path: '/readyz', port: 'metrics' }, periodSeconds: 1, failureThreshold: 1800 },
 };
 
 function serverArguments({ mode, namespace, tlsSecret, clientCa, inject, cluster }: InstallOptions): readonly string[] {

@@ -266,3 +266,13 @@ for (const [what, then, expected] of [
     );
     assert.deepEqual(effects, ['list 4', 'list 4 from a', 'list 1 from a', ...expected]);
   });
+
+test('a page that times out is requested with fewer objects, and only quick pages grow again', () => {
+  const { effects } = run([
+    [0, start],
+    [30_000, { kind: 'failed' }],
+    [50_000, page('1', [], 'a')],
+    [51_000, page('1', [], 'b')],
+  ]);
+  assert.deepEqual(effects, ['list 500', 'list 125', 'list 125 from a', 'list 250 from b']);
+});

@@ -13,7 +13,7 @@
 // difference is an event that the server did not send. If the check fails, the next watch starts as usual.
 // After a restore of etcd the version can be in the future. Then watches are silent, so a check follows, and its 504 leads to a new list.
 //
-// A page that is too long is requested again at once with fewer objects. Later pages grow again.
+// A page that is too long or times out is requested again at once with fewer objects. Later pages grow again.
 //
 //    stop leads from every state to stopped, which ignores all inputs.
 import type { Prng } from '../../std/prng.ts';
@@ -195,12 +195,18 @@ function whileListing(state: State, input: Input, context: Context): Step {
   if (input.kind === 'failed') {
     const { page } = state;
     if (input.status === 504) return fail({ ...state, version: undefined }, input, context);
-    if (input.isTooLong !== true || page === undefined || page.limit === 1) return fail(state, input, context);
+    const isTooLarge = input.isTooLong === true || (input.status === undefined && isSlowList(state, context));
+    if (!isTooLarge || page === undefined || page.limit === 1) return fail(state, input, context);
     // A list that began again would grow its pages, and fail at the same objects.
     return list(state, context, { ...page, limit: shrunkLimit(page.limit) });
   }
   if (input.kind === 'due') return cancel(fail(state, { kind: 'failed' }, context));
   return [state, []];
+}
+
+/** The API server can take a second to encode one large custom resource. A slow check is given up, because no watch runs meanwhile. */
+function isSlowList({ version, sentMs }: State, { policy, nowMs }: Context): boolean {
+  return version === undefined && nowMs - sentMs > policy.maxDelayMs / 3;
 }
 
 function takePage(state: State, page: Extract<Input, { kind: 'page' }>, context: Context): Step {
@@ -214,7 +220,8 @@ function takePage(state: State, page: Extract<Input, { kind: 'page' }>, context:
   const received: State = { ...state, lastMessageMs: context.nowMs };
   const more = page.continue ?? '';
   const { pageSize } = context.policy;
-  const limit = grownLimit(state.page?.limit ?? pageSize, pageSize);
+  const last = state.page?.limit ?? pageSize;
+  const limit = isSlowList(state, context) ? last : grownLimit(last, pageSize);
   const [next, effects] =
     more === '' ? finishList(received, page.version, context) : list(received, context, { limit, continue: more });
   return [next, [...puts, ...missed(state, puts), ...effects]];

@@ -443,7 +443,7 @@ spec:
               path: /readyz
               port: metrics
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1800
           resources:
             requests:
               cpu: 100m
