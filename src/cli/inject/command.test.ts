@@ -441,3 +441,13 @@ test("proxyMetadata replaces a variable of Fairway's own template", async () => 
   const given = env.filter(({ name }) => name in proxyMetadata).map(({ name, value }) => [name, value]);
   assert.deepEqual([given.length, Object.fromEntries(given)], [4, proxyMetadata]);
 });
+
+test('a List with a null item is passed on', async () => {
+  const list = '{"apiVersion":"v1","kind":"List","items":[null]}\n';
+  assert.equal((await capture(['inject', ...image, put('null.json', list)])).stdout, list);
+});
+
+test('a workload with a Unicode line separator in a string is not rewritten', async () => {
+  const file = put('break.yaml', pod("\n  annotations: {a: 'b\u2028    c'}"));
+  assert.match((await capture(['inject', ...image, file])).stderr, /hidden-line-break/);
+});

@@ -1,6 +1,13 @@
 // Injects the workloads of one source, and collects warnings and problems.
 import { goJson, goYaml } from '../../core/formats/gotemplate/index.ts';
-import { type Edit, editedText, readValue, toByteString, transformStream } from '../../core/formats/manifest/index.ts';
+import {
+  type Edit,
+  editedText,
+  hiddenBreaks,
+  readValue,
+  toByteString,
+  transformStream,
+} from '../../core/formats/manifest/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { leftEncrypted } from '../../core/rollout/mutate/index.ts';
 import { revisionTrouble } from '../../core/rollout/spec/index.ts';
@@ -16,7 +23,7 @@ import {
   type WorkloadResult,
 } from '../../core/sidecar/inject/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
-import { asObject, type JsonValue, textAt, valueAt } from '../../core/std/json.ts';
+import { asObject, isObject, type JsonValue, textAt, valueAt } from '../../core/std/json.ts';
 import { type KindTable, revisionKey, revisionName, templatePath } from '../../core/workload/index.ts';
 import type { Source } from '../mutate/sources.ts';
 import { discoveryOf } from './config.ts';
@@ -55,6 +62,9 @@ export function injectSource(source: Source, state: InjectState): string {
     if (encrypted !== undefined)
       state.problems.push({ ...encrypted, severity: 'error', file: source.name, document: number });
     const isJson = source.slice(start, end).trimStart().startsWith('{');
+    const isRewritten = state.flags.output !== undefined || result !== value;
+    if (isRewritten && !isJson && source.slice(start, end).search(hiddenBreaks) !== -1)
+      state.problems.push({ ...hiddenBreak, file: source.name, document: number });
     const format = state.flags.output ?? (isJson ? 'json' : 'yaml');
     if (state.flags.output !== undefined) documents.push(write(result ?? value, format, place));
     else if (result !== undefined && result !== value) {
@@ -68,6 +78,15 @@ export function injectSource(source: Source, state: InjectState): string {
   if (state.flags.output === undefined) return editedText(source, edits);
   return documents.join(state.flags.output === 'yaml' ? '---\n' : '');
 }
+
+/** Inside a string, kubectl drops the indentation after such a character, so rewriting the document would change the value. */
+const hiddenBreak = {
+  code: 'hidden-line-break',
+  severity: 'error',
+  message:
+    'a string has a Unicode line separator (U+0085, U+2028, U+2029), which kubectl and YAML 1.2 read differently',
+  hint: 'escape it in double quotes, or give the manifest as JSON',
+} as const;
 
 function tooLarge({ name }: Source, document: number): Problem {
   return {
@@ -93,7 +112,7 @@ interface Place {
 function injectDocument(object: JsonObject, place: Place): JsonObject {
   const items = object['items'];
   if (object['kind'] !== 'List' || !Array.isArray(items)) return injectObject(object, place);
-  const injected = (items as JsonObject[]).map((item) => injectObject(item, place));
+  const injected = items.map((item) => (isObject(item) ? injectObject(item, place) : item));
   return injected.every((item, i) => item === items[i]) ? object : { ...object, items: injected };
 }
 

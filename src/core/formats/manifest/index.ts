@@ -20,10 +20,5 @@ export { readDocument } from './read-document.ts';
 export { isNull, isPlainString, type Value, writeScalar } from './scalar.ts';
 export { type Finder, newFinder, pathAt } from './search.ts';
 export { applyEdits, editedText, type Piece } from './splice.ts';
-export {
-  invalidUtf8,
-  type ObjectChange,
-  type ParsedDocument,
-  transformStream,
-} from './stream.ts';
+export { hiddenBreaks, invalidUtf8, type ObjectChange, type ParsedDocument, transformStream } from './stream.ts';
 export { copyTape, endOf, isMap, isSeq, startOf, type Tape } from './tape.ts';

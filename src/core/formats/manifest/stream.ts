@@ -15,7 +15,7 @@ import { type Chunk, contentAfter, firstContent, newSplitter, type Splitter, spl
 import { endOf, kindOf, kinds, newTape, resetTape, startOf, type Tape } from './tape.ts';
 import { verifyChange } from './verify.ts';
 
-const hiddenBreaks = /\xc2\x85|\xe2\x80[\xa8\xa9]/g;
+export const hiddenBreaks = /\xc2\x85|\xe2\x80[\xa8\xa9]/g;
 /** The same characters as strings, which are several times as fast to search. */
 const hiddenTexts = ['\xc2\x85', '\xe2\x80\xa8', '\xe2\x80\xa9'];
 

@@ -4,8 +4,9 @@ import type { ProblemDetails } from '../spec-file/index.ts';
 import { shortestName } from './language.ts';
 import type { Pattern } from './pattern.ts';
 
-/** A warning for `job*` or `team-?`: a pattern of letters, digits and dashes with `*` or `?`. */
-export function globProblem(text: string): ProblemDetails | undefined {
+/** A warning for `job*` or `team-?`: a pattern of letters, digits and dashes with `*` or `?`. Also for `shop|pay-*`. */
+export function globProblem(pattern: string): ProblemDetails | undefined {
+  const text = pattern.split('|').find((each) => /^[a-z0-9-]+\*$/.test(each)) ?? pattern;
   if (!/^[a-z0-9*?-]+$/.test(text) || !/[*?]/.test(text)) return undefined;
   const expression = text.replaceAll('*', '.*').replaceAll('?', '.');
   const message = `${JSON.stringify(text)} looks like a glob, but it is a regular expression`;

@@ -107,3 +107,39 @@ test("a reinvocation restores the pod's own resources that istiod has reset, and
   assert.match(patchOf(reset), /resources\/limits\/memory","value":"8Gi"/);
   assert.doesNotMatch(patchOf(changed), /\/resources/);
 });
+
+const [sentStatus, mark] = [{ 'f:sidecar.istio.io/status': {} }, 'fairway.dev/reinjected'];
+
+test('a pod that arrives injected is marked, so that a reinvocation keeps the changes', () => {
+  const pod = changedPod({ sent: sentStatus });
+  assert.match(patchOf(pod), /"add","path":"[^"]*reinjected"/);
+  annotationsOf(pod)[mark] = 'true';
+  assert.equal(patchOf(pod), '[]');
+});
+
+test('a pod that arrives with the mark loses it, and its proxy is replaced once', () => {
+  const pod = changedPod({ sent: { ...sentStatus, [`f:${mark}`]: {} } });
+  assert.equal(patchOf(pod), '[]');
+  annotationsOf(pod)[mark] = 'true';
+  assert.match(patchOf(pod), /"remove","path":"[^"]*reinjected".*proxy:1\.26\.0/);
+});
+
+test('a reinvocation keeps the pull policy of AlwaysPullImages', () => {
+  const pod = changedPod();
+  const own = { name: 'istio-proxy', image: 'auto', imagePullPolicy: 'IfNotPresent' };
+  annotationsOf(pod)['proxy.istio.io/overrides'] = JSON.stringify({ initContainers: [own] });
+  assert.doesNotMatch(patchOf(pod), /\/imagePullPolicy/);
+});
+
+for (const [setting, value, removed] of [
+  ['proxyCPU', '200m', undefined],
+  ['proxyCPU', '1', 'limits/cpu'],
+  ['proxyCPULimit', '50m', 'requests/cpu'],
+])
+  test(`with ${setting}=${value} from a webhook, a reinvocation removes ${removed ?? 'none'} of a LimitRange's defaults`, () => {
+    const pod = changedPod();
+    const resources = { limits: { cpu: '500m', memory: '1Gi' }, requests: { cpu: '200m', memory: '1Gi' } };
+    for (const container of containersOf(pod, 'initContainers')) container['resources'] = resources;
+    annotationsOf(pod)[`sidecar.istio.io/${setting}`] = value ?? '';
+    assert.equal(/"remove","path":"[^"]*resources\/([^"]*)/.exec(patchOf(pod))?.[1], removed);
+  });

@@ -1,18 +1,16 @@
 // The API server calls the injector again if a later webhook has changed the pod, but most webhooks are called only once. So the second
 // injection must keep their changes to the injected containers, such as the image of a registry mirror or the credentials of a cloud.
-import { asObject, clone, type JsonObject, nameOf, objectAt, objectsAt, sameJson, valueAt } from '../../std/json.ts';
-import { injectionStatusKey, overridesKey } from '../../workload/index.ts';
+import { asObject, clone, type JsonObject, nameOf, objectAt, objectsAt, sameJson, textAt } from '../../std/json.ts';
+import { parseQuantity } from '../../std/quantity.ts';
+import { overridesKey } from '../../workload/index.ts';
 import { containersOf, findContainer, findProxy, moveTo, proxyName } from './container.ts';
 import type { Injected } from './params.ts';
 import { annotationsOf, previousStatus } from './previous-injection.ts';
+import { isSecondCall, markForSecondCall, sentAnnotations } from './second-call.ts';
 
-/** Fields that other webhooks replace, with the annotations by which they can set them instead. */
-const replaced = {
-  image: /^sidecar\.istio\.io\/proxyImage/,
-  resources: /^sidecar\.istio\.io\/proxy(?:CPU|Memory)/,
-};
-
-/** The annotations by which other webhooks can set volumes. */
+// The annotations by which other webhooks can set the image, the resources and the volumes.
+const imageSettings = /^sidecar\.istio\.io\/proxyImage/;
+const resourceSettings = /^sidecar\.istio\.io\/proxy(?:CPU|Memory)/;
 const volumeSettings = /^(?:inject\.istio\.io\/templates|sidecar\.istio\.io\/(?:userVolume|bootstrapOverride))$/;
 
 /**
@@ -25,19 +23,18 @@ export function keepWebhookChanges(
   inject: (pod: JsonObject) => Injected,
 ): void {
   const status = previousStatus(before);
-  if (status === undefined || status.revision !== previousStatus(pod)?.revision) return;
-  const added = addedAnnotations(before, managedFields);
-  if (!added.includes(injectionStatusKey)) return;
+  if (status === undefined || managedFields.length === 0) return;
+  const sent = sentAnnotations(managedFields);
+  markForSecondCall(pod, sent);
+  if (!isSecondCall(before, sent) || status.revision !== previousStatus(pod)?.revision) return;
+  const added = Object.keys(annotationsOf(before)).filter((key) => !sent.has(key));
   const injected = [...status.containers, ...status.initContainers];
   const reset = overridesKey in annotationsOf(before) ? inject(withoutOverrides(before)).pod : {};
   for (const list of ['containers', 'initContainers'] as const)
     for (const container of containersOf(pod, list).filter((each) => injected.includes(nameOf(each)))) {
       const changed = findContainer(before, list, nameOf(container)) ?? proxyOfOtherKind(before, nameOf(container));
-      Object.assign(
-        container,
-        withAdditions({ container, changed }),
-        replacedFields({ changed, reset: findContainer(reset, list, nameOf(container)) ?? {} }, added),
-      );
+      const versions = { container, changed, reset: findContainer(reset, list, nameOf(container)) ?? {} };
+      Object.assign(container, withAdditions(versions), replacedFields(versions, added));
     }
   if (!added.some((key) => volumeSettings.test(key))) keepVolumes({ before, pod });
   keepFirst({ before, pod });
@@ -79,14 +76,6 @@ function keepStart(container: JsonObject, { startupProbe, lifecycle }: JsonObjec
   if (postStart !== undefined) objectAt(container, 'lifecycle')['postStart'] = postStart;
 }
 
-/** The annotations from webhooks. The API server records the client's fields in managedFields before it calls them. */
-function addedAnnotations(pod: JsonObject, managedFields: readonly JsonObject[]): readonly string[] {
-  if (managedFields.length === 0) return [];
-  const path = ['fieldsV1', 'f:metadata', 'f:annotations'];
-  const sent = new Set(managedFields.flatMap((entry) => Object.keys(asObject(valueAt(entry, path)))));
-  return Object.keys(annotationsOf(pod)).filter((key) => !sent.has(`f:${key}`));
-}
-
 function withAdditions({ container, changed }: Readonly<Record<'container' | 'changed', JsonObject>>): JsonObject {
   const merged = { ...changed, ...container };
   for (const [list, key] of Object.entries({ env: 'name', volumeMounts: 'mountPath' })) {
@@ -101,17 +90,34 @@ function withAdditions({ container, changed }: Readonly<Record<'container' | 'ch
   return command === undefined || sameJson(command, container['command']) ? merged : { ...merged, command, args };
 }
 
+/** The admission plugins LimitRanger and AlwaysPullImages run between both calls, and reject the pod if their changes are gone. */
 function replacedFields(
-  { changed, reset }: Readonly<Record<'changed' | 'reset', JsonObject>>,
+  { container, changed, reset }: Readonly<Record<'container' | 'changed' | 'reset', JsonObject>>,
   annotations: readonly string[],
 ): JsonObject {
   const fields: JsonObject = {};
-  for (const [field, setting] of Object.entries(replaced))
-    if (
-      changed[field] !== undefined &&
-      !sameJson(changed[field], reset[field]) &&
-      !annotations.some((key) => setting.test(key))
-    )
-      fields[field] = changed[field];
+  for (const field of ['image', 'resources'])
+    if (changed[field] !== undefined && !sameJson(changed[field], reset[field])) fields[field] = changed[field];
+  if (changed['imagePullPolicy'] === 'Always') fields['imagePullPolicy'] = 'Always';
+  if (annotations.some((key) => imageSettings.test(key))) delete fields['image'];
+  if ('resources' in fields && annotations.some((key) => resourceSettings.test(key)))
+    fields['resources'] = mergedResources({
+      own: objectAt(container, 'resources'),
+      old: objectAt(fields, 'resources'),
+    });
   return fields;
+}
+
+/** Keeps the old values that `own` does not set, unless a request would exceed its limit. */
+function mergedResources({ own, old }: Readonly<Record<'own' | 'old', JsonObject>>): JsonObject {
+  const merged = (key: string): JsonObject => ({ ...objectAt(old, key), ...objectAt(own, key) });
+  const [requests, limits] = [merged('requests'), merged('limits')];
+  for (const name of Object.keys(limits)) {
+    const [request = 0n, limit = 0n] = [requests, limits].map((each) => parseQuantity(textAt(each, name) ?? ''));
+    if (request <= limit) continue;
+    if (!(name in objectAt(own, 'limits'))) delete limits[name];
+    else if (!(name in objectAt(own, 'requests'))) delete requests[name];
+  }
+  const filled = Object.entries({ limits, requests }).filter(([, values]) => Object.keys(values).length > 0);
+  return { ...own, ...Object.fromEntries(filled) };
 }
