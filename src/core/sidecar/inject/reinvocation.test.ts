@@ -143,3 +143,10 @@ for (const [setting, value, removed] of [
     annotationsOf(pod)[`sidecar.istio.io/${setting}`] = value ?? '';
     assert.equal(/"remove","path":"[^"]*resources\/([^"]*)/.exec(patchOf(pod))?.[1], removed);
   });
+
+test('a pod from a backup does not get back the mount of its removed token', () => {
+  const pod = changedPod({ sent: sentStatus });
+  const own = { name: 'istio-proxy', image: 'auto', volumeMounts: [{ name: 'kube-api-access-a', mountPath: '/sa' }] };
+  annotationsOf(pod)['proxy.istio.io/overrides'] = JSON.stringify({ initContainers: [own] });
+  assert.doesNotMatch(patchOf(pod), /kube-api-access-a/);
+});

@@ -105,11 +105,19 @@ function restoreOverrides(saved: Overrides, result: JsonObject, kept: ReadonlySe
     const restored = saved[list].filter((each) => !kept.has(nameOf(each)));
     const byTarget = Map.groupBy(restored, (each) => (nameOf(each) === proxyName ? 'containers' : list));
     for (const [target, containers] of byTarget) {
-      const own = new Map(containers.map((each) => [nameOf(each), each]));
+      const own = new Map(containers.map((each) => [nameOf(each), withoutLostToken(each, result)]));
       const others = containersOf(result, target).filter((each) => !own.has(nameOf(each)));
       setContainers(result, target, [...others, ...clone([...own.values()])]);
     }
   }
+}
+
+/** Backup tools remove the volume with the service account's token and its mounts, but not a mount that is saved in the annotation. */
+function withoutLostToken(container: JsonObject, pod: JsonObject): JsonObject {
+  const mounts = objectsAt(container, 'volumeMounts');
+  const token = mounts.map(nameOf).find((name) => name.startsWith('kube-api-access-'));
+  if (token === undefined || objectsAt(objectAt(pod, 'spec'), 'volumes').map(nameOf).includes(token)) return container;
+  return { ...container, volumeMounts: mounts.filter((each) => nameOf(each) !== token) };
 }
 
 /** Removes the injected volumes that the user's containers do not mount. */
