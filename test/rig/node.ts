@@ -86,6 +86,8 @@ export async function startContainerd(): Promise<void> {
   mkdirSync(join(layout.run, 'cni'), { recursive: true });
   writeFileSync(join(layout.run, 'cni', '10-rig.conflist'), JSON.stringify(cniConfig()));
   writeFileSync(join(layout.run, 'containerd.toml'), containerdConfig());
+  // The first `ip netns add` on a machine mounts /run/netns again. containerd could then not remove the namespaces of older pods.
+  for (const verb of ['add', 'del']) succeeds('ip', ['netns', verb, 'rig-first']);
   start('containerd', ['containerd', '--config', join(layout.run, 'containerd.toml')]);
   await waitFor('containerd', () => succeeds('ctr', ['--address', layout.containerdSocket, 'version']));
   importOwnImages();
