@@ -55,10 +55,13 @@ const gateway = {
   spec: { gatewayClassName: 'istio' },
 };
 
-const transformed = (transformer: object): Files => ({
+const ofStaging = (more: object): Files => ({
   ...patched({}),
+  'k/kustomization.yaml': { resources: ['staging.yaml'], ...more },
+});
+const transformed = (transformer: object): Files => ({
+  ...ofStaging({ transformers: ['t/t.yaml'] }),
   'k/t/t.yaml': { apiVersion: 'builtin', ...transformer },
-  'k/kustomization.yaml': { resources: ['staging.yaml'], transformers: ['t/t.yaml'] },
 });
 const toShop = { kind: 'NamespaceTransformer', metadata: { namespace: 'shop' } };
 const flux = (path: string, targetNamespace: string): Files => ({
@@ -87,6 +90,25 @@ const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[]
   ['a patch of a Component', patched({}, { kind: 'Component', resources: ['shop.yaml'] }), /rendered-label/],
   ['a PatchTransformer', transformed({ kind: 'PatchTransformer', path: 'patch.yaml', target: {} }), /its patch/],
   ['a NamespaceTransformer', transformed(toShop), /rendered-namespace/],
+  [
+    'a folder of transformers',
+    {
+      ...transformed(toShop),
+      ...ofStaging({ transformers: ['t'] }),
+      'k/t/kustomization.yaml': { resources: ['t.yaml'] },
+    },
+    /rendered-namespace/,
+  ],
+  [
+    'an inline transformer',
+    ofStaging({ transformers: [JSON.stringify({ apiVersion: 'builtin', ...toShop })] }),
+    /rendered-namespace/,
+  ],
+  [
+    'the namespace of a Component',
+    { ...ofStaging({ components: ['c'] }), 'k/c/kustomization.yaml': { kind: 'Component', namespace: 'shop' } },
+    /rendered-namespace/,
+  ],
   ['a NamespaceTransformer that keeps namespaces', transformed({ ...toShop, unsetOnly: true })],
   ['a targetNamespace with another revision', flux('./k/app', 'staging'), /c is right for staging/],
   ['a targetNamespace with the same revision', flux('./k/app', 'web')],

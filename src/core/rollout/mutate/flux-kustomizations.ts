@@ -1,5 +1,6 @@
 // Reads the Kustomizations of Flux that replace the namespace of files in the run.
 import { objectAt, textAt } from '../../std/json.ts';
+import { isNamespaceName } from '../../std/object-name.ts';
 import { below, type Kustomization, type Kustomizations, type ManifestFile, objectsIn } from './kustomizations.ts';
 
 const group = 'kustomize.toolkit.fluxcd.io/';
@@ -13,7 +14,10 @@ export function fluxKustomizations(files: readonly ManifestFile[], known: Kustom
     const candidates = foldersAbove(target.file.source.path ?? '').map((root) => below(root, path));
     const folder = candidates.find((each) => folders.has(each));
     if (folder === undefined) return [];
-    const resources = known.has(folder) ? [folder] : paths.filter((each) => each.startsWith(`${folder}/`));
+    // Flux renders a folder with a kustomization instead of the files in it.
+    const resources = paths
+      .filter((each) => each.startsWith(`${folder}/`))
+      .map((each) => foldersAbove(each).find((above) => above.startsWith(folder) && known.has(above)) ?? each);
     return [{ ...target, folder, resources, isComponent: false, patches: [] }];
   });
 }
@@ -21,11 +25,13 @@ export function fluxKustomizations(files: readonly ManifestFile[], known: Kustom
 /** Leaves out those for a whole repository, because that is usually another one. */
 function targetsIn(file: ManifestFile) {
   if (file.source.indexOf(group, 0) === -1) return [];
-  return objectsIn(file, ['spec', 'targetNamespace']).flatMap(({ value, ...place }) => {
+  return objectsIn(file.source, ['spec', 'targetNamespace']).flatMap(({ value, ...place }) => {
     const spec = objectAt(value, 'spec');
     const [namespace = '', path = ''] = [textAt(spec, 'targetNamespace'), textAt(spec, 'path')];
     const isOfFlux = textAt(value, 'apiVersion')?.startsWith(group) === true;
-    return isOfFlux && namespace !== '' && below('', path) !== '' ? [{ file, namespace, path, ...place }] : [];
+    return isOfFlux && isNamespaceName(namespace) && below('', path) !== ''
+      ? [{ file, namespace, path, ...place }]
+      : [];
   });
 }
 

@@ -1,5 +1,14 @@
 // Reads the kustomizations among the files of a run.
-import { type ByteText, locate, objectsOf, readValue, startOf, transformStream } from '../../formats/manifest/index.ts';
+import {
+  type ByteText,
+  byteText,
+  locate,
+  objectsOf,
+  readValue,
+  startOf,
+  toByteString,
+  transformStream,
+} from '../../formats/manifest/index.ts';
 import { asList, asObject, isObject, type JsonObject, objectsAt, textAt } from '../../std/json.ts';
 import type { PlacedRemark } from './object-remark.ts';
 
@@ -34,20 +43,34 @@ export type Kustomizations = ReadonlyMap<string, Kustomization>;
 
 export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
   const byPath = new Map(files.map((file) => [file.source.path, file]));
-  const found = files.flatMap((file) => {
-    const folder = /^(.*)\/kustomization\.ya?ml$/.exec(file.source.path ?? '')?.[1];
-    if (folder === undefined) return [];
-    return objectsIn(file, ['namespace']).map(({ value, ...place }) => {
-      const listed = pathsAt(value, 'transformers', folder).flatMap((path) => byPath.get(path) ?? []);
-      const transformers = listed.flatMap((each) => objectsIn(each).map((object) => object.value));
-      return { file, folder, ...place, ...contentOf(value, transformers, folder) };
-    });
+  const plain = new Map(files.flatMap(kustomizationOf).map((each) => [each.folder, each]));
+  const complete = Array.from(plain.values(), ({ value, ...each }) => {
+    const paths = pathsOf({ resources: pathsAt(value, 'transformers', each.folder) }, plain);
+    const sources = [...[...paths].flatMap((path) => byPath.get(path)?.source ?? []), ...inlineTransformers(value)];
+    const transformers = sources.flatMap((source) => objectsIn(source).map((object) => object.value));
+    const components = pathsAt(value, 'components', each.folder).flatMap((path) => plain.get(path) ?? []);
+    const namespace = [...components, each].findLast((one) => one.namespace !== undefined)?.namespace;
+    return withTransformers({ ...each, namespace }, transformers);
   });
-  return new Map(found.map((each) => [each.folder, each]));
+  return new Map(complete.map((each) => [each.folder, each]));
+}
+
+function kustomizationOf(file: ManifestFile): readonly (Kustomization & { readonly value: JsonObject })[] {
+  const folder = /^(.*)\/kustomization\.ya?ml$/.exec(file.source.path ?? '')?.[1];
+  if (folder === undefined) return [];
+  return objectsIn(file.source, ['namespace']).map((object) => ({
+    ...object,
+    file,
+    folder,
+    namespace: textAt(object.value, 'namespace') || undefined,
+    isComponent: object.value['kind'] === 'Component',
+    resources: ['resources', 'bases', 'components'].flatMap((key) => pathsAt(object.value, key, folder)),
+    patches: targeted(objectsAt(object.value, 'patches'), folder),
+  }));
 }
 
 /** Each `offset` is that of the value at `path`, or else that of the object. */
-export function objectsIn({ source }: ManifestFile, path: readonly string[] = []) {
+export function objectsIn(source: ByteText, path: readonly string[] = []) {
   const found: { value: JsonObject; document: number; offset: number }[] = [];
   transformStream(source, (document) => {
     const { tape, number } = document;
@@ -61,17 +84,23 @@ export function objectsIn({ source }: ManifestFile, path: readonly string[] = []
 }
 
 /** Transformers run after the fields of the kustomization. Their paths are relative to its folder. */
-function contentOf(value: JsonObject, transformers: readonly JsonObject[], folder: string) {
+function withTransformers(own: Kustomization, transformers: readonly JsonObject[]): Kustomization {
   const ofKind = (name: string) => transformers.filter(({ kind }) => kind === name);
   const last = ofKind('NamespaceTransformer').findLast(({ unsetOnly }) => unsetOnly !== true);
-  return {
-    namespace: textAt(last === undefined ? value : asObject(last['metadata']), 'namespace') || undefined,
-    isComponent: value['kind'] === 'Component',
-    resources: ['resources', 'bases', 'components'].flatMap((key) => pathsAt(value, key, folder)),
-    patches: [...objectsAt(value, 'patches'), ...ofKind('PatchTransformer')].flatMap(({ path: name, target }) =>
-      typeof name === 'string' && isObject(target) ? [{ name, path: below(folder, name), target }] : [],
-    ),
-  };
+  const namespace = textAt(asObject(last?.['metadata']), 'namespace') || own.namespace;
+  return { ...own, namespace, patches: [...own.patches, ...targeted(ofKind('PatchTransformer'), own.folder)] };
+}
+
+function inlineTransformers({ transformers }: JsonObject): readonly ByteText[] {
+  return asList(transformers).flatMap((text) =>
+    typeof text === 'string' && text.includes('apiVersion') ? [byteText(toByteString(text))] : [],
+  );
+}
+
+function targeted(patches: readonly JsonObject[], folder: string): readonly TargetedPatch[] {
+  return patches.flatMap(({ path: name, target }) =>
+    typeof name === 'string' && isObject(target) ? [{ name, path: below(folder, name), target }] : [],
+  );
 }
 
 function pathsAt(value: JsonObject, key: string, folder: string): readonly string[] {
@@ -89,7 +118,7 @@ export function below(folder: string, path: string): string {
 
 /** The files that a kustomization renders, also those of the kustomizations below it. */
 export function pathsOf(
-  start: Kustomization,
+  start: Pick<Kustomization, 'resources'>,
   kustomizations: Kustomizations,
   paths = new Set<string>(),
 ): ReadonlySet<string> {
