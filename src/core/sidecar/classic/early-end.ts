@@ -47,6 +47,7 @@ export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly 
     ...deadlineRisk(pod, endSeconds),
     ...unseenRisk(pod),
     ...unknownHookRisk(pod, unknownHooks),
+    ...closedListenersRisk(pod.proxy, hookSeconds),
   ];
 }
 
@@ -70,6 +71,26 @@ function unknownHookRisk(pod: ClassicPod, unknownHooks: readonly string[] | unde
   const message = `how long the preStop hook of ${listNames(unknown.map(nameOf))} takes is not known, but Istio's agent may end the proxy after ${endSeconds} s`;
   const severity = unknown.some(hasUncountedSleep) ? 'warning' : 'note';
   return [{ ...warning, severity, message, hint: `${hint}, or raise ${key} in the annotation proxy.istio.io/config` }];
+}
+
+const usualEnvoyDrainMs = 45_000;
+
+/** A long sleep usually waits for a load balancer, which opens new connections until then. */
+function closedListenersRisk(proxy: JsonObject, hookSeconds: number): readonly Problem[] {
+  const preStop = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
+  const startsDrain = /drain_listeners(?!\S{0,40}skip_exit)/.test(JSON.stringify(preStop));
+  const [, given = ''] = /\bdrainDuration"?: *"?([\w.]+)/.exec(settingsOf(proxy)) ?? [];
+  const seconds =
+    (startsDrain ? 0 : longestHookSeconds(preStop)) + (parseDurationMs(given) ?? usualEnvoyDrainMs) / 1000;
+  if (hookSeconds <= seconds) return [];
+  const message = `the application's preStop hook takes ${hookSeconds} s, but Envoy refuses new inbound connections after ${seconds} s`;
+  return [
+    {
+      ...warning,
+      message,
+      hint: `${hint}, or set drainDuration to ${hookSeconds}s in the annotation proxy.istio.io/config`,
+    },
+  ];
 }
 
 function unseenRisk(pod: ClassicPod): readonly Problem[] {

@@ -152,3 +152,6 @@ test('beside another proxy, the listeners close after the minimum drain and befo
   const { trace } = simulateProxy(beside, { inputs: [[10, { kind: 'terminate' }]] });
   assert.deepEqual(trace.slice(1, 4), ['10 /drain_listeners?graceful', '15 /drain_listeners', '16 count connections']);
 });
+
+test('the guard does not use up the drain of an application that closes its ports at SIGTERM', () =>
+  assert.deepEqual(proxyPolicy({ ...settings, guardMs: 7000 }).app, { kind: 'ports', ports: [8080], afterMs: 12_000 }));

@@ -99,15 +99,18 @@ function running(policy: ProxyPolicy, state: Running, input: ProxyInput, nowMs: 
         [log({ kind: 'pre-drain' }), { kind: 'drain', path: `${drainPath(policy)}&skip_exit` }],
       ];
     case 'terminate':
-      return closeStatus(
-        policy,
-        startTerminationDrain(policy, { deadlineStartMs: nowMs, nowMs, drainPath: drainPath(policy) }),
-      );
+      return closeStatus(policy, terminate(policy, state, nowMs));
     case 'quit':
       return closeStatus(policy, stopEnvoy(policy, 'quit', nowMs));
     default:
       return [state, []];
   }
+}
+
+/** A proxy that was never ready does not wait for the application: after a failed startup probe, the kubelet restarts only the proxy. */
+function terminate(policy: ProxyPolicy, state: Running, nowMs: number): Step {
+  const app = state.at === 'starting' ? ({ kind: 'none' } as const) : policy.app;
+  return startTerminationDrain({ ...policy, app }, { deadlineStartMs: nowMs, nowMs, drainPath: drainPath(policy) });
 }
 
 function preStopDrain(policy: ProxyPolicy, state: PreStopDrain, input: ProxyInput, nowMs: number): Step {

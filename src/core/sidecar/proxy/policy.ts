@@ -5,7 +5,7 @@
 export const improvementDocs = {
   'drain-deadline': 'the drain ends before the grace period does, even if connections are still active',
   'wait-for-app':
-    "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down. Without ports, the drain also lasts longer by the sleep of the shutdown guard",
+    "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down. With the shutdown guard, the first check of ports follows its sleep and the drain duration. A proxy that was never ready does not wait",
   'listeners-by-address':
     "the agent recognises its own listeners by address and port; Istio's agent compares names, which misses IPv6 and loopback",
   'missing-counter':
@@ -128,9 +128,8 @@ function enabledImprovements(settings: DrainSettings): Record<Improvement, boole
 function appExitCheck(settings: DrainSettings): AppExitCheck {
   const { appPorts: ports, appFiles = [], seesProcesses = false, guardMs = 0 } = settings;
   if (appFiles.length > 0 || seesProcesses) return { kind: 'processes', files: appFiles };
-  // An application without ports has only the drain duration for its last requests. The guard must not use that time up.
-  const isGuardedWorker = ports.length === 0 && guardMs > 0;
-  return { kind: 'ports', ports, ...(isGuardedWorker && { afterMs: guardMs + leastDrainMs(settings) }) };
+  // An application without open ports has only the drain duration for its last requests. The guard must not use that time up.
+  return { kind: 'ports', ports, ...(guardMs > 0 && { afterMs: guardMs + leastDrainMs(settings) }) };
 }
 
 function deadline(settings: DrainSettings): Deadline {

@@ -481,6 +481,12 @@ const rows: readonly (readonly [
     ['0 start', `60 ${inbound}`, '65 SIGTERM', '65.01 exit 69'],
   ],
   [
+    'a proxy that was never ready does not wait for the application',
+    { waitForApp: true, appPorts: [8080] },
+    { neverReady: true, inputs: [[60, terminate]] },
+    ['0 start', `60 ${inbound}`, '65 SIGTERM', '65.01 exit 69'],
+  ],
+  [
     'a second SIGTERM does not change the exit code of an Envoy that was never ready',
     {},
     {
