@@ -11,3 +11,6 @@ export const resourceAnnotations = {
   requests: { cpu: 'proxyCPU', memory: 'proxyMemory' },
   limits: { cpu: 'proxyCPULimit', memory: 'proxyMemoryLimit' },
 } as const;
+
+/** Matches the keys of these annotations. */
+export const resourceAnnotationPattern = /^sidecar\.istio\.io\/proxy(?:CPU|Memory)/;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
+import { defaultProxyResources } from '../../std/proxy-resources.ts';
 import { addEnv, containersOf, findProxy, setContainers } from './container.ts';
 import { defaultConfigText, defaultValuesText, inject, injectReview, ownerOf, parseInjector } from './index.ts';
 import { annotationsOf } from './previous-injection.ts';
@@ -25,6 +26,15 @@ function changedPod({ sent = {}, revision = 'new' } = {}): JsonObject {
   return pod;
 }
 
+/** The template's resources, with a default of a LimitRange. */
+function setUsualResources(pod: JsonObject): void {
+  const resources = {
+    ...defaultProxyResources,
+    limits: { ...defaultProxyResources.limits, 'ephemeral-storage': '1Gi' },
+  };
+  for (const container of containersOf(pod, 'initContainers')) container['resources'] = resources;
+}
+
 function patchOf(object: JsonObject): string {
   const result = injectReview({ object, namespace: 'shop' }, context);
   assert.ok(result.kind === 'injected');
@@ -38,6 +48,7 @@ test('a reinvocation follows the containers and annotations that other webhooks 
   const pod = changedPod();
   const added = { name: 'late', image: 'late', readinessProbe: { httpGet: { port: 81 } } };
   setContainers(pod, 'containers', [...containersOf(pod, 'containers'), added]);
+  setUsualResources(pod);
   annotationsOf(pod)['sidecar.istio.io/proxyCPU'] = '321m';
   const patch = patchOf(pod);
   assert.match(patch, /ISTIO_KUBE_APP_PROBERS/);
@@ -98,11 +109,8 @@ test('a reinvocation does not rewrite the startup probe and postStart hook of a 
 test("a reinvocation restores the pod's own resources that istiod has reset, and keeps those of another webhook", () => {
   const own = { name: 'istio-proxy', image: 'auto', resources: { limits: { memory: '8Gi' } } };
   const overrides = JSON.stringify({ initContainers: [own] });
-  const plain = { metadata: { name: 'web', namespace: 'shop' }, spec: { containers: [{ name: 'app', image: 'app' }] } };
   const [reset, changed] = [changedPod(), changedPod()];
-  const { resources } =
-    findProxy(inject({ ...context, pod: plain, namespace: 'shop', owner: ownerOf(plain) }).pod) ?? {};
-  Object.assign(findProxy(reset) ?? {}, { resources });
+  setUsualResources(reset);
   for (const pod of [reset, changed]) annotationsOf(pod)['proxy.istio.io/overrides'] = overrides;
   assert.match(patchOf(reset), /resources\/limits\/memory","value":"8Gi"/);
   assert.doesNotMatch(patchOf(changed), /\/resources/);
@@ -133,13 +141,12 @@ test('a reinvocation keeps the pull policy of AlwaysPullImages', () => {
 
 for (const [setting, value, removed] of [
   ['proxyCPU', '200m', undefined],
-  ['proxyCPU', '1', 'limits/cpu'],
+  ['proxyCPU', '3', 'limits/cpu'],
   ['proxyCPULimit', '50m', 'requests/cpu'],
 ])
-  test(`with ${setting}=${value} from a webhook, a reinvocation removes ${removed ?? 'none'} of a LimitRange's defaults`, () => {
+  test(`with ${setting}=${value} from a webhook, a reinvocation removes ${removed ?? 'none'} of the resources`, () => {
     const pod = changedPod();
-    const resources = { limits: { cpu: '500m', memory: '1Gi' }, requests: { cpu: '200m', memory: '1Gi' } };
-    for (const container of containersOf(pod, 'initContainers')) container['resources'] = resources;
+    setUsualResources(pod);
     annotationsOf(pod)[`sidecar.istio.io/${setting}`] = value ?? '';
     assert.equal(/"remove","path":"[^"]*resources\/([^"]*)/.exec(patchOf(pod))?.[1], removed);
   });
@@ -149,4 +156,10 @@ test('a pod from a backup does not get back the mount of its removed token', () 
   const own = { name: 'istio-proxy', image: 'auto', volumeMounts: [{ name: 'kube-api-access-a', mountPath: '/sa' }] };
   annotationsOf(pod)['proxy.istio.io/overrides'] = JSON.stringify({ initContainers: [own] });
   assert.doesNotMatch(patchOf(pod), /kube-api-access-a/);
+});
+
+test('the annotations of an earlier webhook do not undo the changes of a later one', () => {
+  const pod = changedPod();
+  Object.assign(annotationsOf(pod), { 'sidecar.istio.io/proxyImage': 'r/other', 'sidecar.istio.io/proxyCPU': '9m' });
+  assert.doesNotMatch(patchOf(pod), /\/image"|\/resources/);
 });

@@ -1,6 +1,7 @@
 // The API server calls the injector again if a later webhook has changed the pod, but most webhooks are called only once. So the second
 // injection must keep their changes to the injected containers, such as the image of a registry mirror or the credentials of a cloud.
 import { asObject, clone, type JsonObject, nameOf, objectAt, objectsAt, sameJson, textAt } from '../../std/json.ts';
+import { resourceAnnotationPattern } from '../../std/proxy-resources.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { overridesKey } from '../../workload/index.ts';
 import { containersOf, findContainer, findProxy, moveTo, proxyName } from './container.ts';
@@ -9,12 +10,12 @@ import { annotationsOf, previousStatus } from './previous-injection.ts';
 import { isSecondCall, markForSecondCall, sentAnnotations } from './second-call.ts';
 
 // The annotations by which other webhooks can set the image, the resources and the volumes.
-const imageSettings = /^sidecar\.istio\.io\/proxyImage/;
-const resourceSettings = /^sidecar\.istio\.io\/proxy(?:CPU|Memory)/;
+const containerSettings = [/^sidecar\.istio\.io\/proxyImage/, resourceAnnotationPattern];
 const volumeSettings = /^(?:inject\.istio\.io\/templates|sidecar\.istio\.io\/(?:userVolume|bootstrapOverride))$/;
 
 /**
  * Changes `pod` if the same revision has injected `before` during this request. A proxy from a manifest or a backup may be outdated.
+ * Such a pod is only marked for the second call.
  * @param inject injects another pod in the same way
  */
 export function keepWebhookChanges(
@@ -29,22 +30,29 @@ export function keepWebhookChanges(
   if (!isSecondCall(before, sent) || status.revision !== previousStatus(pod)?.revision) return;
   const added = Object.keys(annotationsOf(before)).filter((key) => !sent.has(key));
   const injected = [...status.containers, ...status.initContainers];
-  const reset = overridesKey in annotationsOf(before) ? inject(withoutOverrides(before)).pod : {};
+  const outdated = outdatedInputs(before, added).map((each) => inject(each).pod);
   for (const list of ['containers', 'initContainers'] as const)
     for (const container of containersOf(pod, list).filter((each) => injected.includes(nameOf(each)))) {
       const changed = findContainer(before, list, nameOf(container)) ?? proxyOfOtherKind(before, nameOf(container));
-      const versions = { container, changed, reset: findContainer(reset, list, nameOf(container)) ?? {} };
-      Object.assign(container, withAdditions(versions), replacedFields(versions, added));
+      const stale = outdated.map((each) => findContainer(each, list, nameOf(container)) ?? {});
+      Object.assign(container, withAdditions({ container, changed }), replacedFields({ container, changed }, stale));
     }
   if (!added.some((key) => volumeSettings.test(key))) keepVolumes({ before, pod });
   keepFirst({ before, pod });
 }
 
-/** istiod injects the pod again if both injectors are on, and resets what the pod itself has set for its proxy. That change must not be kept. */
-function withoutOverrides(pod: JsonObject): JsonObject {
-  const copy = clone(pod);
-  delete annotationsOf(copy)[overridesKey];
-  return copy;
+/**
+ * The pod without settings that an earlier injection may have missed. The values of such an injection must not be kept. A later webhook may
+ * have added annotations. And if both injectors are on, istiod injects the pod again, and resets what the pod itself has set for its proxy.
+ */
+function outdatedInputs(pod: JsonObject, added: readonly string[]): readonly JsonObject[] {
+  const settings = added.filter((key) => containerSettings.some((pattern) => pattern.test(key)));
+  const missed = [settings, overridesKey in annotationsOf(pod) ? [overridesKey] : []].filter((keys) => keys.length > 0);
+  return missed.map((keys) => {
+    const copy = clone(pod);
+    for (const key of keys) delete annotationsOf(copy)[key];
+    return copy;
+  });
 }
 
 /** A webhook has chosen another kind of sidecar, so the fields that depend on the kind are left out. */
@@ -92,20 +100,24 @@ function withAdditions({ container, changed }: Readonly<Record<'container' | 'ch
 
 /** The admission plugins LimitRanger and AlwaysPullImages run between both calls, and reject the pod if their changes are gone. */
 function replacedFields(
-  { container, changed, reset }: Readonly<Record<'container' | 'changed' | 'reset', JsonObject>>,
-  annotations: readonly string[],
+  { container, changed }: Readonly<Record<'container' | 'changed', JsonObject>>,
+  stale: readonly JsonObject[],
 ): JsonObject {
-  const fields: JsonObject = {};
-  for (const field of ['image', 'resources'])
-    if (changed[field] !== undefined && !sameJson(changed[field], reset[field])) fields[field] = changed[field];
-  if (changed['imagePullPolicy'] === 'Always') fields['imagePullPolicy'] = 'Always';
-  if (annotations.some((key) => imageSettings.test(key))) delete fields['image'];
-  if ('resources' in fields && annotations.some((key) => resourceSettings.test(key)))
-    fields['resources'] = mergedResources({
-      own: objectAt(container, 'resources'),
-      old: objectAt(fields, 'resources'),
-    });
-  return fields;
+  const { image, imagePullPolicy, resources } = changed;
+  const [own, old] = [objectAt(container, 'resources'), asObject(resources)];
+  const hasStaleSize = stale.some((each) => hasResourcesOf(each, old));
+  return {
+    ...(image !== undefined && stale.every((each) => each['image'] !== image) && { image }),
+    ...(imagePullPolicy === 'Always' && { imagePullPolicy }),
+    ...(resources !== undefined && { resources: hasStaleSize ? mergedResources({ own, old }) : old }),
+  };
+}
+
+/** `resources` may have further values, such as the defaults of a LimitRange. */
+function hasResourcesOf(container: JsonObject, resources: JsonObject): boolean {
+  return Object.entries(objectAt(container, 'resources')).every(([kind, values]) =>
+    Object.entries(asObject(values)).every(([name, value]) => objectAt(resources, kind)[name] === value),
+  );
 }
 
 /** Keeps the old values that `own` does not set, unless a request would exceed its limit. */
