@@ -2,6 +2,7 @@
 import type { ListedSet } from '../../core/progress/replace/index.ts';
 import { type Pod, proxyName, type Service, type ServiceEntry } from '../../core/sidecar/handover/index.ts';
 import { asList, asObject, type JsonObject, objectAt, objectsAt } from '../../core/std/json.ts';
+import { pick } from '../../core/std/pick.ts';
 import { textMap } from '../../core/workload/index.ts';
 
 /** What `restartPermission`, `hasRunningBridge` and `countOthers` read of other pods. */
@@ -81,8 +82,4 @@ function metadataOf({ metadata }: JsonObject): JsonObject {
 
 function pickEach(list: unknown, keys: readonly string[]): readonly JsonObject[] {
   return asList(list).map((each) => pick(each, keys));
-}
-
-function pick(value: unknown, keys: readonly string[]): JsonObject {
-  return Object.fromEntries(Object.entries(asObject(value)).filter(([key]) => keys.includes(key)));
 }

@@ -9,6 +9,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
 import { list, noneIfForbidden } from './list-objects.ts';
+import { readGrowth } from './sidecar-growth.ts';
 import { firstNamespaces, freeNamespaces } from './template-rejections.ts';
 
 /** The revisions of a namespace's pods; not tags. */
@@ -43,14 +44,22 @@ export async function readSidecarRejections(
   const results = await inBatches([...open.values()], async (change) => {
     const attempt = (pod: Partial<Sidecar>) => tryChange(cluster, change, sidecarOf, pod);
     const need = restricted.has(change.namespace) ? await needsOwnProfile(cluster, change.namespace) : 'no';
-    return { ...change, ...(await tryProfiles(attempt, need)) };
+    return { ...change, ...(await tryProfiles(attempt, need)), sidecar: await sidecarOf(change.to) };
   });
   const rejecting = results.filter(({ cause }) => cause !== undefined);
-  const errors = rejecting.map(({ namespace, to, cause = '' }) => rejection(namespace, to, cause));
-  return {
-    namespaces: rejecting.map(({ namespace }) => namespace),
-    problems: [...errors, ...warningsOf(results, all)],
-  };
+  return { namespaces: rejecting.map(({ namespace }) => namespace), problems: await problemsOf(cluster, results, all) };
+}
+
+type Tried = RevisionChange & Result & { readonly sidecar: Awaited<ReturnType<ReadSidecar>> };
+
+async function problemsOf(cluster: ApiServer, results: readonly Tried[], all: Namespaces): Promise<readonly Problem[]> {
+  const errors = results.flatMap(({ namespace, to, cause }) =>
+    cause === undefined ? [] : rejection(namespace, to, cause),
+  );
+  const others = results.flatMap(({ namespace, to, cause, sidecar }) =>
+    cause === undefined && typeof sidecar === 'object' ? { namespace, to, sidecar } : [],
+  );
+  return [...errors, ...warningsOf(results, all), ...(await readGrowth(cluster, others))];
 }
 
 type Need = 'yes' | 'no' | 'maybe';

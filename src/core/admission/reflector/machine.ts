@@ -204,9 +204,11 @@ function whileListing(state: State, input: Input, context: Context): Step {
   return [state, []];
 }
 
+const slowPageMs = 10_000;
+
 /** The API server can take a second to encode one large custom resource. A slow check is given up, because no watch runs meanwhile. */
-function isSlowList({ version, sentMs }: State, { policy, nowMs }: Context): boolean {
-  return version === undefined && nowMs - sentMs > policy.maxDelayMs / 3;
+function isSlowList({ version, sentMs }: State, { nowMs }: Context): boolean {
+  return version === undefined && nowMs - sentMs > slowPageMs;
 }
 
 function takePage(state: State, page: Extract<Input, { kind: 'page' }>, context: Context): Step {

@@ -37,7 +37,7 @@ export function limitRangeRefusals(
 }
 
 /** The pod's own resources count instead of the sum of its containers. */
-function podTotals(spec: JsonObject): Resources {
+export function podTotals(spec: JsonObject): Resources {
   const [own, sum] = [objectAt(spec, 'resources'), containerTotals(spec)];
   const limits = objectAt(own, 'limits');
   return {
@@ -112,7 +112,7 @@ function violation(key: (typeof bounds)[number], bound: string, { name, request,
 const unit = 1_000_000_000n;
 
 /** Nano-units; 0 if there is no value. */
-function amountOf(value: unknown): bigint {
+export function amountOf(value: unknown): bigint {
   return parseQuantity(text(value)) ?? 0n;
 }
 
@@ -121,7 +121,7 @@ function text(value: unknown): string {
 }
 
 /** Keys of a quota's `hard` for cpu and memory. */
-const tracked: Readonly<Record<string, readonly [Kind, 'cpu' | 'memory']>> = {
+export const tracked: Readonly<Record<string, readonly [Kind, 'cpu' | 'memory']>> = {
   cpu: ['requests', 'cpu'],
   memory: ['requests', 'memory'],
   'requests.cpu': ['requests', 'cpu'],

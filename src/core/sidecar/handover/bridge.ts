@@ -3,6 +3,7 @@
 // that moves pods cannot run other programs in them.
 import { parseDurationMs } from '../../std/duration.ts';
 import { textAt } from '../../std/json.ts';
+import { pick } from '../../std/pick.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { drainDeadlineMs } from '../proxy/index.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
@@ -125,10 +126,6 @@ function nextName({ spec, status }: Pod): string {
   );
   const numbers = known.map(({ name }) => Number(name.slice(bridgePrefix.length)));
   return `${bridgePrefix}${Math.max(0, ...numbers) + 1}`;
-}
-
-function pick(container: Container, keys: readonly string[]): object {
-  return Object.fromEntries(Object.entries(container).filter(([key]) => keys.includes(key)));
 }
 
 interface Proxies {

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { readGrowth } from './sidecar-growth.ts';
+
+const sized = (name: string, memory: string) => ({ name, resources: { limits: { memory } } });
+const classic = (memory: string) => ({ initContainers: [], containers: [sized('istio-proxy', memory)] });
+const native = { initContainers: [{ ...sized('istio-proxy', '1Gi'), restartPolicy: 'Always' }], containers: [] };
+const metadata = { name: 'x', namespace: 'shop' };
+const quota = (hard: string) => ({
+  resourcequotas: [
+    { metadata, spec: { hard: { 'limits.memory': hard } }, status: { used: { 'limits.memory': '4Gi' } } },
+  ],
+});
+const range = { limitranges: [{ metadata, spec: { limits: [{ type: 'Pod', max: { memory: '2Gi' } }] } }] };
+const spec = {
+  initContainers: [sized('migrate', '2Gi'), sized('istio-init', '1Gi')],
+  containers: [sized('app', '512Mi'), sized('istio-proxy', '1Gi')],
+};
+
+for (const [what, rules, sidecar, own, expected] of [
+  ['a native sidecar', quota('5Gi'), native, {}, /need limits.memory 6Gi, but ResourceQuota x allows 5Gi$/],
+  ['a quota with enough room', quota('6Gi'), native, {}, /^$/],
+  ['a larger proxy', quota('4Gi'), classic('2Gi'), {}, /need limits.memory 5Gi/],
+  ['the same proxy in an exceeded quota', quota('3Gi'), classic('1Gi'), {}, /^$/],
+  ['a LimitRange for pods', range, native, {}, /is 3Gi, the maximum is 2Gi$/],
+  ['their own kind of sidecar', range, native, { 'sidecar.istio.io/nativeSidecar': 'false' }, /^$/],
+  ['their own size', range, classic('2Gi'), { 'sidecar.istio.io/proxyMemoryLimit': '1Gi' }, /^$/],
+  ['the next revision', range, native, { 'sidecar.istio.io/status': '{"revision":"b"}' }, /^$/],
+] as const)
+  test(`the growth of two pods with ${what}`, async () => {
+    const annotations = { 'sidecar.istio.io/status': '{"revision":"a"}', ...own };
+    const pod = { metadata: { ...metadata, annotations }, spec };
+    const lists = Object.entries({ ...rules, pods: [pod, pod] });
+    const send: ApiServer['send'] = ({ path }) =>
+      Promise.resolve({ status: 200, body: { items: lists.find(([plural]) => path.includes(plural))?.[1] ?? [] } });
+    const problems = await readGrowth({ send }, [{ namespace: 'shop', to: 'b', sidecar }]);
+    assert.match(problems.map(({ message }) => message).join(), expected);
+  });

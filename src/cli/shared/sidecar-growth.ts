@@ -1,0 +1,85 @@
+// Warns of namespaces whose pods outgrow a quota or a LimitRange with their next sidecar. A dry run with one small pod does not show that.
+import { growthRefusals, type ProxyChange } from '../../core/pod/refusal/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
+import {
+  asObject,
+  type JsonObject,
+  nameOf,
+  objectAt,
+  objectsAt,
+  textAt,
+  textsAt,
+  valueAt,
+} from '../../core/std/json.ts';
+import { pick } from '../../core/std/pick.ts';
+import { resourceAnnotationPattern } from '../../core/std/proxy-resources.ts';
+import {
+  injectedRevision,
+  namesGatewayTemplate,
+  nativeSidecarKey,
+  notEnded,
+  overridesKey,
+  proxyName,
+  revisionName,
+} from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import type { Sidecar } from './dry-run-pod.ts';
+import { inBatches } from './in-batches.ts';
+import { list, listIfServed, noneIfForbidden } from './list-objects.ts';
+
+interface NextSidecar {
+  readonly namespace: string;
+  readonly to: string;
+  readonly sidecar: Sidecar;
+}
+
+const hint = 'first raise that limit, or give the proxies or the init containers fewer resources';
+
+/** Returns nothing for objects that the account may not list. */
+export async function readGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Promise<readonly Problem[]> {
+  if (next.length === 0) return [];
+  const [quotas, ranges] = await Promise.all([readRules(cluster, 'resourcequotas'), readRules(cluster, 'limitranges')]);
+  const limited = next.filter(({ namespace }) => quotas.has(namespace) || ranges.has(namespace));
+  const found = await inBatches(limited, async (each): Promise<readonly Problem[]> => {
+    const { namespace, to } = each;
+    const path = `/api/v1/namespaces/${namespace}/pods?fieldSelector=${encodeURIComponent(notEnded)}`;
+    const pods = await list(cluster, path, undefined, (pod) => changeOf(asObject(pod), each)).catch(noneIfForbidden);
+    const rules = { quotas: quotas.get(namespace) ?? [], limitRanges: ranges.get(namespace) ?? [] };
+    const reasons = growthRefusals(pods.flat(), rules).slice(0, 3).join('; ');
+    const message = `some pods cannot be recreated with the sidecar of ${to}: ${reasons}`;
+    return reasons === '' ? [] : [{ code: 'sidecar-rejected', severity: 'warning', path: namespace, message, hint }];
+  });
+  return found.flat();
+}
+
+/** By namespace. */
+async function readRules(cluster: ApiServer, plural: string) {
+  const all = await listIfServed(cluster, `/api/v1/${plural}`, undefined, asObject).catch(noneIfForbidden);
+  return Map.groupBy(all ?? [], (each) => textAt(objectAt(each, 'metadata'), 'namespace'));
+}
+
+/** A pod keeps the size and the kind of sidecar that it has chosen itself. */
+function changeOf(pod: JsonObject, { to, sidecar }: NextSidecar): readonly ProxyChange[] {
+  const annotations = textsAt(objectAt(pod, 'metadata'), 'annotations');
+  const spec = leanSpec(objectAt(pod, 'spec'));
+  const [old, next] = [proxyOf(spec), proxyOf(sidecar)];
+  if (old === undefined || next === undefined || revisionName(injectedRevision({ annotations }) ?? to) === to)
+    return [];
+  if (namesGatewayTemplate((path) => valueAt(pod, path))) return [];
+  const hasOwnSize =
+    Object.keys(annotations).some((key) => resourceAnnotationPattern.test(key)) ||
+    /"(?:limits|requests)"/.test(annotations[overridesKey] ?? '');
+  const resources = objectAt(hasOwnSize ? old : next, 'resources');
+  return [{ spec, proxy: { ...(nativeSidecarKey in annotations ? old : next), resources } }];
+}
+
+function proxyOf({ initContainers, containers }: Sidecar): JsonObject | undefined {
+  return [...initContainers, ...containers].find((each) => nameOf(each) === proxyName);
+}
+
+/** Keeps only what quotas depend on, so that the pods of a large namespace fit into memory. */
+function leanSpec(spec: JsonObject) {
+  const lean = (key: string) => objectsAt(spec, key).map((each) => pick(each, ['name', 'resources', 'restartPolicy']));
+  const own = pick(spec, ['resources', 'priorityClassName', 'activeDeadlineSeconds']);
+  return { ...own, initContainers: lean('initContainers'), containers: lean('containers') };
+}
