@@ -109,6 +109,16 @@ const rows: readonly (readonly [what: string, files: Files, warning?: RegExp])[]
     { ...ofStaging({ components: ['c'] }), 'k/c/kustomization.yaml': { kind: 'Component', namespace: 'shop' } },
     /rendered-namespace/,
   ],
+  [
+    'the transformer of a nested Component',
+    {
+      ...transformed(toShop),
+      ...ofStaging({ components: ['c'] }),
+      'k/c/kustomization.yaml': { kind: 'Component', components: ['.', '../t'] },
+      'k/t/kustomization.yaml': { kind: 'Component', transformers: ['t.yaml'] },
+    },
+    /rendered-namespace/,
+  ],
   ['a NamespaceTransformer that keeps namespaces', transformed({ ...toShop, unsetOnly: true })],
   ['a targetNamespace with another revision', flux('./k/app', 'staging'), /c is right for staging/],
   ['a targetNamespace with the same revision', flux('./k/app', 'web')],

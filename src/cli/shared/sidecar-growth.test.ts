@@ -20,7 +20,8 @@ const spec = {
 
 for (const [what, rules, sidecar, own, expected] of [
   ['a native sidecar', quota('5Gi'), native, {}, /need limits.memory 6Gi, but ResourceQuota x allows 5Gi$/],
-  ['a quota with enough room', quota('6Gi'), native, {}, /^$/],
+  ['no room for an update', quota('8Gi'), native, {}, /6Gi and one more pod/],
+  ['a quota with enough room', quota('9Gi'), native, {}, /^$/],
   ['a larger proxy', quota('4Gi'), classic('2Gi'), {}, /need limits.memory 5Gi/],
   ['the same proxy in an exceeded quota', quota('3Gi'), classic('1Gi'), {}, /^$/],
   ['a LimitRange for pods', range, native, {}, /is 3Gi, the maximum is 2Gi$/],
@@ -37,3 +38,9 @@ for (const [what, rules, sidecar, own, expected] of [
     const problems = await readGrowth({ send }, [{ namespace: 'shop', to: 'b', sidecar }]);
     assert.match(problems.map(({ message }) => message).join(), expected);
   });
+
+test('a missing right is reported', async () => {
+  const send = () => Promise.resolve({ status: 403, body: {} });
+  const [problem] = await readGrowth({ send }, [{ namespace: 'shop', to: 'b', sidecar: native }]);
+  assert.match(problem?.message ?? '', /not known whether/);
+});

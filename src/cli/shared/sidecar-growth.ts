@@ -25,7 +25,7 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Sidecar } from './dry-run-pod.ts';
 import { inBatches } from './in-batches.ts';
-import { list, listIfServed, noneIfForbidden } from './list-objects.ts';
+import { isForbidden, list, listIfServed } from './list-objects.ts';
 
 interface NextSidecar {
   readonly namespace: string;
@@ -33,28 +33,36 @@ interface NextSidecar {
   readonly sidecar: Sidecar;
 }
 
+const warning = { code: 'sidecar-rejected', severity: 'warning' } as const;
 const hint = 'first raise that limit, or give the proxies or the init containers fewer resources';
 
-/** Returns nothing for objects that the account may not list. */
 export async function readGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Promise<readonly Problem[]> {
   if (next.length === 0) return [];
+  return await findGrowth(cluster, next).catch((error: unknown) => {
+    if (!isForbidden(error)) throw error;
+    const message = `it is not known whether the next sidecars fit the quotas and LimitRanges: ${error.message}`;
+    return [{ ...warning, message, hint: 'the account needs the right to list both in all namespaces' }];
+  });
+}
+
+async function findGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Promise<readonly Problem[]> {
   const [quotas, ranges] = await Promise.all([readRules(cluster, 'resourcequotas'), readRules(cluster, 'limitranges')]);
   const limited = next.filter(({ namespace }) => quotas.has(namespace) || ranges.has(namespace));
   const found = await inBatches(limited, async (each): Promise<readonly Problem[]> => {
     const { namespace, to } = each;
     const path = `/api/v1/namespaces/${namespace}/pods?fieldSelector=${encodeURIComponent(notEnded)}`;
-    const pods = await list(cluster, path, undefined, (pod) => changeOf(asObject(pod), each)).catch(noneIfForbidden);
+    const pods = await list(cluster, path, undefined, (pod) => changeOf(asObject(pod), each));
     const rules = { quotas: quotas.get(namespace) ?? [], limitRanges: ranges.get(namespace) ?? [] };
     const reasons = growthRefusals(pods.flat(), rules).slice(0, 3).join('; ');
-    const message = `some pods cannot be recreated with the sidecar of ${to}: ${reasons}`;
-    return reasons === '' ? [] : [{ code: 'sidecar-rejected', severity: 'warning', path: namespace, message, hint }];
+    const message = `some pods with the sidecar of ${to} would be rejected: ${reasons}`;
+    return reasons === '' ? [] : [{ ...warning, path: namespace, message, hint }];
   });
   return found.flat();
 }
 
 /** By namespace. */
 async function readRules(cluster: ApiServer, plural: string) {
-  const all = await listIfServed(cluster, `/api/v1/${plural}`, undefined, asObject).catch(noneIfForbidden);
+  const all = await listIfServed(cluster, `/api/v1/${plural}`, undefined, asObject);
   return Map.groupBy(all ?? [], (each) => textAt(objectAt(each, 'metadata'), 'namespace'));
 }
 

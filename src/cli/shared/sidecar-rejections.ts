@@ -19,7 +19,7 @@ type Namespaces = readonly { readonly name: string; readonly labels: Labels }[];
 export interface SidecarRejections {
   /** The namespaces that accept their present sidecar but not the next one, or whose next injector works for no pod. */
   readonly namespaces: readonly string[];
-  /** Errors for these, and warnings for namespaces that could not be tried. */
+  /** Errors for these, and warnings for namespaces that could not be tried or whose pods would outgrow a limit. */
   readonly problems: readonly Problem[];
 }
 

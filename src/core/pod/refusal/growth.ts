@@ -13,7 +13,7 @@ export interface ProxyChange {
   readonly proxy: JsonObject;
 }
 
-/** The reasons why some of these pods could not be recreated. Quotas need their `status`. */
+/** The reasons why some of these pods could not be recreated or updated. Quotas need their `status`. */
 export function growthRefusals(
   changes: readonly ProxyChange[],
   { quotas, limitRanges }: Omit<NamespaceRules, 'securityLevel'>,
@@ -38,11 +38,17 @@ function exceeded(quota: JsonObject, pods: readonly Injection[]): readonly strin
   return Object.entries(tracked).flatMap(([key, [kind, resource]]) => {
     if (hard[key] === undefined) return [];
     const useOf = (pod: JsonObject): bigint => (isInScope(pod, spec) ? amountOf(podTotals(pod)[kind][resource]) : 0n);
-    const growth = pods.reduce((sum, { before, after }) => sum + useOf(after) - useOf(before), 0n);
-    const [needed, allowed] = [amountOf(used[key]) + growth, amountOf(hard[key])];
-    if (growth <= 0n || needed <= allowed) return [];
+    const sizes = pods.map(({ before, after }) => ({ before: useOf(before), after: useOf(after) }));
+    const growth = sizes.reduce((sum, { before, after }) => sum + after - before, 0n);
+    const [now, allowed] = [amountOf(used[key]), amountOf(hard[key])];
+    const needed = now + growth;
+    const blocksUpdate = sizes.some(({ before, after }) => now + before <= allowed && needed + after > allowed);
+    if (growth <= 0n || (needed <= allowed && !blocksUpdate)) return [];
     const text = (amount: bigint): string => formatQuantity(amount, resource === 'memory' ? 'binary' : 'decimal');
     const name = nameOf(objectAt(quota, 'metadata'));
-    return [`they need ${key} ${text(needed)}, but ResourceQuota ${name} allows ${text(allowed)}`];
+    const surge = needed <= allowed ? ' and one more pod for a rolling update' : '';
+    return [
+      `the namespace would need ${key} ${text(needed)}${surge}, but ResourceQuota ${name} allows ${text(allowed)}`,
+    ];
   });
 }

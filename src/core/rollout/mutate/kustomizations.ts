@@ -43,16 +43,25 @@ export type Kustomizations = ReadonlyMap<string, Kustomization>;
 
 export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
   const byPath = new Map(files.map((file) => [file.source.path, file]));
-  const plain = new Map(files.flatMap(kustomizationOf).map((each) => [each.folder, each]));
-  const complete = Array.from(plain.values(), ({ value, ...each }) => {
-    const paths = pathsOf({ resources: pathsAt(value, 'transformers', each.folder) }, plain);
+  const written = files.flatMap(kustomizationOf);
+  const byFolder = new Map<string, Kustomization>(written.map((each) => [each.folder, each]));
+  for (const { value, ...each } of written) {
+    const paths = pathsOf({ resources: pathsAt(value, 'transformers', each.folder) }, byFolder);
     const sources = [...[...paths].flatMap((path) => byPath.get(path)?.source ?? []), ...inlineTransformers(value)];
     const transformers = sources.flatMap((source) => objectsIn(source).map((object) => object.value));
-    const components = pathsAt(value, 'components', each.folder).flatMap((path) => plain.get(path) ?? []);
-    const namespace = [...components, each].findLast((one) => one.namespace !== undefined)?.namespace;
-    return withTransformers({ ...each, namespace }, transformers);
-  });
-  return new Map(complete.map((each) => [each.folder, each]));
+    byFolder.set(each.folder, withTransformers(each, transformers));
+  }
+  return new Map(
+    Array.from(byFolder, ([folder, each]) => [folder, { ...each, namespace: namespaceOf(each, byFolder) }]),
+  );
+}
+
+/** Its own namespace, or else the last one of its Components. */
+function namespaceOf(own: Kustomization, all: Kustomizations, seen = new Set<Kustomization>()): string | undefined {
+  if (own.namespace !== undefined || seen.has(own)) return own.namespace;
+  seen.add(own);
+  const components = own.resources.flatMap((path) => all.get(path) ?? []).filter(({ isComponent }) => isComponent);
+  return components.map((each) => namespaceOf(each, all, seen)).findLast((name) => name !== undefined);
 }
 
 function kustomizationOf(file: ManifestFile): readonly (Kustomization & { readonly value: JsonObject })[] {

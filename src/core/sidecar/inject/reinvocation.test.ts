@@ -114,6 +114,8 @@ test("a reinvocation restores the pod's own resources that istiod has reset, and
   for (const pod of [reset, changed]) annotationsOf(pod)['proxy.istio.io/overrides'] = overrides;
   assert.match(patchOf(reset), /resources\/limits\/memory","value":"8Gi"/);
   assert.doesNotMatch(patchOf(changed), /\/resources/);
+  annotationsOf(reset)['sidecar.istio.io/proxyCPU'] = '9m';
+  assert.match(patchOf(reset), /resources\/limits\/memory","value":"8Gi"/);
 });
 
 const [sentStatus, mark] = [{ 'f:sidecar.istio.io/status': {} }, 'fairway.dev/reinjected'];

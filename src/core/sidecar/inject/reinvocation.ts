@@ -30,11 +30,11 @@ export function keepWebhookChanges(
   if (!isSecondCall(before, sent) || status.revision !== previousStatus(pod)?.revision) return;
   const added = Object.keys(annotationsOf(before)).filter((key) => !sent.has(key));
   const injected = [...status.containers, ...status.initContainers];
-  const outdated = outdatedInputs(before, added).map((each) => inject(each).pod);
+  const stalePods = staleInputs(before, added).map((each) => inject(each).pod);
   for (const list of ['containers', 'initContainers'] as const)
     for (const container of containersOf(pod, list).filter((each) => injected.includes(nameOf(each)))) {
       const changed = findContainer(before, list, nameOf(container)) ?? proxyOfOtherKind(before, nameOf(container));
-      const stale = outdated.map((each) => findContainer(each, list, nameOf(container)) ?? {});
+      const stale = stalePods.map((each) => findContainer(each, list, nameOf(container)) ?? {});
       Object.assign(container, withAdditions({ container, changed }), replacedFields({ container, changed }, stale));
     }
   if (!added.some((key) => volumeSettings.test(key))) keepVolumes({ before, pod });
@@ -42,13 +42,13 @@ export function keepWebhookChanges(
 }
 
 /**
- * The pod without settings that an earlier injection may have missed. The values of such an injection must not be kept. A later webhook may
- * have added annotations. And if both injectors are on, istiod injects the pod again, and resets what the pod itself has set for its proxy.
+ * Copies of the pod whose injection gives stale values, which must not be kept. Values are stale if a webhook added annotations after the
+ * first call. And if both injectors are on, istiod resets what the pod itself has set for its proxy.
  */
-function outdatedInputs(pod: JsonObject, added: readonly string[]): readonly JsonObject[] {
+function staleInputs(pod: JsonObject, added: readonly string[]): readonly JsonObject[] {
   const settings = added.filter((key) => containerSettings.some((pattern) => pattern.test(key)));
-  const missed = [settings, overridesKey in annotationsOf(pod) ? [overridesKey] : []].filter((keys) => keys.length > 0);
-  return missed.map((keys) => {
+  const groups = [settings, overridesKey in annotationsOf(pod) ? [overridesKey] : []].filter((keys) => keys.length > 0);
+  return (groups.length > 1 ? [...groups, groups.flat()] : groups).map((keys) => {
     const copy = clone(pod);
     for (const key of keys) delete annotationsOf(copy)[key];
     return copy;

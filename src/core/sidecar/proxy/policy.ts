@@ -5,7 +5,7 @@
 export const improvementDocs = {
   'drain-deadline': 'the drain ends before the grace period does, even if connections are still active',
   'wait-for-app':
-    "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down. With the shutdown guard, the first check of ports follows its sleep and the drain duration. A proxy that was never ready does not wait",
+    "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down. With the shutdown guard, the agent waits for the guard's sleep and the drain duration before it checks the ports. A proxy that was never ready does not wait",
   'listeners-by-address':
     "the agent recognises its own listeners by address and port; Istio's agent compares names, which misses IPv6 and loopback",
   'missing-counter':
