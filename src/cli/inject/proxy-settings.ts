@@ -21,10 +21,11 @@ export function lifecycleOf(fleet: Fleet | undefined): ProxyLifecycle {
 
 /** istiod recreates the proxy from the pod's annotations and its own configuration. */
 export function reinjectionWarning(fleet: Fleet | undefined, { compat }: InjectFlags): string | undefined {
-  const { hold, terminationDrainDurationMs } = lifecycleOf(fleet);
+  const { hold, terminationDrainDurationMs, drainDurationMs } = lifecycleOf(fleet);
   const settings = [
     ...(hold === true ? ['holdApplicationUntilProxyStarts'] : []),
     ...(terminationDrainDurationMs === undefined ? [] : ['terminationDrainDuration']),
+    ...(drainDurationMs === undefined ? [] : ['drainDuration']),
   ].join(' and ');
   if (settings === '' || compat === 'istio') return undefined;
   return `istiod does not read the lifecycle of fairway.yml. If it injects these pods again, also set ${settings} in its mesh configuration`;

@@ -179,3 +179,37 @@ test('plan reports the retired proxy of a pod whose template has moved', async (
   };
   assert.match(await messages('plan --from rollouts.yml --manifests k', files), /still have it: shop\/StatefulSet\/w/);
 });
+
+test('a guard that is longer than drainDuration is reported, and the injector sets that duration', async () => {
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'a' },
+    spec: { containers: [{ name: 'a', image: 'a' }] },
+  };
+  const files = (more = {}): Files => ({
+    'pod.json': pod,
+    'fairway.yml': {
+      mutators: { 'shutdown-guard': { seconds: 60 } },
+      lifecycle: { terminationDrainDuration: '70s', ...more },
+    },
+  });
+  const raised = files({ drainDuration: '60s' });
+  for (const command of ['validate', 'mutate -n shop pod.json']) {
+    assert.match(await messages(command, files()), /refuses new connections after 45 s/);
+    assert.doesNotMatch(await messages(command, raised), /warning/);
+  }
+  assert.match(await messages('inject --revision b --proxy-image p pod.json', raised), /"drainDuration\W+60s/);
+});
+
+test('a PeerAuthentication of one revision that disables mTLS also applies to clients in other namespaces', async () => {
+  const metadata = { name: 'p', namespace: 'db', labels: retired };
+  const check = (spec: object) =>
+    messages('mutate --check k', {
+      'k/client.yaml': workload('w', 'shop', retired),
+      'k/p.yaml': { apiVersion: 'security.istio.io/v1', kind: 'PeerAuthentication', metadata, spec },
+    });
+  assert.match(await check({ mtls: { mode: 'DISABLE' } }), /config-loses-pods/);
+  assert.match(await check({ portLevelMtls: { 80: { mode: 'DISABLE' } } }), /config-loses-pods/);
+  assert.doesNotMatch(await check({ mtls: { mode: 'STRICT' } }), /config-loses-pods/);
+});

@@ -83,17 +83,18 @@ export function lostNamespaceWarnings(stragglers: readonly Straggler[], cluster:
   );
 }
 
-/** Init containers do not stop the command of a rollback, because most of them do not call the mesh. */
+/** Init containers do not stop a label command, because most of them work with both kinds of sidecar. */
 export function initContainerWarnings(stragglers: readonly Straggler[], cluster: ClusterState): readonly Problem[] {
   const isNative = (revision: string) => cluster.sidecarKinds?.get(revision);
   const changes = labelChangesIn(cluster, stragglers);
-  const classic = new Map(
-    changes.filter(({ to }) => isNative(to) === false).map(({ namespace, to }) => [namespace, to]),
-  );
+  const next = new Map(changes.map(({ namespace, to }) => [namespace, to]));
   return cluster.inventory.workloads.flatMap((each) => {
-    const to = classic.get(each.namespace);
-    const isAffected = to !== undefined && each.mayNeedNative === true && isNative(each.injected ?? '') === true;
-    return isAffected ? { ...initContainerProblem(to), path: workloadKey(each) } : [];
+    const to = next.get(each.namespace) ?? '';
+    const getsNative = isNative(to);
+    const changesKind = getsNative !== undefined && isNative(each.injected ?? '') === !getsNative;
+    return changesKind && each.mayNeedNative === true
+      ? { ...initContainerProblem(to, getsNative), path: workloadKey(each) }
+      : [];
   });
 }
 

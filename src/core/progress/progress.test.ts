@@ -430,6 +430,13 @@ test('init containers do not stop the label command to classic sidecars, but get
   );
 });
 
+test('init containers also get a warning on the way to native sidecars', () => {
+  const cluster = { sidecarKinds: new Map(Object.entries({ '1-25-2': false, [to]: true })) };
+  const scene = { workload: { injected: '1-25-2', mayNeedNative: true }, inventory: oldLabel, cluster } as const;
+  const [warning] = initContainerWarnings(progress(scene).stragglers, clusterOf(scene));
+  assert.match(warning?.message ?? '', /REGISTRY_ONLY/);
+});
+
 test('a workload without a label and without proxies is reported if its namespace or Krispr should give it one', () => {
   const state = clusterOf({ inventory: { workloads: [{ ...db, pods: 3, outsideMesh: false }] } });
   const parsed = parseFleet('admission: {unlabelled: label}');

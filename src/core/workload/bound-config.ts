@@ -38,7 +38,7 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
     const matchLabels = { [revisionKey]: revision, [machineGroupKey]: nameOf(asObject(object['metadata'])) };
     return [{ path: boundPath, selector: { matchLabels }, crossesNamespaces: false }];
   }
-  const isLocal = local.test(kind) && groups.test(textAt(object, 'apiVersion') ?? '');
+  const isLocal = local.test(kind) && groups.test(textAt(object, 'apiVersion') ?? '') && !disablesMtls(object);
   const { selector, workloadSelector: ofWorkloads } = asObject(object['spec']);
   const hasPods = isLocal || kind === 'Gateway';
   const { matchLabels, matchExpressions = [] } = workloadSelector(hasPods ? (selector ?? labelsOf(ofWorkloads)) : {});
@@ -48,6 +48,12 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
     matchExpressions: [...matchExpressions, ...gateways],
   };
   return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal }];
+}
+
+/** Such a PeerAuthentication also makes the clients in all namespaces send plain text. */
+function disablesMtls({ spec }: JsonObject): boolean {
+  const { mtls, portLevelMtls } = asObject(spec);
+  return [mtls, ...Object.values(asObject(portLevelMtls))].some((each) => asObject(each)['mode'] === 'DISABLE');
 }
 
 /** istiod omits a patch for proxies whose version does not match `proxyVersion`. */

@@ -12,6 +12,7 @@ export {
 } from './agent-version.ts';
 export { boundPath, isEnvoyFilter, machineGroupKey, mayBeBound } from './bound-config.ts';
 export { selectorsByRevision } from './by-revision.ts';
+export { closedListeners } from './closed-listeners.ts';
 export { customInjectionOf } from './custom-injection.ts';
 export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';

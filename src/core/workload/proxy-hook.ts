@@ -6,7 +6,18 @@ import { preStopSeconds } from './pre-stop-seconds.ts';
 export function longestHookSeconds(preStop: JsonObject): number {
   const { port } = objectAt(preStop, 'httpGet');
   if (port !== undefined) return ownPorts.has(port) ? 0 : Number.POSITIVE_INFINITY;
+  return secondsOf(commandsOf(preStop), preStop);
+}
+
+/** The hook's first request to the agent or Envoy that contains `text`, and the longest time before it. */
+export function findRequest(preStop: JsonObject, text: string) {
   const commands = commandsOf(preStop);
+  const index = commands.findIndex((each) => isRequest(each) && each.includes(text));
+  const command = commands[index];
+  return command === undefined ? undefined : { command, afterSeconds: secondsOf(commands.slice(0, index), preStop) };
+}
+
+function secondsOf(commands: readonly string[], preStop: JsonObject): number {
   if (!commands.every(hasKnownTime)) return Number.POSITIVE_INFINITY;
   const exec = { command: commands.filter((each) => plainSleep.test(each)) };
   return preStopSeconds({ lifecycle: { preStop: { ...preStop, exec } } });

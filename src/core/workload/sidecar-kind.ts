@@ -167,12 +167,16 @@ export function mayNeedNativeSidecar(at: Reader): boolean {
   return findContainerPath(at, (name) => !isIstioContainer(name), ['initContainers']) !== undefined;
 }
 
-/** The warning for such a pod, if it had a native sidecar and gets a classic one with `revision`. */
-export function initContainerProblem(revision: string): Problem {
-  return {
-    severity: 'warning',
-    code: 'sidecar-kind',
-    message: `its init containers run before a classic sidecar of ${revision}; if one of them calls the mesh, its pods may never start`,
-    hint: `annotate the template with ${nativeSidecarKey}: "true", or with "false" if none does`,
-  };
+/**
+ * The warning for such a pod, if it gets the other kind of sidecar with `revision`. Without Istio's CNI plugin, init containers run before
+ * the traffic rules of a classic sidecar, so they can reach every address outside of the mesh.
+ */
+export function initContainerProblem(revision: string, isNative = false): Problem {
+  const message = isNative
+    ? `the requests of its init containers go through the native sidecar of ${revision}; if the mesh blocks one, as with REGISTRY_ONLY, its pods may never start`
+    : `its init containers run before a classic sidecar of ${revision}; if one of them calls the mesh, its pods may never start`;
+  const hint = isNative
+    ? `add ServiceEntries for what they call, or annotate the template with ${nativeSidecarKey}: "false"`
+    : `annotate the template with ${nativeSidecarKey}: "true", or with "false" if none does`;
+  return { severity: 'warning', code: 'sidecar-kind', message, hint };
 }

@@ -137,7 +137,7 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
   [
     'an init container before native sidecars',
     { ...withKinds('never', 'auto', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
-    ['native-sidecars'],
+    ['sidecar-kind', 'native-sidecars'],
   ],
   [
     'an init container of pods that Krispr labels, before classic sidecars',

@@ -69,8 +69,9 @@ function ofKind(
 
 /** `known` are the revisions of its template and of its running pods. */
 function ofInitContainers(known: readonly string[], next: string | undefined, kinds: SidecarKinds): readonly Problem[] {
-  const hasNative = known.some((each) => kinds.get(each) === true);
-  return hasNative && next !== undefined && kinds.get(next) === false ? [initContainerProblem(next)] : [];
+  const isNative = kinds.get(next ?? '');
+  if (next === undefined || isNative === undefined || !known.some((each) => kinds.get(each) === !isNative)) return [];
+  return [initContainerProblem(next, isNative)];
 }
 
 /** Unless its present kind of sidecar is the cause, it is only a warning, because the cause may be one team's mistake. */

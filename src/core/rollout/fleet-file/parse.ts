@@ -154,6 +154,7 @@ function fleetOf(file: FleetFile): Fleet {
 
 function lifecycleOf({
   terminationDrainDuration,
+  drainDuration,
   minimumDrainDuration,
   exitOnZeroActiveConnections: older,
   ...rest
@@ -163,6 +164,7 @@ function lifecycleOf({
     ...rest,
     ...fromOlder,
     terminationDrainDurationMs: spanOf(terminationDrainDuration),
+    drainDurationMs: spanOf(drainDuration),
     minimumDrainDurationMs: spanOf(minimumDrainDuration),
   }) as FleetLifecycle;
 }

@@ -123,6 +123,7 @@ const lifecycle = z.strictObject({
       'merge: these hooks override the generated ones of the same name. replace: only these hooks are used. Default: merge.',
     ),
   terminationDrainDuration: duration.optional().describe('Time for which the proxy drains after SIGTERM.'),
+  drainDuration: duration.optional().describe('Time for which a draining Envoy accepts new connections.'),
   exitOnZero: z
     .enum(['off', 'connections', 'requests'])
     .optional()

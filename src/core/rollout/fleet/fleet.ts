@@ -52,6 +52,8 @@ export interface FleetLifecycle {
   readonly preStop?: FleetHook;
   readonly lifecycleMode?: 'merge' | 'replace';
   readonly terminationDrainDurationMs?: number;
+  /** How long a draining Envoy accepts new connections. */
+  readonly drainDurationMs?: number;
   readonly exitOnZero?: 'off' | 'connections' | 'requests';
   readonly minimumDrainDurationMs?: number;
 }

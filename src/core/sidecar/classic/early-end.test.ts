@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../std/json.ts';
 import { earlyEndRisks } from './early-end.ts';
+import { classicProxyRisks } from './risks.ts';
 
 const hook = (script: string) => ({ lifecycle: { preStop: { exec: { command: ['sh', '-c', script] } } } });
 const config = (value: string) => ({ env: [{ name: 'PROXY_CONFIG', value }] });
@@ -17,7 +18,21 @@ for (const [what, proxy, isRefused] of rows)
   test(`a proxy with ${what} ${isRefused ? 'refuses' : 'accepts'} connections during a hook of 60 s`, () => {
     const risks = earlyEndRisks({ spec: {}, proxy, apps: [hook('sleep 60')], sidecars: [] });
     assert.equal(
-      risks.some(({ message }) => message.includes('refuses new inbound')),
+      risks.some(({ message }) => message.includes('refuses new')),
       isRefused,
     );
+  });
+
+for (const [script, seconds] of [
+  ['pilot-agent request --debug-port=15020 POST drain', undefined],
+  ["pilot-agent request POST 'drain_listeners?inboundonly&graceful'; sleep 65", '45'],
+  ["pilot-agent request POST 'drain_listeners?graceful&skip_exit'", undefined],
+  ['sleep 3; curl -X POST localhost:15000/drain_listeners?inboundonly; sleep 65', '3'],
+  ['sleep 2; curl -X POST localhost:15020/quitquitquit', '2'],
+  ['wait-for-app; curl -X POST localhost:15020/quitquitquit', undefined],
+] as const)
+  test(`when a native proxy refuses connections with the hook ${script}`, () => {
+    const proxy = { name: 'istio-proxy', restartPolicy: 'Always', ...hook(script) };
+    const [risk] = classicProxyRisks({ initContainers: [proxy], containers: [hook('sleep 60')] });
+    assert.equal(risk?.message.split(' ').at(-2), seconds);
   });

@@ -5,6 +5,7 @@ import type { Finding, Problem } from '../../std/errors.ts';
 import { isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { listNames } from '../../std/list-names.ts';
 import {
+  closedListeners,
   endingRequest,
   hasFairwayAgent,
   hasUncountedSleep,
@@ -56,7 +57,7 @@ function drainRequestRisk(pod: ClassicPod): readonly Problem[] {
   const request = endingRequest(objectAt(objectAt(pod.proxy, 'lifecycle'), 'preStop'));
   if (pod.apps.length === 0 || request === undefined || staysToTheEnd(pod)) return [];
   const message = `the proxy's preStop hook calls /${request}, so the proxy may end right after that hook, while the application still runs`;
-  return [{ ...warning, message, hint: `${hint}, or remove the hook` }];
+  return [{ ...warning, message, hint: request === 'drain' ? `${hint}, or remove the hook` : 'remove the hook' }];
 }
 
 /** Without a simulation, only hooks that sleep are reported, because most others end at once. */
@@ -73,24 +74,10 @@ function unknownHookRisk(pod: ClassicPod, unknownHooks: readonly string[] | unde
   return [{ ...warning, severity, message, hint: `${hint}, or raise ${key} in the annotation proxy.istio.io/config` }];
 }
 
-const usualEnvoyDrainMs = 45_000;
-
-/** A long sleep usually waits for a load balancer, which opens new connections until then. */
-function closedListenersRisk(proxy: JsonObject, hookSeconds: number): readonly Problem[] {
+export function closedListenersRisk(proxy: JsonObject, hookSeconds: number): readonly Problem[] {
   const preStop = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
-  const startsDrain = /drain_listeners(?!\S{0,40}skip_exit)/.test(JSON.stringify(preStop));
-  const [, given = ''] = /\bdrainDuration"?: *"?([\w.]+)/.exec(settingsOf(proxy)) ?? [];
-  const seconds =
-    (startsDrain ? 0 : longestHookSeconds(preStop)) + (parseDurationMs(given) ?? usualEnvoyDrainMs) / 1000;
-  if (hookSeconds <= seconds) return [];
-  const message = `the application's preStop hook takes ${hookSeconds} s, but Envoy refuses new inbound connections after ${seconds} s`;
-  return [
-    {
-      ...warning,
-      message,
-      hint: `${hint}, or set drainDuration to ${hookSeconds}s in the annotation proxy.istio.io/config`,
-    },
-  ];
+  const isNative = proxy['restartPolicy'] === 'Always';
+  return hookSeconds === 0 ? [] : closedListeners(hookSeconds, { isNative, preStop, proxyConfig: settingsOf(proxy) });
 }
 
 function unseenRisk(pod: ClassicPod): readonly Problem[] {

@@ -288,7 +288,7 @@ for (const [script, app, expected] of [
   ['curl -X POST localhost:15020/drain && sleep 5', longHook, /calls \/drain/],
   ['curl -X POST localhost:15020/drain; sleep 23', longHook, /^$/],
   ['echo bye; sleep 2; exec pilot-agent request POST drain', {}, /calls \/drain/],
-  ['curl -X POST localhost:15000/drain_listeners & sleep 20', longHook, /^$/],
+  ['curl -X POST localhost:15000/drain_listeners & sleep 20', longHook, /refuses new connections after 0 s/],
   ['curl -X POST localhost:15020/drain; while nc -z localhost 80; do sleep 1; done', longHook, /^$/],
   ['curl -X POST localhost:15000/drain_listeners', longHook, /ends the proxy 5 s after SIGTERM/],
   ['curl -X POST localhost:15000/drain_listeners', {}, /^$/],

@@ -10,18 +10,19 @@ import {
   nativeSidecarHint as hint,
   lacksHookProgram,
   leastDrain,
+  preStopSeconds,
   proxyName,
 } from '../../workload/index.ts';
 import { drainBudget, drainTimesOf } from '../proxy/index.ts';
-import { earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
+import { closedListenersRisk, earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
 
 const path = 'spec';
 
-/** The risks of a pod's spec after the injection; none if its proxy is a native sidecar. */
+/** The risks of a pod's spec after the injection. A native sidecar has only those of its own preStop hook. */
 export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): readonly Finding[] {
   const containers = objectsAt(spec, 'containers');
   const proxy = containers.find((container) => nameOf(container) === proxyName);
-  if (proxy === undefined) return [];
+  if (proxy === undefined) return nativeHookRisk(spec);
   const apps = containers.filter((container) => container !== proxy);
   const sidecars = objectsAt(spec, 'initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
   const at = `${path}.containers[${containers.indexOf(proxy)}]`;
@@ -35,6 +36,15 @@ export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): read
   ];
   const late = startRisks(spec, containers.slice(0, containers.indexOf(proxy)));
   return [...late, ...holdRisk(spec, proxy, at), ...(endless.length > 0 ? endless : early.slice(0, 1)), ...waits];
+}
+
+function nativeHookRisk(spec: JsonObject): readonly Problem[] {
+  const hookSeconds = Math.max(0, ...objectsAt(spec, 'containers').map(preStopSeconds));
+  return objectsAt(spec, 'initContainers').flatMap((each, index) =>
+    nameOf(each) === proxyName
+      ? closedListenersRisk(each, hookSeconds).map((risk) => ({ ...risk, path: `${path}.initContainers[${index}]` }))
+      : [],
+  );
 }
 
 /** @param earlier the containers before the proxy */

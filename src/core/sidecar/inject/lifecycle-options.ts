@@ -12,6 +12,8 @@ export interface ProxyLifecycle {
   /** `merge` (default) overrides only the given hooks; `replace` also removes the others. */
   readonly lifecycleMode?: 'merge' | 'replace';
   readonly terminationDrainDurationMs?: number;
+  /** How long a draining Envoy accepts new connections. */
+  readonly drainDurationMs?: number;
   /** Stop a draining proxy after its last connection or request. Istio's agent supports connections only. */
   readonly exitOnZero?: 'off' | 'connections' | 'requests';
   readonly minimumDrainDurationMs?: number;

@@ -171,6 +171,7 @@ function isDrainRequest(hook: JsonObject): boolean {
  */
 export function proxyConfigOfLifecycle(options: ProxyLifecycle): string {
   const { terminationDrainDurationMs: drainMs, minimumDrainDurationMs: minimumMs, exitOnZero: zero } = options;
+  const { drainDurationMs: acceptMs } = options;
   const metadata: JsonObject = {
     ...(zero === undefined ? {} : { [zeroConnections]: String(zero !== 'off') }),
     ...(zero === 'requests' ? { FAIRWAY_EXIT_ON_ZERO: zero } : {}),
@@ -178,6 +179,8 @@ export function proxyConfigOfLifecycle(options: ProxyLifecycle): string {
   };
   return JSON.stringify({
     ...(drainMs === undefined ? {} : { terminationDrainDuration: formatProtoDuration(drainMs) }),
+    // Envoy takes only whole seconds.
+    ...(acceptMs === undefined ? {} : { drainDuration: `${Math.max(1, Math.ceil(acceptMs / 1000))}s` }),
     ...(Object.keys(metadata).length === 0 ? {} : { proxyMetadata: metadata }),
   });
 }
