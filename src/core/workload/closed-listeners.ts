@@ -29,7 +29,7 @@ export function closedListeners(
 /** When each cause closes the listeners. */
 function closingsOf({ isNative, preStop = {}, proxyConfig }: Proxy, hookSeconds: number) {
   const never = Number.POSITIVE_INFINITY;
-  const [quit, drain] = ['quitquitquit', 'drain_listeners'].map((text) => findRequest(preStop, text));
+  const [quit, drain] = [/quitquitquit/, /drain_listeners/].map((path) => findRequest(preStop, path));
   const [, given = ''] = /\bdrainDuration"?: *["']?([\w.]+)/.exec(proxyConfig) ?? [];
   const drainSeconds = (parseDurationMs(given) ?? usualDrainMs) / 1000;
   const startSeconds = drain?.afterSeconds ?? (isNative ? never : longestHookSeconds(preStop));

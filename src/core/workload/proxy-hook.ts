@@ -9,10 +9,10 @@ export function longestHookSeconds(preStop: JsonObject): number {
   return secondsOf(commandsOf(preStop), preStop);
 }
 
-/** The hook's first request to the agent or Envoy that contains `text`, and the longest time before it. */
-export function findRequest(preStop: JsonObject, text: string) {
+/** The hook's first request to the agent or Envoy that matches `path`, and the longest time before it. */
+export function findRequest(preStop: JsonObject, path: RegExp) {
   const commands = commandsOf(preStop);
-  const index = commands.findIndex((each) => isRequest(each) && each.includes(text));
+  const index = commands.findIndex((each) => isRequest(each) && path.test(each));
   const command = commands[index];
   return command === undefined ? undefined : { command, afterSeconds: secondsOf(commands.slice(0, index), preStop) };
 }

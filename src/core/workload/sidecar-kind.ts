@@ -11,12 +11,14 @@ import {
   type Reader,
   rewritesHandlers,
 } from './own-proxy.ts';
+import { suppliesProxyFiles } from './proxy-files.ts';
 import { isBelowProxyLimits } from './proxy-limits.ts';
 
 /** By reason: whether pods need a native sidecar, what the template has, and what happens with the other kind. */
 const dependences = {
   injected: [false, 'its template contains a classic proxy', 'its pods keep the old image and control plane'],
   hook: [false, 'its container istio-proxy has a preStop hook without exec', 'the API server rejects its pods'],
+  files: [false, 'an init container can write files for the proxy', 'its pods may never start'],
   native: [true, 'its istio-proxy is an init container', 'the API server rejects its pods'],
   early: [true, 'an init container has a probe or postStart hook that needs the proxy', 'its pods may never start'],
   limits: [true, 'its pods have lower limits than a proxy has by default', 'the API server may reject its pods'],
@@ -32,7 +34,8 @@ export function sidecarKindDependence(at: Reader): KindDependence | undefined {
   if (own !== undefined) return own;
   if (needsProxyEarly(at)) return 'early';
   if (leavesProxyRunning(at)) return 'job';
-  return isBelowProxyLimits(at) ? 'limits' : undefined;
+  if (isBelowProxyLimits(at)) return 'limits';
+  return suppliesProxyFiles(at) ? 'files' : undefined;
 }
 
 function ofOwnProxy(at: Reader): KindDependence | undefined {
@@ -140,7 +143,8 @@ export function needsKindAnnotation(
   const [wasNative, isNative] = [sidecarKinds?.get(from), sidecarKinds?.get(to)];
   if (kind === 'Job' || kindDependence === 'injected' || wasNative === undefined || isNative === undefined)
     return false;
-  return !(isNative && ownInjectors.includes(to)) && breaksPods(kindDependence, { wasNative, isNative });
+  const isMerged = isNative && ownInjectors.includes(to) && kindDependence !== 'files';
+  return !isMerged && breaksPods(kindDependence, { wasNative, isNative });
 }
 
 /** The hint for workloads that need the annotation. */

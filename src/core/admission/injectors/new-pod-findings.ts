@@ -42,16 +42,16 @@ function findingsOf(
   { current, running, ...revisions }: Revisions & Readonly<Record<'current' | 'running', readonly string[]>>,
   kinds: SidecarKinds,
 ): readonly Problem[] {
-  const { kindDependence, mayNeedNative, hasRejectedPods = false } = workload;
+  const { mayNeedNative, hasRejectedPods = false } = workload;
   const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
   const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
-  const isPossible = kindDependence === undefined && mayNeedNative;
+  const isPossible = mayNeedNative === true && ofKind(workload, revisions, kinds).length === 0;
   return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];
 }
 
 /**
  * `before` are the revisions that its pods may have had so far. They matter only for Jobs, many of which end a classic proxy in a script,
- * and for limits, because a mesh can give its proxies lower ones.
+ * for limits, because a mesh can give its proxies lower ones, and for files, which the proxy may not need at its start.
  * Other pods that run prove nothing, because the setting of their istiod may have changed since.
  */
 function ofKind(
@@ -62,8 +62,9 @@ function ofKind(
   if (kindDependence === undefined) return [];
   const needed = needsNativeSidecar(kindDependence);
   const revision = next.find((each) => kinds.get(each) === !needed);
-  const wasNative =
-    kindDependence === 'job' || kindDependence === 'limits' ? before.some((each) => kinds.get(each)) : needed;
+  const isGuess = ['job', 'limits', 'files'].includes(kindDependence);
+  const hadNeeded = !isGuess || before.some((each) => kinds.get(each) === needed);
+  const wasNative = hadNeeded ? needed : !needed;
   return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
 }
 

@@ -31,7 +31,7 @@ export function keepSidecarKind(pod: Subject, revision: string, context: Context
   const reason = sidecarKindDependence((at) => pod.at('template', at));
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
   if (reason === undefined || !mustKeep(reason, { label, revision }, context)) return { patch: [], warnings: [] };
-  const isGuess = reason === 'job' || reason === 'early' || reason === 'limits';
+  const isGuess = ['job', 'early', 'limits', 'files'].includes(reason);
   if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
   const warnings =
     reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];
@@ -61,6 +61,7 @@ function mustKeep(
   // Without a label, or with a tag, the pod before this one may have had any revision.
   const before = served !== undefined && (label === '' || served.tags.has(label)) ? [...served.revisions] : [label];
   if (reason === 'hook') return before.some((old) => !changeFrom(old).wasNative || (isOwn(old) && !isOwn(revision)));
+  if (reason === 'files') return before.some((old) => !changeFrom(old).wasNative && !isOwn(old));
   if (reason === 'native' || reason === 'injected') return true;
   // Fairway's injector decides by the nodes, whatever the version of its revision.
   if (isOwn(label) && !isOwn(revision))

@@ -36,3 +36,11 @@ for (const [script, seconds] of [
     const [risk] = classicProxyRisks({ initContainers: [proxy], containers: [hook('sleep 60')] });
     assert.equal(risk?.message.split(' ').at(-2), seconds);
   });
+
+test('a hook that closes outbound listeners is reported although the application has no hook', () => {
+  const counts = ['quitquitquit', 'drain_listeners', 'drain_listeners?inboundonly'].map((path) => {
+    const proxy = { name: 'istio-proxy', restartPolicy: 'Always', ...hook(`pilot-agent request POST ${path}`) };
+    return classicProxyRisks({ initContainers: [proxy], containers: [{ name: 'app' }] }).length;
+  });
+  assert.deepEqual(counts, [1, 1, 0]);
+});

@@ -7,6 +7,7 @@ import { listNames } from '../../std/list-names.ts';
 import {
   closedListeners,
   endingRequest,
+  findRequest,
   hasFairwayAgent,
   hasUncountedSleep,
   nativeSidecarHint as hint,
@@ -48,7 +49,7 @@ export function earlyEndRisks(pod: ClassicPod, simulated?: Simulated): readonly 
     ...deadlineRisk(pod, endSeconds),
     ...unseenRisk(pod),
     ...unknownHookRisk(pod, unknownHooks),
-    ...closedListenersRisk(pod.proxy, hookSeconds),
+    ...proxyHookRisks(pod, hookSeconds),
   ];
 }
 
@@ -74,10 +75,19 @@ function unknownHookRisk(pod: ClassicPod, unknownHooks: readonly string[] | unde
   return [{ ...warning, severity, message, hint: `${hint}, or raise ${key} in the annotation proxy.istio.io/config` }];
 }
 
-export function closedListenersRisk(proxy: JsonObject, hookSeconds: number): readonly Problem[] {
+/** Also for a native sidecar. */
+export function proxyHookRisks(
+  { spec, proxy, apps }: Omit<ClassicPod, 'sidecars'>,
+  hookSeconds: number,
+): readonly Problem[] {
   const preStop = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
   const isNative = proxy['restartPolicy'] === 'Always';
-  return hookSeconds === 0 ? [] : closedListeners(hookSeconds, { isNative, preStop, proxyConfig: settingsOf(proxy) });
+  if (hookSeconds > 0) return closedListeners(hookSeconds, { isNative, preStop, proxyConfig: settingsOf(proxy) });
+  const request = findRequest(preStop, /quitquitquit|drain_listeners(?!\?)/);
+  if (apps.length === 0 || request === undefined || request.afterSeconds >= longestSleepSeconds(graceSeconds(spec)))
+    return [];
+  const message = `the proxy's preStop hook closes Envoy's outbound listeners after ${request.afterSeconds} s, while the application may still run`;
+  return [{ ...warning, message, hint: 'remove its call of /quitquitquit or /drain_listeners' }];
 }
 
 function unseenRisk(pod: ClassicPod): readonly Problem[] {

@@ -291,7 +291,7 @@ for (const [script, app, expected] of [
   ['curl -X POST localhost:15000/drain_listeners & sleep 20', longHook, /refuses new connections after 0 s/],
   ['curl -X POST localhost:15020/drain; while nc -z localhost 80; do sleep 1; done', longHook, /^$/],
   ['curl -X POST localhost:15000/drain_listeners', longHook, /ends the proxy 5 s after SIGTERM/],
-  ['curl -X POST localhost:15000/drain_listeners', {}, /^$/],
+  ['curl -X POST localhost:15000/drain_listeners', {}, /closes Envoy's outbound listeners/],
   ['pilot-agent request POST drain >& /dev/null', {}, /calls \/drain/],
   ['echo a&sleep 20', longHook, /^$/],
   ['curl localhost:8080/drain', longHook, /^$/],

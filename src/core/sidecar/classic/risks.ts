@@ -14,7 +14,7 @@ import {
   proxyName,
 } from '../../workload/index.ts';
 import { drainBudget, drainTimesOf } from '../proxy/index.ts';
-import { closedListenersRisk, earlyEndRisks, type Simulated, settingsOf } from './early-end.ts';
+import { earlyEndRisks, proxyHookRisks, type Simulated, settingsOf } from './early-end.ts';
 
 const path = 'spec';
 
@@ -39,10 +39,14 @@ export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): read
 }
 
 function nativeHookRisk(spec: JsonObject): readonly Problem[] {
-  const hookSeconds = Math.max(0, ...objectsAt(spec, 'containers').map(preStopSeconds));
+  const apps = objectsAt(spec, 'containers');
+  const hookSeconds = Math.max(0, ...apps.map(preStopSeconds));
   return objectsAt(spec, 'initContainers').flatMap((each, index) =>
     nameOf(each) === proxyName
-      ? closedListenersRisk(each, hookSeconds).map((risk) => ({ ...risk, path: `${path}.initContainers[${index}]` }))
+      ? proxyHookRisks({ spec, proxy: each, apps }, hookSeconds).map((risk) => ({
+          ...risk,
+          path: `${path}.initContainers[${index}]`,
+        }))
       : [],
   );
 }
