@@ -213,3 +213,14 @@ test('a PeerAuthentication of one revision that disables mTLS also applies to cl
   assert.match(await check({ portLevelMtls: { 80: { mode: 'DISABLE' } } }), /config-loses-pods/);
   assert.doesNotMatch(await check({ mtls: { mode: 'STRICT' } }), /config-loses-pods/);
 });
+
+test('a Job whose init container writes files for the proxy is reported', async () => {
+  const volumeMounts = [{ name: 'filters' }];
+  const spec = {
+    restartPolicy: 'Never',
+    initContainers: [{ name: 'copy', volumeMounts }],
+    containers: [{ name: 'istio-proxy', volumeMounts }],
+  };
+  const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'j' }, spec: { template: { spec } } };
+  assert.match(await messages('mutate -n shop j.json', { 'j.json': job }), /can write files for the proxy/);
+});

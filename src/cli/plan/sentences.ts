@@ -148,7 +148,7 @@ export function sidecarSentences(...plans: readonly Plan[]): readonly string[] {
 const toNative = [
   'From Istio 1.27 on, the proxy is a native sidecar: it starts before the application and ends after it, so Jobs complete',
   'Pods whose own istio-proxy has a preStop hook without exec, or whose own template changes istio-proxy, may be rejected; `fairway doctor --config` with this edit lists them',
-  'The mesh can block requests of init containers, and their pods can need more of a quota; `doctor` lists these too',
+  'The mesh can block requests of init containers, and their pods can need more of a quota; `doctor` also lists the workloads with init containers',
 ];
 
 const toClassic = [

@@ -112,6 +112,7 @@ export {
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel } from './pod-selectors.ts';
 export { hasUncountedSleep, preStopSeconds } from './pre-stop-seconds.ts';
+export { suppliesProxyFiles } from './proxy-files.ts';
 export { endingRequest, findRequest, longestHookSeconds } from './proxy-hook.ts';
 export {
   injectedRevision,

@@ -9,6 +9,7 @@ for (const [mounts, source, readOnly, expected] of [
   [listed, 'emptyDir', false, 'files'],
   [keyed, 'emptyDir', false, 'files'],
   [listed, 'emptyDir', true, undefined],
+  [listed, undefined, false, 'files'],
   [listed, 'secret', false, undefined],
   ['{"g":{"mountPath":"/f"}}', 'emptyDir', false, undefined],
 ] as const)
@@ -16,7 +17,7 @@ for (const [mounts, source, readOnly, expected] of [
     const initContainers = [{ name: 'copy', volumeMounts: [{ name: 'f', readOnly }] }];
     const pod: JsonObject = {
       metadata: { annotations: { 'sidecar.istio.io/userVolumeMount': mounts } },
-      spec: { initContainers, volumes: [{ name: 'f', [source]: {} }] },
+      spec: { initContainers, volumes: [{ name: 'f', ...(source && { [source]: {} }) }] },
     };
     assert.equal(
       sidecarKindDependence((path) => valueAt(pod, path)),

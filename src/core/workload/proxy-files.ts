@@ -1,5 +1,5 @@
 // An init container may fetch a filter or a certificate for the proxy. A native sidecar must be ready before that container starts.
-import { asList, asObject, nameOf } from '../std/json.ts';
+import { asList, asObject, type JsonObject, nameOf } from '../std/json.ts';
 import { labelText } from './labels.ts';
 import { findContainerPath, namesGatewayTemplate, ownProxyPath, type Reader } from './own-proxy.ts';
 
@@ -8,8 +8,13 @@ export function suppliesProxyFiles(at: Reader): boolean {
   if (at(['spec', 'initContainers', '0', 'name']) === undefined || namesGatewayTemplate(at)) return false;
   const mounted = proxyMounts(at);
   if (mounted.size === 0) return false;
-  const volumes = asList(at(['spec', 'volumes'])).map(asObject);
-  const shared = mounted.intersection(new Set(volumes.filter((each) => 'emptyDir' in each).map(nameOf)));
+  // A volume without a source is an emptyDir. One that the pod lacks comes from an annotation.
+  const hasOtherSource = (volume: JsonObject) =>
+    Object.keys(volume).some((key) => key !== 'name' && key !== 'emptyDir');
+  const others = asList(at(['spec', 'volumes']))
+    .map(asObject)
+    .filter(hasOtherSource);
+  const shared = mounted.difference(new Set(others.map(nameOf)));
   const writes = (_: unknown, path: readonly string[]) =>
     mountsAt(at, path).some((mount) => mount['readOnly'] !== true && shared.has(nameOf(mount)));
   return findContainerPath(at, writes, ['initContainers']) !== undefined;

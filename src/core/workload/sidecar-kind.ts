@@ -177,7 +177,7 @@ export function mayNeedNativeSidecar(at: Reader): boolean {
  */
 export function initContainerProblem(revision: string, isNative = false): Problem {
   const message = isNative
-    ? `the requests of its init containers go through the native sidecar of ${revision}; if the mesh blocks one, as with REGISTRY_ONLY, its pods may never start`
+    ? `its init containers run after the native sidecar of ${revision}; its pods may never start if the proxy needs their files, or if the mesh blocks their requests, as with REGISTRY_ONLY`
     : `its init containers run before a classic sidecar of ${revision}; if one of them calls the mesh, its pods may never start`;
   const hint = isNative
     ? `add ServiceEntries for what they call, or annotate the template with ${nativeSidecarKey}: "false"`

@@ -42,10 +42,13 @@ function findingsOf(
   { current, running, ...revisions }: Revisions & Readonly<Record<'current' | 'running', readonly string[]>>,
   kinds: SidecarKinds,
 ): readonly Problem[] {
-  const { mayNeedNative, hasRejectedPods = false } = workload;
+  const { kindDependence, mayNeedNative, hasRejectedPods = false } = workload;
   const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
-  const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofKind(workload, revisions, kinds)];
-  const isPossible = mayNeedNative === true && ofKind(workload, revisions, kinds).length === 0;
+  const ofDependence = ofKind(workload, revisions, kinds);
+  const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofDependence];
+  // Krispr keeps the classic sidecar of a pod that needs one.
+  const staysClassic = kindDependence !== undefined && !needsNativeSidecar(kindDependence);
+  const isPossible = mayNeedNative === true && ofDependence.length === 0 && !staysClassic;
   return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];
 }
 
@@ -62,10 +65,9 @@ function ofKind(
   if (kindDependence === undefined) return [];
   const needed = needsNativeSidecar(kindDependence);
   const revision = next.find((each) => kinds.get(each) === !needed);
-  const isGuess = ['job', 'limits', 'files'].includes(kindDependence);
-  const hadNeeded = !isGuess || before.some((each) => kinds.get(each) === needed);
-  const wasNative = hadNeeded ? needed : !needed;
-  return revision === undefined ? [] : sidecarKindProblems(kindDependence, { wasNative, isNative: !needed }, revision);
+  const mayWorkWithBoth = kindDependence === 'job' || kindDependence === 'limits' || kindDependence === 'files';
+  if (revision === undefined || (mayWorkWithBoth && !before.some((each) => kinds.get(each) === needed))) return [];
+  return sidecarKindProblems(kindDependence, { wasNative: needed, isNative: !needed }, revision);
 }
 
 /** `known` are the revisions of its template and of its running pods. */

@@ -157,6 +157,8 @@ function summary(outcome: Outcome): string {
 
 const [app, proxy] = [{ name: 'app' }, { name: 'istio-proxy', image: 'auto' }];
 const sleeping = { ...proxy, lifecycle: { preStop: { sleep: { seconds: 10 } } } };
+const volumeMounts = [{ name: 'filters' }];
+const sharing = { initContainers: [{ name: 'copy', volumeMounts }], containers: [app, { ...proxy, volumeMounts }] };
 const kindKey = 'sidecar.istio.io/nativeSidecar';
 
 for (const [what, label, annotations, spec, expected] of [
@@ -164,6 +166,8 @@ for (const [what, label, annotations, spec, expected] of [
   ['an injected classic proxy', '1-26-0', { 'sidecar.istio.io/status': '{}' }, { containers: [app, proxy] }, 'false'],
   ['a sleep in its proxy', '1-26-0', {}, { containers: [app, sleeping] }, 'false'],
   ['a sleep in a proxy that is native already', '1-27-0', {}, { containers: [app, sleeping] }, undefined],
+  ['files for its proxy', '1-26-0', {}, sharing, 'false'],
+  ['files for a proxy that is native already', '1-27-0', {}, sharing, undefined],
   ['a sleep in its gateway', '1-26-0', {}, { containers: [sleeping] }, undefined],
   ['its own choice', '1-26-0', { [kindKey]: 'true' }, { containers: [app, sleeping] }, undefined],
   ['other settings of its proxy', '1-26-0', {}, { containers: [app, proxy] }, undefined],

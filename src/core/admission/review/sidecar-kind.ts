@@ -19,6 +19,11 @@ import type { Rules } from './verdict.ts';
 
 const path = ['metadata', 'annotations', nativeSidecarKey];
 
+const classicCauses: Partial<Record<KindDependence, string>> = {
+  hook: 'its preStop hook',
+  files: 'files of an init container',
+};
+
 interface Context {
   readonly rules: Rules;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
@@ -33,8 +38,8 @@ export function keepSidecarKind(pod: Subject, revision: string, context: Context
   if (reason === undefined || !mustKeep(reason, { label, revision }, context)) return { patch: [], warnings: [] };
   const isGuess = ['job', 'early', 'limits', 'files'].includes(reason);
   if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
-  const warnings =
-    reason === 'hook' ? [`classic sidecar because of its preStop hook; choose with ${nativeSidecarKey}`] : [];
+  const cause = classicCauses[reason];
+  const warnings = cause === undefined ? [] : [`classic sidecar because of ${cause}; choose with ${nativeSidecarKey}`];
   return { patch: setMember(pod, 'template', path, String(needsNativeSidecar(reason))), warnings };
 }
 

@@ -37,10 +37,14 @@ for (const [script, seconds] of [
     assert.equal(risk?.message.split(' ').at(-2), seconds);
   });
 
-test('a hook that closes outbound listeners is reported although the application has no hook', () => {
+test("a hook that closes outbound listeners is reported although the application's hook has ended", () => {
   const counts = ['quitquitquit', 'drain_listeners', 'drain_listeners?inboundonly'].map((path) => {
-    const proxy = { name: 'istio-proxy', restartPolicy: 'Always', ...hook(`pilot-agent request POST ${path}`) };
-    return classicProxyRisks({ initContainers: [proxy], containers: [{ name: 'app' }] }).length;
+    const proxy = {
+      name: 'istio-proxy',
+      restartPolicy: 'Always',
+      ...hook(`sleep 2; pilot-agent request POST ${path}`),
+    };
+    return classicProxyRisks({ initContainers: [proxy], containers: [hook('sleep 1')] }).length;
   });
   assert.deepEqual(counts, [1, 1, 0]);
 });

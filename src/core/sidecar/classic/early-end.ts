@@ -82,7 +82,9 @@ export function proxyHookRisks(
 ): readonly Problem[] {
   const preStop = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
   const isNative = proxy['restartPolicy'] === 'Always';
-  if (hookSeconds > 0) return closedListeners(hookSeconds, { isNative, preStop, proxyConfig: settingsOf(proxy) });
+  const closed =
+    hookSeconds > 0 ? closedListeners(hookSeconds, { isNative, preStop, proxyConfig: settingsOf(proxy) }) : [];
+  if (closed.length > 0) return closed;
   const request = findRequest(preStop, /quitquitquit|drain_listeners(?!\?)/);
   if (apps.length === 0 || request === undefined || request.afterSeconds >= longestSleepSeconds(graceSeconds(spec)))
     return [];

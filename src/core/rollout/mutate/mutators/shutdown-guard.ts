@@ -126,7 +126,7 @@ export function guardProblems(fleet: Fleet & Proxies, revisions: readonly string
     guardedDrain(pod, revision, fleet, fleet.kubernetesMinor).map((problem) => ({
       ...problem,
       message: `with the shutdown guard and ${revision}, ${problem.message}`,
-      hint: `raise terminationDrainDuration of the mesh, and drainDuration if that is shorter than the guard. Repeat them in \`lifecycle\` of fairway.yml. If the revision has Fairway's agent, set its proxyImage there`,
+      hint: `make terminationDrainDuration and drainDuration of the mesh longer than the guard, and repeat them in \`lifecycle\` of fairway.yml. If the revision has Fairway's agent, set its proxyImage there`,
     })),
   );
 }

@@ -1,5 +1,11 @@
 // Warns of a template whose pods do not work with the kind of sidecar of its new revision. Krispr does not help them, because their label is current.
-import { defaultKindChange, revisionKey, sidecarKindDependence, sidecarKindProblems } from '../../../workload/index.ts';
+import {
+  defaultKindChange,
+  revisionKey,
+  sidecarKindDependence,
+  sidecarKindProblems,
+  suppliesProxyFiles,
+} from '../../../workload/index.ts';
 import type { Remark } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
 
@@ -16,6 +22,11 @@ export function sidecarKindRemarks(
   const label = textOf(at('template', ['metadata', 'labels', revisionKey])) ?? '';
   if (label === revision) return [];
   const change = defaultKindChange({ from: versionOf(label), to: versionOf(revision) }, kubernetesMinor);
-  const dependence = sidecarKindDependence((path) => at('template', path));
-  return sidecarKindProblems(dependence, change, revision);
+  const read = (path: readonly string[]) => at('template', path);
+  const dependence = sidecarKindDependence(read);
+  const problems = sidecarKindProblems(dependence, change, revision);
+  // A pod can depend on both kinds, such as that of a Job whose init container writes files for the proxy.
+  const hidesFiles =
+    problems.length === 0 && dependence !== undefined && dependence !== 'native' && suppliesProxyFiles(read);
+  return hidesFiles ? sidecarKindProblems('files', change, revision) : problems;
 }
