@@ -161,7 +161,8 @@ export function sidecarKindProblems(
   if (dependence === undefined || !breaksPods(dependence, change)) return [];
   const [needsNative, has, result] = dependences[dependence];
   const message = `${has}; if the istiod of ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
-  const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"`;
+  const otherwise = dependence === 'files' ? ', or with "true" if the proxy starts without these files' : '';
+  const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"${otherwise}`;
   return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
 }
 

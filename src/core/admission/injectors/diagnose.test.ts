@@ -135,6 +135,11 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     ['sidecar-kind', 'native-sidecars'],
   ],
   [
+    'an init container that shares files with a native sidecar, before classic sidecars',
+    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, mayNeedNative: true, kindDependence: 'files' }] },
+    ['sidecar-kind', 'native-sidecars'],
+  ],
+  [
     'an init container before native sidecars',
     { ...withKinds('never', 'auto', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
     ['sidecar-kind', 'native-sidecars'],

@@ -46,8 +46,8 @@ function findingsOf(
   const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
   const ofDependence = ofKind(workload, revisions, kinds);
   const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofDependence];
-  // Krispr keeps the classic sidecar of a pod that needs one.
-  const staysClassic = kindDependence !== undefined && !needsNativeSidecar(kindDependence);
+  // Krispr keeps the classic sidecar of these pods. One with `files` may work with a native sidecar already.
+  const staysClassic = kindDependence === 'hook' || kindDependence === 'injected';
   const isPossible = mayNeedNative === true && ofDependence.length === 0 && !staysClassic;
   return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];
 }
