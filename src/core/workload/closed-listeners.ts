@@ -26,7 +26,7 @@ export function closedListeners(
   return [{ code: 'proxy-stops-first', severity: 'warning', message, hint }];
 }
 
-/** When each cause closes the listeners. */
+/** The three ways in which the listeners close, each with its time in seconds after the pod's deletion. */
 function closingsOf({ isNative, preStop = {}, proxyConfig }: Proxy, hookSeconds: number) {
   const never = Number.POSITIVE_INFINITY;
   const [quit, drain] = [/quitquitquit/, /drain_listeners/].map((path) => findRequest(preStop, path));

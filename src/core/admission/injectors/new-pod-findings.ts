@@ -46,7 +46,7 @@ function findingsOf(
   const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
   const ofDependence = ofKind(workload, revisions, kinds);
   const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofDependence];
-  // Krispr keeps the classic sidecar of these pods. One with `files` may work with a native sidecar already.
+  // Krispr keeps the classic sidecar of these pods. `files` is not listed, because such a pod may have a native sidecar already.
   const staysClassic = kindDependence === 'hook' || kindDependence === 'injected';
   const isPossible = mayNeedNative === true && ofDependence.length === 0 && !staysClassic;
   return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];

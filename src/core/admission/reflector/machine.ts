@@ -206,7 +206,7 @@ function whileListing(state: State, input: Input, context: Context): Step {
 
 const slowPageMs = 10_000;
 
-/** The API server can take a second to encode one large custom resource. A slow check is given up, because no watch runs meanwhile. */
+/** The API server can take a second to encode one large custom resource. Returns false during a check, because retries would delay the next watch. */
 function isSlowList({ version, sentMs }: State, { nowMs }: Context): boolean {
   return version === undefined && nowMs - sentMs > slowPageMs;
 }

@@ -1,5 +1,5 @@
-// Whether the running pods of a namespace still fit its quotas and LimitRanges with another proxy. That may be larger, and a native
-// sidecar also adds to the resources of each init container.
+// Checks whether the running pods of a namespace still fit its quotas and LimitRanges with their next proxy. The next proxy may be
+// larger, and a native sidecar also adds to the resources of each init container.
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
 import { formatQuantity } from '../../std/quantity.ts';
 import { amountOf, limitRangeRefusals, podTotals, tracked, withDefaultResources } from './limits.ts';
@@ -35,10 +35,12 @@ function nextSpec({ spec, proxy }: ProxyChange): JsonObject {
 function exceeded(quota: JsonObject, pods: readonly Injection[]): readonly string[] {
   const spec = objectAt(quota, 'spec');
   const [hard, used] = [objectAt(spec, 'hard'), objectAt(objectAt(quota, 'status'), 'used')];
+  const totalsOf = (pod: JsonObject) => (isInScope(pod, spec) ? podTotals(pod) : undefined);
+  const totals = pods.map(({ before, after }) => ({ before: totalsOf(before), after: totalsOf(after) }));
   return Object.entries(tracked).flatMap(([key, [kind, resource]]) => {
     if (hard[key] === undefined) return [];
-    const useOf = (pod: JsonObject): bigint => (isInScope(pod, spec) ? amountOf(podTotals(pod)[kind][resource]) : 0n);
-    const sizes = pods.map(({ before, after }) => ({ before: useOf(before), after: useOf(after) }));
+    const useOf = (total: ReturnType<typeof totalsOf>): bigint => amountOf(total?.[kind][resource]);
+    const sizes = totals.map(({ before, after }) => ({ before: useOf(before), after: useOf(after) }));
     const growth = sizes.reduce((sum, { before, after }) => sum + after - before, 0n);
     const [now, allowed] = [amountOf(used[key]), amountOf(hard[key])];
     const needed = now + growth;

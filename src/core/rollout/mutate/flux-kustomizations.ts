@@ -6,10 +6,11 @@ import { below, type Kustomization, type Kustomizations, type ManifestFile, obje
 const group = 'kustomize.toolkit.fluxcd.io/';
 
 export function fluxKustomizations(files: readonly ManifestFile[], known: Kustomizations): readonly Kustomization[] {
-  if (files.length < 2) return [];
+  const targets = files.length < 2 ? [] : files.flatMap(targetsIn);
+  if (targets.length === 0) return [];
   const paths = files.flatMap(({ source }) => source.path ?? []);
   const folders = new Set(paths.flatMap(foldersAbove));
-  return files.flatMap(targetsIn).flatMap(({ path, ...target }) => {
+  return targets.flatMap(({ path, ...target }) => {
     // The path starts at the root of the repository, which is not known here.
     const candidates = foldersAbove(target.file.source.path ?? '').map((root) => below(root, path));
     const folder = candidates.find((each) => folders.has(each));
@@ -22,7 +23,7 @@ export function fluxKustomizations(files: readonly ManifestFile[], known: Kustom
   });
 }
 
-/** Leaves out those for a whole repository, because that is usually another one. */
+/** Skips a Kustomization with `path: ./`, because that usually refers to another repository. */
 function targetsIn(file: ManifestFile) {
   if (file.source.indexOf(group, 0) === -1) return [];
   return objectsIn(file.source, ['spec', 'targetNamespace']).flatMap(({ value, ...place }) => {

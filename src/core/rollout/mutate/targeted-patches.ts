@@ -57,7 +57,7 @@ function workloadReader(files: readonly MutatedFile[], kinds: readonly KindRule[
   };
 }
 
-/** If some targets are not in the input, only a patch that has the name of its target, or the label of --revision, is assumed to be right. */
+/** Some targets may be missing from the input. The patch is then reported, unless it has its target's name or the label of --revision. */
 function mayMislabel({ path, target }: TargetedPatch, owner: Kustomization, input: Input): boolean {
   const { kustomizations, workloadsAt, revisionOf } = input;
   const [patch] = workloadsAt(path) ?? [];

@@ -75,7 +75,7 @@ function unknownHookRisk(pod: ClassicPod, unknownHooks: readonly string[] | unde
   return [{ ...warning, severity, message, hint: `${hint}, or raise ${key} in the annotation proxy.istio.io/config` }];
 }
 
-/** Also for a native sidecar. */
+/** Warns if a classic or native proxy closes its listeners too early. `hookSeconds` is the application's longest preStop hook. */
 export function proxyHookRisks(
   { spec, proxy, apps }: Omit<ClassicPod, 'sidecars'>,
   hookSeconds: number,

@@ -42,8 +42,8 @@ export function keepWebhookChanges(
 }
 
 /**
- * Copies of the pod whose injection gives stale values, which must not be kept. Values are stale if a webhook added annotations after the
- * first call. And if both injectors are on, istiod resets what the pod itself has set for its proxy.
+ * Returns copies of the pod without the annotations that an earlier injection may have ignored: those that a webhook added, and the
+ * overrides, which istiod ignores if both injectors are on. Injecting a copy shows the stale values that the second call must replace.
  */
 function staleInputs(pod: JsonObject, added: readonly string[]): readonly JsonObject[] {
   const settings = added.filter((key) => containerSettings.some((pattern) => pattern.test(key)));

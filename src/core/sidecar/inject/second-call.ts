@@ -4,7 +4,10 @@ import { asObject, type JsonObject, valueAt } from '../../std/json.ts';
 import { injectionStatusKey } from '../../workload/index.ts';
 import { annotationsOf } from './previous-injection.ts';
 
-/** For pods whose client sends the status annotation. The injector adds it, or removes it if the client has sent it too, as from a backup. */
+/**
+ * A pod that arrives injected already has the status annotation, so the first call adds this one. A pod from a backup may have both.
+ * The first call then removes this one instead.
+ */
 const markKey = 'fairway.dev/reinjected';
 
 /** The keys of the annotations that the client has sent. */
