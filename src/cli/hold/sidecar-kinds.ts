@@ -6,10 +6,10 @@ import { asObject, valueAt } from '../../core/std/json.ts';
 import {
   controllerKey,
   initContainerProblem,
-  mayNeedNativeSidecar,
+  mayDependOnSidecarKind,
   nativeSidecarKey,
   revisionKey,
-  sidecarKindDependence,
+  sidecarKindDependences,
   sidecarKindProblems,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -27,7 +27,7 @@ export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly
   const changing = pods.filter((pod) => (proxyListOf(pod) === 'initContainers') !== isNative);
   const byOwner = new Map(changing.map((pod) => [controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`, pod]));
   const found = await inBatches([...byOwner], async ([owner, pod]) => {
-    const needsEarly = !isNative && mayNeedNativeSidecar((path) => valueAt(asObject(pod), path));
+    const needsEarly = !isNative && mayDependOnSidecarKind((path) => valueAt(asObject(pod), path));
     const certain = await readDependence(cluster, pod, hold, isNative);
     if (certain === 'kept') return [];
     const problems = certain.length === 0 && needsEarly ? [initContainerProblem(revision)] : certain;
@@ -39,13 +39,14 @@ export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly
 async function readDependence(cluster: ApiServer, pod: Pod, { namespace, revision }: Hold, isNative: boolean) {
   const template = await readTemplate(cluster, pod, namespace);
   if (template === undefined) return [];
-  const dependence = sidecarKindDependence(template.at);
-  const problems = sidecarKindProblems(dependence, { wasNative: !isNative, isNative }, revision);
-  if (problems.length === 0) return [];
+  const dependences = sidecarKindDependences(template.at);
+  const change = { wasNative: !isNative, isNative };
+  if (sidecarKindProblems(dependences, change, revision).length === 0) return [];
   // Krispr keeps the kind of sidecar for only some pods. Fairway's injector accepts a pod's own proxy with both kinds.
   const found = await dryRunTemplate(cluster, namespace, template.controller);
   if (typeof found !== 'string' && nativeSidecarKey in found) return 'kept';
-  if (typeof found !== 'string' && (dependence === 'hook' || dependence === 'native')) return [];
+  const left = dependences.filter((each) => typeof found === 'string' || (each !== 'hook' && each !== 'native'));
+  const problems = sidecarKindProblems(left, change, revision);
   // A quota can reject the dry run too.
   const isCertain = typeof found !== 'string' || /is invalid: .*(?:istio-proxy|preStop)/.test(found);
   return problems.map((each): Problem => ({ ...each, severity: isCertain ? 'error' : 'warning' }));

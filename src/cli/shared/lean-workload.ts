@@ -12,14 +12,14 @@ import {
   type KindDependence,
   type Labels,
   limitName,
-  mayNeedNativeSidecar,
+  mayDependOnSidecarKind,
   mergeMetricsKey,
   namesGatewayTemplate,
   pinnedImageOf,
   proxyRevision,
   type Rejection,
   rejectionsOf,
-  sidecarKindDependence,
+  sidecarKindDependences,
   templatesKey,
   textMap,
 } from '../../core/workload/index.ts';
@@ -36,10 +36,10 @@ export interface Workload extends Named {
   readonly templateProxy?: string | undefined;
   /** An injector may keep that proxy. */
   readonly mayKeepProxy?: true | undefined;
-  readonly kindDependence?: KindDependence | undefined;
+  readonly kindDependences?: readonly KindDependence[] | undefined;
   readonly forwardsHooks?: true | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
-  readonly mayNeedNative?: true | undefined;
+  readonly mayDependOnKind?: true | undefined;
   readonly customInjection?: Labels | undefined;
   readonly isGateway?: true | undefined;
   readonly spec?: {
@@ -84,7 +84,7 @@ export function leanWorkload(
     status: leanStatus(status),
     ...pinnedOf(template),
     templateProxy: proxy && limitName(proxy),
-    mayKeepProxy: ofJob !== undefined || risks.kindDependence === 'injected' || undefined,
+    mayKeepProxy: ofJob !== undefined || risks.kindDependences?.includes('injected') || undefined,
     ...risks,
     record: ownerRecord(type, object),
   };
@@ -92,9 +92,10 @@ export function leanWorkload(
 
 /** What can keep its pods from starting with another revision. */
 function risksOf(at: (path: readonly string[]) => unknown) {
+  const dependences = sidecarKindDependences(at);
   return {
-    kindDependence: sidecarKindDependence(at),
-    mayNeedNative: mayNeedNativeSidecar(at) || undefined,
+    kindDependences: dependences.length > 0 ? dependences : undefined,
+    mayDependOnKind: mayDependOnSidecarKind(at) || undefined,
     forwardsHooks: forwardsHooks(at) || undefined,
     rejections: rejectionsOf(at),
     customInjection: customInjectionOf(at),

@@ -136,13 +136,19 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
 
 /** What can keep its new pods from starting. */
 function newPodsOf(workload: Workload) {
-  const { pinnedImage, hasOutdatedAgent, kindDependence, mayNeedNative, status: { conditions = [] } = {} } = workload;
+  const {
+    pinnedImage,
+    hasOutdatedAgent,
+    kindDependences,
+    mayDependOnKind,
+    status: { conditions = [] } = {},
+  } = workload;
   const hasRejectedPods = conditions.some(({ type, status }) => type === 'ReplicaFailure' && status === 'True');
   return {
     pinnedImage,
     hasOutdatedAgent,
-    kindDependence,
-    mayNeedNative,
+    kindDependences,
+    mayDependOnKind,
     hasRejectedPods,
     forwardsHooks: workload.forwardsHooks,
     rejections: workload.rejections,

@@ -154,16 +154,16 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       ...(identity.kind === 'Gateway' ? { stuck: 'gateway' as const } : { stuck: unreached, controllerKind }),
       isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
       ...versionLimits(workload),
-      kindDependence: outsideMesh ? undefined : workload.kindDependence,
+      kindDependences: outsideMesh ? undefined : workload.kindDependences,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };
 }
 
 function versionLimits(workload: Workload) {
-  const { pinnedImage, forwardsHooks, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway } =
+  const { pinnedImage, forwardsHooks, hasOutdatedAgent, rejections, mayDependOnKind, customInjection, isGateway } =
     workload;
-  return { pinnedImage, forwardsHooks, hasOutdatedAgent, rejections, mayNeedNative, customInjection, isGateway };
+  return { pinnedImage, forwardsHooks, hasOutdatedAgent, rejections, mayDependOnKind, customInjection, isGateway };
 }
 
 function controllerKindOf(workload: Workload): string | undefined {

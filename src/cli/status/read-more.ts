@@ -46,7 +46,7 @@ async function readSelections(
   { fleet, inventory, namespaces, configurations }: ClusterState & Pick<Snapshot, 'namespaces' | 'configurations'>,
   { manifests }: StatesFlags,
 ) {
-  const hasKeptProxies = inventory.workloads.some(({ kindDependence }) => kindDependence === 'injected');
+  const hasKeptProxies = inventory.workloads.some(({ kindDependences }) => kindDependences?.includes('injected'));
   const users = await readLabelUsers(cluster, namespaces);
   // Files have no endpoints.
   const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];

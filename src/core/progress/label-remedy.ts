@@ -41,7 +41,7 @@ import type { Counted } from './workloads.ts';
 export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, labelled: string) => string {
   const losing = cluster.inventory.workloads.filter(
     (each) =>
-      (each.lostWith ?? each.hasOutdatedAgent ?? each.forwardsHooks ?? each.kindDependence ?? each.rejections) !==
+      (each.lostWith ?? each.hasOutdatedAgent ?? each.forwardsHooks ?? each.kindDependences ?? each.rejections) !==
       undefined,
   );
   const byNamespace = Map.groupBy(losing, ({ namespace }) => namespace);
@@ -92,7 +92,7 @@ export function initContainerWarnings(stragglers: readonly Straggler[], cluster:
     const to = next.get(each.namespace) ?? '';
     const getsNative = isNative(to);
     const changesKind = getsNative !== undefined && isNative(each.injected ?? '') === !getsNative;
-    return changesKind && each.mayNeedNative === true
+    return changesKind && each.mayDependOnKind === true
       ? { ...initContainerProblem(to, getsNative), path: workloadKey(each) }
       : [];
   });

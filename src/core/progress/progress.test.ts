@@ -319,7 +319,7 @@ test('the label of a namespace does not change to a revision whose injector skip
 });
 
 test('pods that keep the classic proxy of their template have not moved', () => {
-  const workload = { ...arrived, kindDependence: 'injected', templateProxy: '1-25-2', injected: to } as const;
+  const workload = { ...arrived, kindDependences: ['injected'], templateProxy: '1-25-2', injected: to } as const;
   const stragglersWith = (isNative: boolean) =>
     progress({ workload, cluster: { sidecarKinds: new Map([[to, isNative]]) } }).stragglers;
   assert.deepEqual([stragglersWith(true).map(({ because }) => because), stragglersWith(false)], [['own-proxy'], []]);
@@ -327,14 +327,14 @@ test('pods that keep the classic proxy of their template have not moved', () => 
   assert.deepEqual(progress({ workload, cluster }).stragglers, []);
 });
 
-for (const [kindDependence, isNative, expected] of [
+for (const [dependence, isNative, expected] of [
   ['hook', true, /^first annotate .* shop\/.*"false"$/],
   ['hook', false, /^kubectl label/],
   ['job', true, /^kubectl label/],
 ] as const)
-  test(`the label command from classic to ${isNative ? 'native' : 'classic'} sidecars, with the dependence ${kindDependence}`, () => {
+  test(`the label command from classic to ${isNative ? 'native' : 'classic'} sidecars, with the dependence ${dependence}`, () => {
     const sidecarKinds = new Map(Object.entries({ '1-25-2': false, [to]: isNative }));
-    const workload = { ...arrived, kindDependence };
+    const workload = { ...arrived, kindDependences: [dependence] };
     assert.match(
       progress({ workload, inventory: oldLabel, cluster: { sidecarKinds } }).stragglers[0]?.remedy ?? '',
       expected,
@@ -420,7 +420,7 @@ test('without Krispr, new nodes move only the workloads whose new pods get the r
 
 test('init containers do not stop the label command to classic sidecars, but get a warning', () => {
   const sidecarKinds = new Map(Object.entries({ '1-25-2': true, [to]: false }));
-  const workload = { injected: '1-25-2', mayNeedNative: true } as const;
+  const workload = { injected: '1-25-2', mayDependOnKind: true } as const;
   const scene = { workload, inventory: oldLabel, cluster: { sidecarKinds } };
   const { stragglers } = progress(scene);
   assert.match(stragglers[0]?.remedy ?? '', /^kubectl label/);
@@ -432,7 +432,7 @@ test('init containers do not stop the label command to classic sidecars, but get
 
 test('init containers also get a warning on the way to native sidecars', () => {
   const cluster = { sidecarKinds: new Map(Object.entries({ '1-25-2': false, [to]: true })) };
-  const scene = { workload: { injected: '1-25-2', mayNeedNative: true }, inventory: oldLabel, cluster } as const;
+  const scene = { workload: { injected: '1-25-2', mayDependOnKind: true }, inventory: oldLabel, cluster } as const;
   const [warning] = initContainerWarnings(progress(scene).stragglers, clusterOf(scene));
   assert.match(warning?.message ?? '', /REGISTRY_ONLY/);
 });

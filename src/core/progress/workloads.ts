@@ -63,9 +63,10 @@ export function countWorkloads(cluster: ClusterState): readonly Counted[] {
 /** An istiod with native sidecars keeps the classic proxy of a template, but writes its own revision into the pod's annotation. */
 function withKeptProxies({ inventory, sidecarKinds, ownInjectors = [] }: ClusterState): readonly InventoryWorkload[] {
   return inventory.workloads.map((workload) => {
-    const { kindDependence, templateProxy, injected = '', running = {} } = workload;
+    const { kindDependences, templateProxy, injected = '', running = {} } = workload;
     const { [injected]: kept, ...others } = running;
-    const isKept = kindDependence === 'injected' && sidecarKinds?.get(injected) === true && templateProxy !== injected;
+    const isKept =
+      kindDependences?.includes('injected') && sidecarKinds?.get(injected) === true && templateProxy !== injected;
     if (!isKept || ownInjectors.includes(injected) || templateProxy === undefined || kept === undefined)
       return workload;
     return {

@@ -1,9 +1,10 @@
 // Whether Envoy closes its listeners during the application's preStop hook. Such a hook usually waits for clients or a load balancer,
 // which open new connections until its end.
-import { parseDurationMs } from '../std/duration.ts';
+
 import type { Problem } from '../std/errors.ts';
 import type { JsonObject } from '../std/json.ts';
 import { findRequest, longestHookSeconds } from './proxy-hook.ts';
+import { proxySettingSeconds } from './proxy-setting.ts';
 
 /** Istio's default for drainDuration. */
 const usualDrainMs = 45_000;
@@ -30,14 +31,13 @@ export function closedListeners(
 function closingsOf({ isNative, preStop = {}, proxyConfig }: Proxy, hookSeconds: number) {
   const never = Number.POSITIVE_INFINITY;
   const [quit, drain] = [/quitquitquit/, /drain_listeners/].map((path) => findRequest(preStop, path));
-  const [, given = ''] = /\bdrainDuration"?: *["']?([\w.]+)/.exec(proxyConfig) ?? [];
-  const drainSeconds = (parseDurationMs(given) ?? usualDrainMs) / 1000;
+  const drainSeconds = proxySettingSeconds(proxyConfig, 'drainDuration', usualDrainMs);
   const startSeconds = drain?.afterSeconds ?? (isNative ? never : longestHookSeconds(preStop));
   return [
     { seconds: quit?.afterSeconds ?? never, hint: "remove /quitquitquit from the proxy's preStop hook" },
     {
       seconds: drain?.command.includes('graceful') === false ? startSeconds : never,
-      hint: "call 'drain_listeners?inboundonly&graceful' in the proxy's preStop hook",
+      hint: "call 'drain_listeners?inboundonly&graceful' in the proxy's preStop hook; a shell needs the quotes",
     },
     {
       seconds: drain?.command.includes('skip_exit') === true ? never : startSeconds + drainSeconds,

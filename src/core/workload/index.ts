@@ -150,10 +150,10 @@ export {
   initContainerProblem,
   type KindDependence,
   kindAnnotationHint,
-  mayNeedNativeSidecar,
+  mayDependOnSidecarKind,
   needsKindAnnotation,
   needsNativeSidecar,
-  sidecarKindDependence,
+  sidecarKindDependences,
   sidecarKindProblems,
 } from './sidecar-kind.ts';
 export { sleepActionMinor } from './sleep-action.ts';

@@ -12,6 +12,8 @@ const rows: readonly (readonly [command: string[], seconds: number])[] = [
   [['sh', '-c', 'sleep 5 2>/dev/null'], 5],
   [['sh', '-c', 'sleep 5\n7z'], 5],
   [['stop', '--sleep', '500'], 0],
+  [['sh', '-c', 'sleep 1; if a; then sleep 20; elif b; then sleep 3; else sleep 10; fi; sleep 2'], 23],
+  [['sh', '-c', 'if a; then sleep 5; if b; then sleep 1; else sleep 4; fi; fi'], 9],
   [['usleep', '500'], 0],
 ];
 for (const [command, seconds] of rows)

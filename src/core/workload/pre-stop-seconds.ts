@@ -1,14 +1,19 @@
 // Estimates the duration of a container's preStop hook from its spec.
 import { asList, asObject, type JsonObject, objectAt } from '../std/json.ts';
 
-/** The sum of the hook's sleeps. A sleep in a loop counts once, and other commands count as 0. */
+/** The sum of the hook's sleeps. A sleep in a loop counts once, only the longest branch of an `if` counts, and other commands count as 0. */
 export function preStopSeconds(container: JsonObject): number {
   const { sleep } = objectAt(objectAt(container, 'lifecycle'), 'preStop');
   const seconds = asObject(sleep)['seconds'];
   if (typeof seconds === 'number') return seconds;
-  const amounts = [...commandOf(container).matchAll(sleeps)].flatMap(([text]) => [
-    ...text.matchAll(/([\d.]+)([smhd]?)/g),
-  ]);
+  // Odd parts are the bodies of the innermost conditions.
+  const parts = commandOf(container).split(/\bthen\s((?:(?!\bif\s).){0,300}?)\bfi\b/s);
+  const longestBranch = (body: string) => Math.max(...body.split(/\b(?:else|elif)\s/).map(sleepSeconds));
+  return parts.reduce((sum, part, index) => sum + (index % 2 === 0 ? sleepSeconds(part) : longestBranch(part)), 0);
+}
+
+function sleepSeconds(script: string): number {
+  const amounts = [...script.matchAll(sleeps)].flatMap(([text]) => [...text.matchAll(/([\d.]+)([smhd]?)/g)]);
   return amounts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitSeconds[unit] ?? 1), 0);
 }
 

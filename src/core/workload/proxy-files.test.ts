@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type JsonObject, valueAt } from '../std/json.ts';
-import { sidecarKindDependence } from './sidecar-kind.ts';
+import { sidecarKindDependences } from './sidecar-kind.ts';
 
 const [listed, keyed] = ['[{"name":"f","mountPath":"/f"}]', '{"f":{"mountPath":"/f"}}'];
 
@@ -19,8 +19,5 @@ for (const [mounts, source, readOnly, expected] of [
       metadata: { annotations: { 'sidecar.istio.io/userVolumeMount': mounts } },
       spec: { initContainers, volumes: [{ name: 'f', ...(source && { [source]: {} }) }] },
     };
-    assert.equal(
-      sidecarKindDependence((path) => valueAt(pod, path)),
-      expected,
-    );
+    assert.equal(sidecarKindDependences((path) => valueAt(pod, path))[0], expected);
   });

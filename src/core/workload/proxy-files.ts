@@ -3,29 +3,37 @@ import { asList, asObject, type JsonObject, nameOf } from '../std/json.ts';
 import { labelText } from './labels.ts';
 import { findContainerPath, namesGatewayTemplate, ownProxyPath, type Reader } from './own-proxy.ts';
 
-/** Whether an init container can write to an emptyDir that the proxy mounts. */
+/** Istio's template mounts these in every proxy. The agent reads certificates or a socket from them, but only at its start. */
+const identityVolumes = ['workload-certs', 'workload-socket', 'credential-socket'];
+
+/** Whether an init container can write to an emptyDir that the proxy mounts. Those before a native proxy do not count. */
 export function suppliesProxyFiles(at: Reader): boolean {
   if (at(['spec', 'initContainers', '0', 'name']) === undefined || namesGatewayTemplate(at)) return false;
-  const mounted = proxyMounts(at);
-  if (mounted.size === 0) return false;
-  // A volume without a source is an emptyDir. One that the pod lacks comes from an annotation.
-  const hasOtherSource = (volume: JsonObject) =>
-    Object.keys(volume).some((key) => key !== 'name' && key !== 'emptyDir');
-  const others = asList(at(['spec', 'volumes']))
-    .map(asObject)
-    .filter(hasOtherSource);
-  const shared = mounted.difference(new Set(others.map(nameOf)));
+  const own = ownProxyPath(at);
+  const first = own?.[1] === 'initContainers' ? Number(own[2]) + 1 : 0;
+  const shared = proxyMounts(at, own).difference(filledVolumes(at));
   const writes = (_: unknown, path: readonly string[]) =>
+    Number(path[2]) >= first &&
     mountsAt(at, path).some((mount) => mount['readOnly'] !== true && shared.has(nameOf(mount)));
   return findContainerPath(at, writes, ['initContainers']) !== undefined;
 }
 
+/** A volume without a source is an emptyDir. One that the pod lacks comes from an annotation or from the injector. */
+function filledVolumes(at: Reader): ReadonlySet<string> {
+  const hasSource = (volume: JsonObject) => Object.keys(volume).some((key) => key !== 'name' && key !== 'emptyDir');
+  return new Set(
+    asList(at(['spec', 'volumes']))
+      .map(asObject)
+      .filter(hasSource)
+      .map(nameOf),
+  );
+}
+
 /** The annotation has the names as keys or as values, so all its quoted words count. */
-function proxyMounts(at: Reader): ReadonlySet<string> {
-  const own = ownProxyPath(at);
+function proxyMounts(at: Reader, own: readonly string[] | undefined): ReadonlySet<string> {
   const annotation = labelText(at(['metadata', 'annotations', 'sidecar.istio.io/userVolumeMount']));
   const words = annotation.match(/(?<=")[a-z0-9-]{1,63}(?=")/g) ?? [];
-  return new Set([...words, ...(own === undefined ? [] : mountsAt(at, own).map(nameOf))]);
+  return new Set([...identityVolumes, ...words, ...(own === undefined ? [] : mountsAt(at, own).map(nameOf))]);
 }
 
 function mountsAt(at: Reader, container: readonly string[]) {

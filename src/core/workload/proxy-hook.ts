@@ -33,14 +33,20 @@ const ownPorts: ReadonlySet<unknown> = new Set([15_000, 15_020, 15_021]);
 /** Splits the hook into commands. Removes the call of the shell, printed texts, comments and redirections. */
 function commandsOf(hook: JsonObject): readonly string[] {
   const words = asList(objectAt(hook, 'exec')['command']).filter((word) => typeof word === 'string');
-  const script = words
-    .join(' ')
-    .replace(/^(?:[\w/]*env )?[\w/]*sh (?:-\w+ |pipefail ){1,9}/, '')
+  const line = words.join(' ');
+  const script = (shellCall.test(line) ? withoutUnquotedQuery(line.replace(shellCall, '')) : line)
     .replaceAll(/\b(echo|printf) (?:-[en]+ )?("[^"]*"|'[^']*')/g, (all, name: string) =>
       /\$\(|`/.test(all) ? all : name,
     )
     .replaceAll(/(?:^|\s)#.*|\\\n|(?: [\d&])?>>?&? ?[\w/.-]+/g, '');
   return script.split(/[;\n]|&&|\|\||& /).flatMap((command) => command.trim().replace(/^exec /, '') || []);
+}
+
+const shellCall = /^(?:[\w/]*env )?[\w/]*sh (?:-\w+ |pipefail ){1,9}/;
+
+/** A shell ends the command at an unquoted `&`, so Envoy does not get the further parameters. */
+function withoutUnquotedQuery(script: string): string {
+  return script.replaceAll(/(\s[\w:/.]{0,40}drain_listeners\?[\w=]+)(?:&[\w=]+)+/g, '$1');
 }
 
 const quickCommand = /^(?:[\w/]*\/)?(?:echo|printf|date|touch|rm|set|exit|true|:)(?: [^(`|&]*)?$/;

@@ -1,5 +1,5 @@
 // In a classic sidecar, Istio's agent ends Envoy after the drain duration, also if the application still waits in its preStop hook.
-import { parseDurationMs } from '../std/duration.ts';
+
 import type { Problem } from '../std/errors.ts';
 import { parseGoBool } from '../std/go-bool.ts';
 import type { JsonObject } from '../std/json.ts';
@@ -7,6 +7,7 @@ import { hasFairwayAgent } from './agent-version.ts';
 import { lacksHookProgram } from './hold-hook.ts';
 import { nativeSidecarHint } from './native-sidecars.ts';
 import { longestHookSeconds } from './proxy-hook.ts';
+import { proxySetting, proxySettingSeconds } from './proxy-setting.ts';
 
 /** Istio's default for terminationDrainDuration and MINIMUM_DRAIN_DURATION. */
 const usualDrainMs = 5000;
@@ -50,10 +51,8 @@ export function shortDrain(
 
 /** The least time of the drain, and its setting. With exit on zero, the proxy ends after that time as soon as no connection is open. */
 export function leastDrain(proxyConfig: string, drainMs = usualDrainMs) {
-  const settings = proxyConfig.replaceAll(/(?:^|\s)#.*/g, '');
-  const valueOf = (key: string): string => new RegExp(`${key}"?: *["']?([\\w.]+)`).exec(settings)?.[1] ?? '';
-  const secondsOf = (key: string, usualMs: number): number => (parseDurationMs(valueOf(key)) ?? usualMs) / 1000;
-  if (parseGoBool(valueOf('EXIT_ON_ZERO_ACTIVE_CONNECTIONS')) !== true)
+  const secondsOf = (key: string, usualMs: number): number => proxySettingSeconds(proxyConfig, key, usualMs);
+  if (parseGoBool(proxySetting(proxyConfig, 'EXIT_ON_ZERO_ACTIVE_CONNECTIONS')) !== true)
     return { key: 'terminationDrainDuration', seconds: secondsOf('terminationDrainDuration', drainMs), verb: 'ends' };
   return {
     key: 'proxyMetadata.MINIMUM_DRAIN_DURATION',

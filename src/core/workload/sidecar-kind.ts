@@ -27,16 +27,24 @@ const dependences = {
 
 export type KindDependence = keyof typeof dependences;
 
-/** Why the pod depends on a kind of sidecar. Source of `injected`, `hook` and `native`: Istio's `reapplyOverwrittenContainers`. */
-export function sidecarKindDependence(at: Reader): KindDependence | undefined {
-  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return undefined;
+/**
+ * Why the pod depends on a kind of sidecar. It can depend on both, as a Job with files for the proxy does.
+ * Source of `injected`, `hook` and `native`: Istio's `reapplyOverwrittenContainers`.
+ */
+export function sidecarKindDependences(at: Reader): readonly KindDependence[] {
+  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined) return [];
   const own = ofOwnProxy(at);
-  if (own !== undefined) return own;
-  if (needsProxyEarly(at)) return 'early';
-  if (leavesProxyRunning(at)) return 'job';
-  if (isBelowProxyLimits(at)) return 'limits';
-  return suppliesProxyFiles(at) ? 'files' : undefined;
+  if (own === 'native' || own === 'injected') return [own];
+  if (own === 'hook') return suppliesProxyFiles(at) ? [own, 'files'] : [own];
+  return guesses.filter(([, applies]) => applies(at)).map(([dependence]) => dependence);
 }
+
+const guesses = [
+  ['early', needsProxyEarly],
+  ['job', leavesProxyRunning],
+  ['limits', isBelowProxyLimits],
+  ['files', suppliesProxyFiles],
+] as const;
 
 function ofOwnProxy(at: Reader): KindDependence | undefined {
   const has = (...path: readonly string[]): boolean => at(path) !== undefined;
@@ -135,16 +143,17 @@ export interface InjectedKinds {
 export function needsKindAnnotation(
   {
     kind,
-    kindDependence = 'injected',
-  }: { readonly kind: string; readonly kindDependence?: KindDependence | undefined },
+    kindDependences = [],
+  }: { readonly kind: string; readonly kindDependences?: readonly KindDependence[] | undefined },
   { from, to }: Readonly<Record<'from' | 'to', string>>,
   { sidecarKinds, ownInjectors = [] }: InjectedKinds,
 ): boolean {
   const [wasNative, isNative] = [sidecarKinds?.get(from), sidecarKinds?.get(to)];
-  if (kind === 'Job' || kindDependence === 'injected' || wasNative === undefined || isNative === undefined)
-    return false;
-  const isMerged = isNative && ownInjectors.includes(to) && kindDependence !== 'files';
-  return !isMerged && breaksPods(kindDependence, { wasNative, isNative });
+  if (kind === 'Job' || wasNative === undefined || isNative === undefined) return false;
+  const isMerged = isNative && ownInjectors.includes(to);
+  return kindDependences.some(
+    (each) => each !== 'injected' && !(isMerged && each === 'hook') && breaksPods(each, { wasNative, isNative }),
+  );
 }
 
 /** The hint for workloads that need the annotation. */
@@ -154,11 +163,12 @@ export function kindAnnotationHint(workloads: readonly string[], isNative: boole
 
 /** A warning if the pods stop working with `revision`. */
 export function sidecarKindProblems(
-  dependence: KindDependence | undefined,
+  all: readonly KindDependence[],
   change: KindChange,
   revision: string,
 ): readonly (Problem & { readonly severity: 'warning' })[] {
-  if (dependence === undefined || !breaksPods(dependence, change)) return [];
+  const dependence = all.find((each) => breaksPods(each, change));
+  if (dependence === undefined) return [];
   const [needsNative, has, result] = dependences[dependence];
   const message = `${has}; if the istiod of ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
   const otherwise = dependence === 'files' ? ', or with "true" if the proxy starts without these files' : '';
@@ -167,7 +177,7 @@ export function sidecarKindProblems(
 }
 
 /** Whether the pod has an init container and does not name its kind of sidecar. Only its owner knows whether that container uses the mesh. */
-export function mayNeedNativeSidecar(at: Reader): boolean {
+export function mayDependOnSidecarKind(at: Reader): boolean {
   if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined || namesGatewayTemplate(at)) return false;
   return findContainerPath(at, (name) => !isIstioContainer(name), ['initContainers']) !== undefined;
 }

@@ -10,7 +10,7 @@ import {
   startSteps,
 } from '../../../core/pod/forecast/index.ts';
 import type { Pod, PodSpec } from '../../../core/pod/lifecycle/index.ts';
-import { classicProxyRisks } from '../../../core/sidecar/classic/index.ts';
+import { proxyOrderRisks } from '../../../core/sidecar/classic/index.ts';
 import { bridgeRisks } from '../../../core/sidecar/handover/index.ts';
 import { type Finding, formatProblem } from '../../../core/std/errors.ts';
 import { asObject } from '../../../core/std/json.ts';
@@ -76,7 +76,7 @@ function risksOf(
     .filter(({ preStop }) => preStop.kind === 'unknown')
     .map((step) => step.container);
   return [
-    ...classicProxyRisks(asObject(spec), { endsMs, unknownHooks }),
+    ...proxyOrderRisks(asObject(spec), { endsMs, unknownHooks }),
     ...bridgeRisks(spec),
     ...dashFindings(spec),
     ...budgetFindings(spec, termination),

@@ -213,7 +213,7 @@ const rows: readonly (readonly [
   [
     'a CronJob that gets classic sidecars only from Krispr',
     enabled,
-    { ...withKind('job', true), templates: [{ ...pods('CronJob/report', '1-25-2'), kindDependence: 'job' }] },
+    { ...withKind('job', true), templates: [{ ...pods('CronJob/report', '1-25-2'), kindDependences: ['job'] }] },
     'keep-native',
   ],
   ['a Job before classic sidecars', enabled, withKind('job', true, 'Job/once'), 'remove'],
@@ -263,7 +263,7 @@ test('adopt: the result names the workloads and the revisions of new pods', () =
 });
 
 /** The next revision injects the other kind of sidecar. */
-function withKind(kindDependence: KindDependence, wasNative: boolean, name = 'Deployment/web'): Partial<AdoptionFacts> {
+function withKind(dependence: KindDependence, wasNative: boolean, name = 'Deployment/web'): Partial<AdoptionFacts> {
   const sidecarKinds = new Map(Object.entries({ '1-25-2': wasNative, '1-26-0': !wasNative }));
-  return { templates: [{ ...pods(name, '1-26-0'), kindDependence }], sidecarKinds };
+  return { templates: [{ ...pods(name, '1-26-0'), kindDependences: [dependence] }], sidecarKinds };
 }

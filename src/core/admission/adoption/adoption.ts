@@ -18,7 +18,7 @@ export interface PodTemplate {
   readonly labels: Labels;
   readonly hasOutdatedAgent?: true | undefined;
   readonly forwardsHooks?: true | undefined;
-  readonly kindDependence?: KindDependence | undefined;
+  readonly kindDependences?: readonly KindDependence[] | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   readonly customInjection?: Labels | undefined;
 }

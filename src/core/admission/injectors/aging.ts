@@ -45,15 +45,15 @@ export interface WorkloadFacts {
   readonly pinnedImage?: string | undefined;
   /** The agent in that image exits if istiod rewrites the pod's hooks. */
   readonly hasOutdatedAgent?: true | undefined;
-  readonly kindDependence?: KindDependence | undefined;
+  readonly kindDependences?: readonly KindDependence[] | undefined;
   /** Its pods name the injection template for gateways. */
   readonly isGateway?: true | undefined;
   /** See `customInjectionOf`. */
   readonly customInjection?: Labels | undefined;
   readonly forwardsHooks?: true | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
-  /** See `mayNeedNativeSidecar`. */
-  readonly mayNeedNative?: true | undefined;
+  /** See `mayDependOnSidecarKind`. */
+  readonly mayDependOnKind?: true | undefined;
   /** Its controller cannot create pods. StatefulSets, DaemonSets and Jobs do not report this. */
   readonly hasRejectedPods?: boolean | undefined;
   /** The revision of a proxy that its template contains. */

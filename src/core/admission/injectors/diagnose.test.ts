@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { KindDependence } from '../../workload/index.ts';
 import type { RuleFacts, WorkloadFacts } from './aging.ts';
 import { type Configuration, injectorsOf } from './configuration.ts';
 import { diagnose, type Snapshot } from './diagnose.ts';
@@ -112,8 +113,8 @@ const withMode = (mode: NativeSidecarSetting['mode']): Partial<Snapshot> => ({
   nativeSettings: [{ injector: 'istiod', mode }],
 });
 type Mode = NativeSidecarSetting['mode'];
-const withKinds = (from: Mode, to: Mode, kindDependence: WorkloadFacts['kindDependence']): Partial<Snapshot> => ({
-  workloads: [{ ...old, kindDependence }],
+const withKinds = (from: Mode, to: Mode, dependence: KindDependence): Partial<Snapshot> => ({
+  workloads: [{ ...old, kindDependences: [dependence] }],
   nativeSettings: [
     { injector: 'istiod-a-1', revision: 'a-1', mode: from },
     { injector: 'istiod-b-2', revision: 'b-2', mode: to },
@@ -131,22 +132,25 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
   ['a Job before classic sidecars', withKinds('auto', 'never', 'job'), ['sidecar-kind', 'native-sidecars']],
   [
     'an init container before classic sidecars',
-    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
+    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, mayDependOnKind: true }] },
     ['sidecar-kind', 'native-sidecars'],
   ],
   [
     'an init container that shares files with a native sidecar, before classic sidecars',
-    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, mayNeedNative: true, kindDependence: 'files' }] },
+    {
+      ...withKinds('auto', 'never', 'job'),
+      workloads: [{ ...old, mayDependOnKind: true, kindDependences: ['files'] }],
+    },
     ['sidecar-kind', 'native-sidecars'],
   ],
   [
     'an init container before native sidecars',
-    { ...withKinds('never', 'auto', 'job'), workloads: [{ ...old, mayNeedNative: true }] },
+    { ...withKinds('never', 'auto', 'job'), workloads: [{ ...old, mayDependOnKind: true }] },
     ['sidecar-kind', 'native-sidecars'],
   ],
   [
     'an init container of pods that Krispr labels, before classic sidecars',
-    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, revision: 'b-2', mayNeedNative: true }] },
+    { ...withKinds('auto', 'never', 'job'), workloads: [{ ...old, revision: 'b-2', mayDependOnKind: true }] },
     ['sidecar-kind', 'native-sidecars'],
   ],
   [
@@ -164,7 +168,7 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
   ['a Job that has a classic sidecar', withKinds('never', 'never', 'job'), []],
   [
     'a sleep hook whose template has moved, but not its pods',
-    { ...withKinds('never', 'auto', 'hook'), workloads: [{ ...old, revision: 'b-2', kindDependence: 'hook' }] },
+    { ...withKinds('never', 'auto', 'hook'), workloads: [{ ...old, revision: 'b-2', kindDependences: ['hook'] }] },
     ['sidecar-kind', 'native-sidecars'],
   ],
   [
@@ -172,7 +176,7 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     {
       ...withKinds('auto', 'never', 'job'),
       proxies: [],
-      workloads: [{ ...old, revision: 'gone', kindDependence: 'job' }],
+      workloads: [{ ...old, revision: 'gone', kindDependences: ['job'] }],
     },
     ['revision-in-use', 'sidecar-kind', 'native-sidecars'],
   ],
@@ -633,7 +637,7 @@ for (const [revision, severity] of [
   ['b-2', 'error'],
 ] as const)
   test(`rejected pods with a sleep hook and the label ${revision} are a finding of the severity ${severity}`, () => {
-    const workloads = [{ ...old, revision, kindDependence: 'hook', hasRejectedPods: true } as const];
+    const workloads = [{ ...old, revision, kindDependences: ['hook'], hasRejectedPods: true } as const];
     const found = diagnose({ ...healthy, ...withKinds('never', 'auto', 'hook'), workloads });
     assert.equal(found.find(({ code }) => code === 'pods-rejected')?.severity, severity);
   });

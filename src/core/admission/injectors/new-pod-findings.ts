@@ -1,6 +1,11 @@
 // Findings about workloads whose new pods are rejected, or stop working with the kind of sidecar that they get.
 import type { Problem } from '../../std/errors.ts';
-import { initContainerProblem, needsNativeSidecar, sidecarKindProblems } from '../../workload/index.ts';
+import {
+  initContainerProblem,
+  type KindDependence,
+  needsNativeSidecar,
+  sidecarKindProblems,
+} from '../../workload/index.ts';
 import type { WorkloadFacts } from './aging.ts';
 import { injectedByFairway, revisionBehind } from './configuration.ts';
 import { type NodeFacts, type SidecarKinds, withOwnInjectors } from './native.ts';
@@ -20,14 +25,14 @@ export function newPodFindings({ workloads, proxies, nodes }: Facts, injection: 
   const present = withOwnInjectors(ofIstiods, own, nodes);
   const byWorkload = Map.groupBy(proxies, ({ workload }) => workload);
   return workloads.flatMap((workload): readonly Problem[] => {
-    const { key, namespace, kindDependence, mayNeedNative, isOutside, hasRejectedPods = false } = workload;
-    if (isOutside === true || ((kindDependence ?? mayNeedNative) === undefined && !hasRejectedPods)) return [];
+    const { key, namespace, kindDependences, mayDependOnKind, isOutside, hasRejectedPods = false } = workload;
+    if (isOutside === true || ((kindDependences ?? mayDependOnKind) === undefined && !hasRejectedPods)) return [];
     const current = injectorsFor(workload, injection).map(({ revision }) => revision);
     if (current.length === 0 && !isLabelledByKrispr(workload, injection)) return [];
     const running = (byWorkload.get(key) ?? []).map(({ revision }) => revision);
     const desired = injection.rules?.revisionOf(namespace);
-    const leavesOwn = !own.includes(desired ?? '') && needsNativeSidecar(kindDependence ?? 'job');
-    const kinds = desired !== undefined && leavesOwn ? present : ofIstiods;
+    const leavesOwn = !own.includes(desired ?? '') && !kindDependences?.some(hasClassicProxy);
+    const kinds = desired !== undefined && (leavesOwn || kindDependences?.includes('files')) ? present : ofIstiods;
     const revisions = {
       before: current.length === 0 ? [...kinds.keys()] : [...current, ...running],
       next: desired === undefined ? current : [revisionBehind(injection.injectors, desired), ...current],
@@ -42,14 +47,17 @@ function findingsOf(
   { current, running, ...revisions }: Revisions & Readonly<Record<'current' | 'running', readonly string[]>>,
   kinds: SidecarKinds,
 ): readonly Problem[] {
-  const { kindDependence, mayNeedNative, hasRejectedPods = false } = workload;
+  const { kindDependences, mayDependOnKind, hasRejectedPods = false } = workload;
   const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
   const ofDependence = ofKind(workload, revisions, kinds);
   const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofDependence];
-  // Krispr keeps the classic sidecar of these pods. `files` is not listed, because such a pod may have a native sidecar already.
-  const staysClassic = kindDependence === 'hook' || kindDependence === 'injected';
-  const isPossible = mayNeedNative === true && ofDependence.length === 0 && !staysClassic;
+  const isPossible = mayDependOnKind === true && ofDependence.length === 0 && !kindDependences?.some(hasClassicProxy);
   return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];
+}
+
+/** Krispr keeps the classic sidecar of these pods. */
+function hasClassicProxy(dependence: KindDependence): boolean {
+  return dependence === 'hook' || dependence === 'injected';
 }
 
 /**
@@ -58,16 +66,21 @@ function findingsOf(
  * Other pods that run prove nothing, because the setting of their istiod may have changed since.
  */
 function ofKind(
-  { kindDependence }: WorkloadFacts,
+  { kindDependences = [] }: WorkloadFacts,
   { before, next }: Revisions,
   kinds: SidecarKinds,
 ): readonly Problem[] {
-  if (kindDependence === undefined) return [];
-  const needed = needsNativeSidecar(kindDependence);
-  const revision = next.find((each) => kinds.get(each) === !needed);
-  const mayWorkWithBoth = kindDependence === 'job' || kindDependence === 'limits' || kindDependence === 'files';
-  if (revision === undefined || (mayWorkWithBoth && !before.some((each) => kinds.get(each) === needed))) return [];
-  return sidecarKindProblems(kindDependence, { wasNative: needed, isNative: !needed }, revision);
+  const found = kindDependences.flatMap((dependence) => {
+    const needed = needsNativeSidecar(dependence);
+    const revision = next.find((each) => kinds.get(each) === !needed);
+    // With two opposite reasons, only the next change counts, because the present kind of sidecar works.
+    const isOpposed = kindDependences.some((each) => needsNativeSidecar(each) !== needed);
+    if (revision === undefined || (isOpposed && revision !== next[0])) return [];
+    const mayWorkWithBoth = ['job', 'limits', 'files'].includes(dependence);
+    if (mayWorkWithBoth && !before.some((each) => kinds.get(each) === needed)) return [];
+    return sidecarKindProblems([dependence], { wasNative: needed, isNative: !needed }, revision);
+  });
+  return found.slice(0, 1);
 }
 
 /** `known` are the revisions of its template and of its running pods. */

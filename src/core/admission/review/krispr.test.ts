@@ -167,6 +167,14 @@ for (const [what, label, annotations, spec, expected] of [
   ['a sleep in its proxy', '1-26-0', {}, { containers: [app, sleeping] }, 'false'],
   ['a sleep in a proxy that is native already', '1-27-0', {}, { containers: [app, sleeping] }, undefined],
   ['files for its proxy', '1-26-0', {}, sharing, 'false'],
+  ['files for the proxy of its Job', '1-26-0', {}, { ...sharing, restartPolicy: 'Never' }, 'false'],
+  [
+    'certificates for its proxy',
+    '1-26-0',
+    {},
+    { containers: [app], initContainers: [{ name: 'fetch', volumeMounts: [{ name: 'workload-certs' }] }] },
+    'false',
+  ],
   ['files for a proxy that is native already', '1-27-0', {}, sharing, undefined],
   ['a sleep in its gateway', '1-26-0', {}, { containers: [sleeping] }, undefined],
   ['its own choice', '1-26-0', { [kindKey]: 'true' }, { containers: [app, sleeping] }, undefined],
@@ -300,6 +308,7 @@ for (const [annotations, labels, isNative] of [
 for (const [label, spec, revisions, expected] of [
   ['', { containers: [app, sleeping] }, ['1-27-0'], undefined],
   ['', { containers: [app, sleeping] }, ['1-27-0', '1-25-2'], 'false'],
+  ['', { ...sharing, restartPolicy: 'Never' }, ['1-27-0', '1-25-2'], undefined],
   ['prod', { restartPolicy: 'Never', containers: [{ name: 'app' }] }, ['1-25-2', '1-27-0'], 'true'],
 ] as const)
   test(`a pod with the label "${label}" that is held on ${revisions.join(' beside ')} gets the annotation ${expected}`, () => {

@@ -10,7 +10,7 @@ import {
   needsNativeSidecar,
   overridingLabel,
   revisionKey,
-  sidecarKindDependence,
+  sidecarKindDependences,
   templatesKey,
   versionOfRevision,
 } from '../../workload/index.ts';
@@ -33,9 +33,10 @@ interface Context {
 
 /** The patch, and a warning if the pod may have had the other kind. For a pod whose label changes to `revision`. */
 export function keepSidecarKind(pod: Subject, revision: string, context: Context) {
-  const reason = sidecarKindDependence((at) => pod.at('template', at));
+  const reasons = sidecarKindDependences((at) => pod.at('template', at));
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
-  if (reason === undefined || !mustKeep(reason, { label, revision }, context)) return { patch: [], warnings: [] };
+  const reason = reasons.find((each) => mustKeep(each, { reasons, label, revision }, context));
+  if (reason === undefined) return { patch: [], warnings: [] };
   const isGuess = ['job', 'early', 'limits', 'files'].includes(reason);
   if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
   const cause = classicCauses[reason];
@@ -53,10 +54,16 @@ function mayGuess(pod: Subject, label: string, { namespaceLabels }: Context): bo
   return templates === 'sidecar' && !isOverridden;
 }
 
+interface Relabelled {
+  readonly reasons: readonly KindDependence[];
+  readonly label: string;
+  readonly revision: string;
+}
+
 /** Some of these pods work with the other kind, because of a setting or a script that is not known here. They must not lose that kind. */
 function mustKeep(
   reason: KindDependence,
-  { label, revision }: Readonly<Record<'label' | 'revision', string>>,
+  { reasons, label, revision }: Relabelled,
   { rules: { versionOf = versionOfRevision }, served, kubernetesMinor }: Context,
 ): boolean {
   const changeFrom = (old: string) =>
@@ -66,7 +73,9 @@ function mustKeep(
   // Without a label, or with a tag, the pod before this one may have had any revision.
   const before = served !== undefined && (label === '' || served.tags.has(label)) ? [...served.revisions] : [label];
   if (reason === 'hook') return before.some((old) => !changeFrom(old).wasNative || (isOwn(old) && !isOwn(revision)));
-  if (reason === 'files') return before.some((old) => !changeFrom(old).wasNative && !isOwn(old));
+  const wasClassic = (old: string): boolean => !changeFrom(old).wasNative && !isOwn(old);
+  // A pod that may also need a native sidecar stays classic only if it is known to have been.
+  if (reason === 'files') return reasons.some(needsNativeSidecar) ? before.every(wasClassic) : before.some(wasClassic);
   if (reason === 'native' || reason === 'injected') return true;
   // Fairway's injector decides by the nodes, whatever the version of its revision.
   if (isOwn(label) && !isOwn(revision))

@@ -32,8 +32,8 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
     installedWith: _with,
     hasAmbientProxy: _ambient,
     hasOutdatedAgent: _agent,
-    kindDependence: _kind,
-    mayNeedNative: _native,
+    kindDependences: _kind,
+    mayDependOnKind: _native,
     customInjection: _injection,
     isGateway: _gateway,
     ...rest

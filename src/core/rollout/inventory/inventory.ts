@@ -46,8 +46,8 @@ export interface InventoryWorkload {
   readonly rejections?: readonly Rejection[];
   /** Its template contains a proxy that needs the agent of Istio 1.25 or later. */
   readonly forwardsHooks?: true;
-  /** See `mayNeedNativeSidecar`. Snapshots do not have it. */
-  readonly mayNeedNative?: true;
+  /** See `mayDependOnSidecarKind`. Snapshots do not have it. */
+  readonly mayDependOnKind?: true;
   /** See `customInjectionOf`. Snapshots do not have it. */
   readonly customInjection?: Readonly<Record<string, string>>;
   /** Its pods name the injection template `gateway`. Snapshots do not have this field. */
@@ -55,7 +55,7 @@ export interface InventoryWorkload {
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */
   readonly hasOutdatedAgent?: true;
   /** Why its pods work with only one kind of sidecar. Snapshots do not have this field. */
-  readonly kindDependence?: KindDependence;
+  readonly kindDependences?: readonly KindDependence[];
   /** By installed revision or tag: the objects (namespace/kind/name) that no longer apply to its pods if these get that label. */
   readonly lostWith?: Readonly<Record<string, readonly string[]>>;
   /** Its pods get no sidecar, for example because of hostNetwork. */

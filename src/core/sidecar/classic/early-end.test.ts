@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../std/json.ts';
 import { earlyEndRisks } from './early-end.ts';
-import { classicProxyRisks } from './risks.ts';
+import { proxyOrderRisks } from './risks.ts';
 
 const hook = (script: string) => ({ lifecycle: { preStop: { exec: { command: ['sh', '-c', script] } } } });
 const config = (value: string) => ({ env: [{ name: 'PROXY_CONFIG', value }] });
@@ -33,7 +33,7 @@ for (const [script, seconds] of [
 ] as const)
   test(`when a native proxy refuses connections with the hook ${script}`, () => {
     const proxy = { name: 'istio-proxy', restartPolicy: 'Always', ...hook(script) };
-    const [risk] = classicProxyRisks({ initContainers: [proxy], containers: [hook('sleep 60')] });
+    const [risk] = proxyOrderRisks({ initContainers: [proxy], containers: [hook('sleep 60')] });
     assert.equal(risk?.message.split(' ').at(-2), seconds);
   });
 
@@ -44,7 +44,7 @@ test("a hook that closes outbound listeners is reported although the application
       restartPolicy: 'Always',
       ...hook(`sleep 2; pilot-agent request POST ${path}`),
     };
-    return classicProxyRisks({ initContainers: [proxy], containers: [hook('sleep 1')] }).length;
+    return proxyOrderRisks({ initContainers: [proxy], containers: [hook('sleep 1')] }).length;
   });
   assert.deepEqual(counts, [1, 1, 0]);
 });

@@ -1,1 +1,1 @@
-export { classicProxyRisks } from './risks.ts';
+export { proxyOrderRisks } from './risks.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../std/json.ts';
-import { classicProxyRisks } from './risks.ts';
+import { proxyOrderRisks } from './risks.ts';
 
 const waits = { lifecycle: { postStart: { exec: { command: ['pilot-agent', 'wait'] } } } };
 const sleeps = { lifecycle: { preStop: { sleep: { seconds: 15 } } } };
@@ -204,7 +204,7 @@ const rows: readonly (readonly [name: string, spec: JsonObject, codes: readonly 
 ];
 for (const [name, spec, codes] of rows)
   test(`risks of a classic sidecar: ${name}`, () => {
-    const found = classicProxyRisks(spec);
+    const found = proxyOrderRisks(spec);
     assert.deepEqual(
       found.map(({ code }) => code),
       codes,
@@ -214,7 +214,7 @@ for (const [name, spec, codes] of rows)
 
 test('a native sidecar whose start goes through a classic proxy is an error', () => {
   const codesOf = (fields: JsonObject) =>
-    classicProxyRisks({ containers: [{ name: 'istio-proxy' }], initContainers: [{ name: 'sql', ...fields }] }).map(
+    proxyOrderRisks({ containers: [{ name: 'istio-proxy' }], initContainers: [{ name: 'sql', ...fields }] }).map(
       ({ severity, code }) => `${severity} ${code}`,
     );
   const get = (path: string) => ({ httpGet: { path, port: 15020 } });
@@ -226,29 +226,28 @@ test('a native sidecar whose start goes through a classic proxy is an error', ()
 
 test('a postStart hook that goes through a later proxy is a warning', () => {
   const app = { ...server, lifecycle: { postStart: { httpGet: { path: '/app-lifecycle/app/poststartz' } } } };
-  const codesOf = (...containers: JsonObject[]) => classicProxyRisks({ containers }).map(({ code }) => code);
+  const codesOf = (...containers: JsonObject[]) => proxyOrderRisks({ containers }).map(({ code }) => code);
   assert.deepEqual([codesOf(app, proxy()), codesOf(proxy(), app)], [['proxy-starts-late'], []]);
 });
 
 test('a native sidecar that ends after the classic proxy is not a risk', () => {
   const spec = { initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers: [server, proxy()] };
-  assert.deepEqual(classicProxyRisks(spec, { endsMs: new Map([['logs', 6000]]), unknownHooks: [] }), []);
+  assert.deepEqual(proxyOrderRisks(spec, { endsMs: new Map([['logs', 6000]]), unknownHooks: [] }), []);
 });
 
 test('a simulation decides which hooks take an unknown time', () => {
   const severities = (script: string, unknownHooks: readonly string[]) =>
-    classicProxyRisks(
-      { containers: [proxy(), { ...server, ...hook(script) }] },
-      { endsMs: new Map(), unknownHooks },
-    ).map(({ severity }) => severity);
+    proxyOrderRisks({ containers: [proxy(), { ...server, ...hook(script) }] }, { endsMs: new Map(), unknownHooks }).map(
+      ({ severity }) => severity,
+    );
   assert.deepEqual(severities('/drain.sh', ['app']), ['note']);
   assert.deepEqual(severities('for i in 1 2; do sleep 1; done', []), []);
 });
 
 test("Fairway's agent in a classic proxy may wait for a native sidecar", () => {
   const containers = [server, { name: 'istio-proxy', image: 'proxyv2:1.30.2-fairway' }];
-  const found = classicProxyRisks({ initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers });
-  assert.deepEqual([found.map(({ code }) => code), classicProxyRisks({ containers })], [['proxy-stops-late'], []]);
+  const found = proxyOrderRisks({ initContainers: [{ name: 'logs', restartPolicy: 'Always' }], containers });
+  assert.deepEqual([found.map(({ code }) => code), proxyOrderRisks({ containers })], [['proxy-stops-late'], []]);
 });
 
 const ofFairway = (fields: JsonObject = {}): JsonObject => ({
@@ -270,14 +269,14 @@ for (const [what, app, own, message] of [
 ] as const)
   test(`Fairway's agent and a hook of 40 s: ${what}`, () => {
     const containers = [{ ...app, lifecycle: { preStop: { sleep: { seconds: 40 } } } }, own];
-    const found = classicProxyRisks({ terminationGracePeriodSeconds: 60, containers });
+    const found = proxyOrderRisks({ terminationGracePeriodSeconds: 60, containers });
     assert.match(found.map((each) => each.message).join(), message);
   });
 
 test('the liveness probe of a native sidecar is a risk if another init container follows', () => {
   const sidecar = { name: 'sql', livenessProbe: { httpGet: { path: '/app-health/sql/livez' } } };
   const codesOf = (name: string, more: JsonObject = {}) =>
-    classicProxyRisks({ containers: [proxy()], initContainers: [sidecar, { name, ...more }] }).map(({ code }) => code);
+    proxyOrderRisks({ containers: [proxy()], initContainers: [sidecar, { name, ...more }] }).map(({ code }) => code);
   assert.deepEqual([codesOf('migrate'), codesOf('istio-init')], [['proxy-starts-late'], []]);
   assert.deepEqual(codesOf('logs', { restartPolicy: 'Always' }), []);
   assert.deepEqual(codesOf('logs', { restartPolicy: 'Always', startupProbe: { exec: {} } }), ['proxy-starts-late']);
@@ -297,6 +296,6 @@ for (const [script, app, expected] of [
   ['curl localhost:8080/drain', longHook, /^$/],
 ] as const)
   test(`a request for a drain does not delay the end of the proxy: ${script}`, () => {
-    const risks = classicProxyRisks({ containers: [proxy(hook(script)), { ...server, ...app }] });
+    const risks = proxyOrderRisks({ containers: [proxy(hook(script)), { ...server, ...app }] });
     assert.match(risks.map(({ message }) => message).join(), expected);
   });

@@ -19,7 +19,7 @@ import { earlyEndRisks, proxyHookRisks, type Simulated, settingsOf } from './ear
 const path = 'spec';
 
 /** The risks of a pod's spec after the injection. A native sidecar has only those of its own preStop hook. */
-export function classicProxyRisks(spec: JsonObject, simulated?: Simulated): readonly Finding[] {
+export function proxyOrderRisks(spec: JsonObject, simulated?: Simulated): readonly Finding[] {
   const containers = objectsAt(spec, 'containers');
   const proxy = containers.find((container) => nameOf(container) === proxyName);
   if (proxy === undefined) return nativeHookRisk(spec);

@@ -1,8 +1,8 @@
 // Warnings about the injected pod as a whole.
 
-import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
-import { reservedPorts } from '../../workload/index.ts';
-import { classicProxyRisks } from '../classic/index.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt, valueAt } from '../../std/json.ts';
+import { nativeSidecarKey, reservedPorts, suppliesProxyFiles } from '../../workload/index.ts';
+import { proxyOrderRisks } from '../classic/index.ts';
 import { sharedUserWarnings } from './application-user.ts';
 import { containersOf, findContainer, findProxy, proxyName } from './container.ts';
 
@@ -10,7 +10,8 @@ export function podWarnings(pod: JsonObject, statusPort?: number): readonly stri
   if (findProxy(pod) === undefined) return needsNoProxy(pod) ? [] : [noProxy];
   return [
     ...sharedUserWarnings(pod),
-    ...classicProxyRisks(objectAt(pod, 'spec')).map(({ message, hint }) => `${message}; ${hint}`),
+    ...proxyOrderRisks(objectAt(pod, 'spec')).map(({ message, hint }) => `${message}; ${hint}`),
+    ...lateFileWarnings(pod),
     ...portWarnings(pod, statusPort),
   ];
 }
@@ -20,6 +21,16 @@ const noProxy = `its templates add no container ${proxyName}, so the pod is not 
 /** Istio's template `grpc-simple` adds only an init container. */
 function needsNoProxy(pod: JsonObject): boolean {
   return findContainer(pod, 'initContainers', 'grpc-bootstrap-init') !== undefined;
+}
+
+function lateFileWarnings(pod: JsonObject): readonly string[] {
+  const at = (path: readonly string[]) => valueAt(pod, path);
+  const isNative = findContainer(pod, 'initContainers', proxyName) !== undefined;
+  if (!isNative || at(['metadata', 'annotations', nativeSidecarKey]) !== undefined || !suppliesProxyFiles(at))
+    return [];
+  return [
+    `an init container can write files for the proxy, but starts only after it, so the pod may never start; set ${nativeSidecarKey}: "false", or "true" if the proxy starts without these files`,
+  ];
 }
 
 /** Two programs cannot listen on the same port. */

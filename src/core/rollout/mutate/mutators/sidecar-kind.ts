@@ -2,9 +2,8 @@
 import {
   defaultKindChange,
   revisionKey,
-  sidecarKindDependence,
+  sidecarKindDependences,
   sidecarKindProblems,
-  suppliesProxyFiles,
 } from '../../../workload/index.ts';
 import type { Remark } from '../mutator.ts';
 import { type Subject, textOf } from '../subject.ts';
@@ -23,10 +22,5 @@ export function sidecarKindRemarks(
   if (label === revision) return [];
   const change = defaultKindChange({ from: versionOf(label), to: versionOf(revision) }, kubernetesMinor);
   const read = (path: readonly string[]) => at('template', path);
-  const dependence = sidecarKindDependence(read);
-  const problems = sidecarKindProblems(dependence, change, revision);
-  // A pod can depend on both kinds, such as that of a Job whose init container writes files for the proxy.
-  const hidesFiles =
-    problems.length === 0 && dependence !== undefined && dependence !== 'native' && suppliesProxyFiles(read);
-  return hidesFiles ? sidecarKindProblems('files', change, revision) : problems;
+  return sidecarKindProblems(sidecarKindDependences(read), change, revision);
 }
