@@ -10,6 +10,7 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { tableObject, tableResource } from '../../src/core/admission/install/index.ts';
 import { missingWrites, shards } from '../../src/core/admission/policy-table/index.ts';
 import { holdConfigMap } from '../../src/core/rollout/hold/index.ts';
+import { affinityFor } from './affinity-for.ts';
 import type { FakeInjector } from './fake-injector.ts';
 import { install } from './install.ts';
 import { apply, fairway, kubectl, newNamespace, revisionOf, until } from './kube.ts';
@@ -181,7 +182,15 @@ const rows = {
   annotations: [undefined, { 'sidecar.istio.io/inject': 'false' }, { 'sidecar.istio.io/inject': 'true' }, { a: 'b' }],
   hostNetwork: [undefined, undefined, true],
   dataplaneMode: [undefined, undefined, undefined, 'ambient'],
-  os: [undefined, undefined, undefined, 'windows'],
+  os: [
+    {},
+    {},
+    {},
+    affinityFor('linux'),
+    affinityFor('linux', 'windows'),
+    affinityFor('windows'),
+    { nodeSelector: { 'kubernetes.io/os': 'windows' } },
+  ],
   env: [
     [],
     [
@@ -264,7 +273,7 @@ function podOf(
     spec: {
       containers: [{ name: 'app', image: 'example.test/app:1', env }],
       ...(hostNetwork ? { hostNetwork } : {}),
-      ...(os === undefined ? {} : { nodeSelector: { 'kubernetes.io/os': os } }),
+      ...os,
     },
   };
 }

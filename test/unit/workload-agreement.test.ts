@@ -11,6 +11,7 @@ import { unlabelledFindings } from '../../src/core/admission/injectors/aging.ts'
 import { reviewKrispr } from '../../src/core/admission/review/index.ts';
 import { assigned } from '../../src/core/rollout/spec/testing/assigned.ts';
 import type { JsonObject } from '../../src/core/std/json.ts';
+import { affinityFor } from '../cluster/affinity-for.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'fairway-workloads-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -54,6 +55,11 @@ const rows: Readonly<Record<string, Row>> = {
   'os windows': { pod: { spec: { os: { name: 'windows' } } }, expected: 'out' },
   'a node selector for Windows': {
     pod: { spec: { nodeSelector: { 'kubernetes.io/os': 'windows' } } },
+    expected: 'out',
+  },
+  'an affinity for Windows': { pod: { spec: affinityFor('windows') }, expected: 'out' },
+  'the beta label for Windows': {
+    pod: { spec: { nodeSelector: { 'beta.kubernetes.io/os': 'windows' } } },
     expected: 'out',
   },
   'kube-system': { namespace: 'kube-system', expected: 'out' },

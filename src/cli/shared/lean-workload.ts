@@ -9,6 +9,7 @@ import {
   hasOutdatedAgent,
   injectedRevision,
   injectKey,
+  isWindows,
   type KindDependence,
   type Labels,
   limitName,
@@ -149,8 +150,8 @@ function leanTemplate(template: JsonObject): object {
   return {
     metadata: leanMetadata(objectAt(template, 'metadata'), annotationKeys),
     spec: {
-      ...smallFields(spec, ['hostNetwork', 'os', 'terminationGracePeriodSeconds']),
-      nodeSelector: smallFields(objectAt(spec, 'nodeSelector'), ['kubernetes.io/os']),
+      ...smallFields(spec, ['hostNetwork', 'terminationGracePeriodSeconds']),
+      ...(isWindows((path) => valueAt(template, path)) && { os: { name: 'windows' } }),
     },
   };
 }

@@ -166,3 +166,4 @@ export {
   replacedKey,
   topControllers,
 } from './top-controllers.ts';
+export { isWindows, operatingSystemKeys } from './windows.ts';

@@ -1,6 +1,7 @@
 // The fields of a pod, or of a pod template, that decide whether it is in the mesh.
 import { type JsonObject, type JsonValue, valueAt } from '../std/json.ts';
 import { dataplaneModeKey, injectKey, type Labels, labelText, revisionKey, textMap } from './labels.ts';
+import { isWindows } from './windows.ts';
 
 export interface PodFacts {
   readonly labels: Labels;
@@ -27,8 +28,6 @@ const paths = {
   dataplaneMode: ['metadata', 'labels', dataplaneModeKey],
   injectAnnotation: ['metadata', 'annotations', injectKey],
   hostNetwork: ['spec', 'hostNetwork'],
-  os: ['spec', 'os', 'name'],
-  nodeSelectorOs: ['spec', 'nodeSelector', 'kubernetes.io/os'],
 } as const;
 
 /**
@@ -50,10 +49,6 @@ export function decidingPodFacts(at: (path: readonly string[]) => unknown): PodF
     hostNetwork: at(paths.hostNetwork) === true,
     isWindows: isWindows(at),
   };
-}
-
-function isWindows(at: (path: readonly string[]) => unknown): boolean {
-  return at(paths.os) === 'windows' || at(paths.nodeSelectorOs) === 'windows';
 }
 
 export function podFactsOf(pod: JsonObject): PodFacts {

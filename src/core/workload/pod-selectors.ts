@@ -29,10 +29,12 @@ export function selectorsByLabel(object: JsonObject, key: string): readonly PodS
 
 export function* selectorsIn(object: JsonObject): Iterable<PodSelector> {
   const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
-  const isGlobal = isGlobalPolicy(object);
+  const isGlobal = isGlobalPolicy(object) || clusterKinds.test(textAt(object, 'kind') ?? '');
   for (const found of selectorsBelow(object, [], isCalico))
     yield { ...found, selector: withPodKeys(found.selector), crossesNamespaces: found.crossesNamespaces || isGlobal };
 }
+
+const clusterKinds = /^Cluster[A-Z]|WebhookConfiguration$/;
 
 export function isGlobalPolicy(object: JsonObject): boolean {
   return /^(?:CiliumClusterwide|Global|Cluster|Admin|BaselineAdmin)NetworkPolicy$/.test(textAt(object, 'kind') ?? '');
@@ -59,7 +61,7 @@ function* selectorsBelow(value: unknown, path: readonly string[], isCalico: bool
   if (path.length > maxDepth) return;
   if (Array.isArray(value))
     for (const [index, item] of value.entries()) yield* selectorsBelow(item, [...path, String(index)], isCalico);
-  if (!isObject(value)) return;
+  if (!isObject(value) || isMeshWebhook(value)) return;
   const keys = Object.keys(value);
   const crossesNamespaces = keys.some((key) => ofNamespaces.has(key));
   for (const key of keys.filter((each) => !ofNamespaces.has(each))) {
@@ -71,6 +73,11 @@ function* selectorsBelow(value: unknown, path: readonly string[], isCalico: bool
     else if (!isObject(inner) || !isSelector(at)) yield* selectorsBelow(inner, at, isCalico);
     else yield { path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) };
   }
+}
+
+/** Each revision has its own webhooks. */
+function isMeshWebhook(value: JsonObject): boolean {
+  return 'objectSelector' in value && /(?:istio\.io|fairway\.dev)$/.test(textAt(value, 'name') ?? '');
 }
 
 /** Other labels of namespaces are not known here, so they are assumed to match. */
@@ -88,7 +95,11 @@ function* peerSelectors(value: unknown, path: readonly string[]): Iterable<PodSe
 /** A subset of a DestinationRule selects by a plain map of labels. */
 function isSelector(path: readonly string[]): boolean {
   const key = path.at(-1) ?? '';
-  return selecting.has(key) || (key === 'labels' && path.at(-3) === 'subsets');
+  return (
+    selecting.has(key) ||
+    (key === 'labels' && path.at(-3) === 'subsets') ||
+    (key === 'objectSelector' && path[0] === 'webhooks')
+  );
 }
 
 /** Istio's `workloadSelector` has its labels one level deeper. */

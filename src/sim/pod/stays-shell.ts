@@ -10,7 +10,8 @@ export function staysShell({ command, args = [], lifecycle }: Container): boolea
   const commands = commandsOf(scriptOf([...command, ...args]));
   if (commands.some((each) => mayTrap.test(each) || followsProcess.test(each) || isExec(each))) return false;
   const last = commands.findLast((each) => !closingCommand.test(each)) ?? '';
-  return /\||^(?:done|wait)(?:\s|$)/.test(last);
+  const isFollowed = last !== '' && /^(?:echo|exit)(?:\s|$)/.test(commands.at(-1) ?? '');
+  return isFollowed || /\||^(?:done|wait)(?:\s|$)/.test(last);
 }
 
 /** A file that the shell reads can set a trap too. */

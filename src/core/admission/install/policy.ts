@@ -3,7 +3,7 @@
 // that injectors read the new label. Ages and warnings are not supported, because expressions cannot read other
 // objects. This file creates the policy, its binding, and the definition of the tables.
 import { localConfigKey } from '../../rollout/mutate/index.ts';
-import { dataplaneModeKey, injectedKeys, injectKey, revisionKey } from '../../workload/index.ts';
+import { dataplaneModeKey, injectedKeys, injectKey, operatingSystemKeys, revisionKey } from '../../workload/index.ts';
 import { requestingSuffix, tableLabel, tableLabelValue } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
@@ -115,8 +115,15 @@ const label = `${labelOf(revisionKey)}.orValue("")`;
 const desired = 'params.spec.revisions[?request.namespace].orValue("")';
 const annotation = (key: string): string => `object.metadata.?annotations[?"${key}"].orValue("")`;
 
-const operatingSystem = 'object.spec.?os.?name.orValue("")';
-const selectedSystem = 'object.spec.?nodeSelector[?"kubernetes.io/os"].orValue("")';
+const systemKeys = JSON.stringify(operatingSystemKeys);
+const nodeTerms =
+  'object.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([])';
+const requiresWindows = `t.?matchExpressions.orValue([]).exists(e, e.key in ${systemKeys} && e.operator == "In" && e.values == ["windows"])`;
+const isWindows = [
+  'object.spec.?os.?name.orValue("") == "windows"',
+  `${systemKeys}.exists(k, object.spec.?nodeSelector[?k].orValue("") == "windows")`,
+  `(${nodeTerms}.size() > 0 && ${nodeTerms}.all(t, ${requiresWindows}))`,
+].join(' || ');
 
 const isSelecting = (name: string): string =>
   `(request.namespace + "/" + o.kind + "/" + ${name}) in params.spec.selecting`;
@@ -144,7 +151,7 @@ const conditions: readonly KubeObject[] = [
   { name: 'another-label', expression: `${label} != ${desired}` },
   { name: 'not-opted-out', expression: `${labelOf(injectKey)}.hasValue() || ${annotation(injectKey)} != "false"` },
   { name: 'not-ambient', expression: `${labelOf(dataplaneModeKey)}.orValue("") != "ambient"` },
-  { name: 'not-windows', expression: `${operatingSystem} != "windows" && ${selectedSystem} != "windows"` },
+  { name: 'not-windows', expression: `!(${isWindows})` },
   { name: 'not-local', expression: `${annotation(localConfigKey)} != "true"` },
   {
     name: 'labelled-or-opted-in',

@@ -509,3 +509,15 @@ test('pods with a revision tag may lose the configuration of any other revision'
     warnings(policy(revision), `app: shop, istio.io/rev: ${label}`).length;
   assert.deepEqual([count('1-25-2', 'prod'), count('1-26-0', 'prod'), count('1-25-2', '1-24-5')], [1, 0, 0]);
 });
+
+test('a webhook loses pods, unless it belongs to the mesh', () => {
+  const head = object('admissionregistration.k8s.io/v1 MutatingWebhookConfiguration', '{}', 'other');
+  const count = (name: string) => warnings(`${head}webhooks: [{name: ${name}, objectSelector: ${matching}}]`).length;
+  assert.deepEqual(['vault.example.com', 'rev.object.sidecar-injector.istio.io'].map(count), [1, 0]);
+});
+
+test('a selector of a cluster-scoped kind applies to all namespaces', () =>
+  assert.equal(
+    warnings(object('spire.spiffe.io/v1alpha1 ClusterSPIFFEID', `{podSelector: ${matching}}`, 'other')).length,
+    1,
+  ));

@@ -28,6 +28,7 @@ for (const [script, seconds] of [
   ["pilot-agent request POST 'drain_listeners?inboundonly&graceful'; sleep 65", '45'],
   ["pilot-agent request POST 'drain_listeners?graceful&skip_exit'", undefined],
   ['sleep 3; curl -X POST localhost:15000/drain_listeners?inboundonly; sleep 65', '3'],
+  ['curl -X POST http://localhost:15000/drain_listeners?inboundonly&graceful; sleep 65', '0'],
   ['sleep 2; curl -X POST localhost:15020/quitquitquit', '2'],
   ['wait-for-app; curl -X POST localhost:15020/quitquitquit', undefined],
 ] as const)

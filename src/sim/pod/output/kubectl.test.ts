@@ -58,6 +58,13 @@ const rows: readonly (readonly [name: string, spec: PodSpec, scenario: Scenario,
       '1/2 NotReady 0',
     ],
     [
+      'the first container has completed, and the second has failed',
+      { restartPolicy: 'Never', containers: [main, { ...main, name: 'n' }] },
+      { containers: { m: { run: [] }, n: { run: [{ exit: 1 }] } } },
+      1,
+      '0/2 Error 0',
+    ],
+    [
       'the container cannot be created',
       { containers: [main] },
       { containers: { m: fails('CreateContainerConfigError') } },

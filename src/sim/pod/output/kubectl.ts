@@ -76,8 +76,10 @@ function mainStatus(pod: Pod, mains: readonly ContainerWithStatus[]): string {
   );
   const containerText = mains.map(({ status }) => containerStatus(status)).find((text) => text !== undefined);
   const running = mains.some(({ status }) => status?.ready === true && status.state.running !== undefined);
-  if (containerText === 'Completed' && running) return isReady(pod) ? 'Running' : 'NotReady';
-  return containerText ?? (gated ? 'SchedulingGated' : (reason ?? phase));
+  if (containerText !== 'Completed') return containerText ?? (gated ? 'SchedulingGated' : (reason ?? phase));
+  if (running && isReady(pod)) return 'Running';
+  const failed = mains.find(({ status }) => (status?.state.terminated?.exitCode ?? 0) !== 0);
+  return containerStatus(failed?.status) ?? (running ? 'NotReady' : containerText);
 }
 
 function containerStatus(status: ContainerStatus | undefined): string | undefined {

@@ -532,7 +532,7 @@ spec:
     - name: not-ambient
       expression: object.metadata.?labels[?"istio.io/dataplane-mode"].orValue("") != "ambient"
     - name: not-windows
-      expression: object.spec.?os.?name.orValue("") != "windows" && object.spec.?nodeSelector[?"kubernetes.io/os"].orValue("") != "windows"
+      expression: '!(object.spec.?os.?name.orValue("") == "windows" || ["kubernetes.io/os","beta.kubernetes.io/os"].exists(k, object.spec.?nodeSelector[?k].orValue("") == "windows") || (object.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([]).size() > 0 && object.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([]).all(t, t.?matchExpressions.orValue([]).exists(e, e.key in ["kubernetes.io/os","beta.kubernetes.io/os"] && e.operator == "In" && e.values == ["windows"]))))'
     - name: not-local
       expression: object.metadata.?annotations[?"config.kubernetes.io/local-config"].orValue("") != "true"
     - name: labelled-or-opted-in
