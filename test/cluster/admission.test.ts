@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Connection, connect } from '../../src/adapters/kube/connect.ts';
 import { residentMegabytes, sendUnfinishedBodies } from './attack.ts';
-import { breaksWithKey, type FakeInjector, injectedBy } from './fake-injector.ts';
+import { breaksWithKey, type FakeInjector, growsWithKey, injectedBy } from './fake-injector.ts';
 import { applyInjectorConfigMaps, install, isKind } from './install.ts';
 import {
   apply,
@@ -310,6 +310,21 @@ test('workloads whose pods are rejected with the new revision get pods with thei
     assert.deepEqual(labelAndInjected(await replacePod(`app=${name}`)), ['a-1', 'a-1']);
   assert.ok((await replica.metric('fairway_admission_reviews_total', 'because="rejected"')) >= 2);
   await until('an Event', () => kubectl(['-n', 'ages', 'get', 'events']).includes('KrisprRejected'));
+});
+
+test('a workload that outgrows its quota with the new revision gets a pod with its own label', async (t) => {
+  await serveAlone('--now-offset', '337h');
+  kubectl(['-n', 'ages', 'create', 'quota', 'tight', '--hard', 'requests.cpu=1']);
+  t.after(() => kubectl(['-n', 'ages', 'delete', 'quota', 'tight']));
+  await until('the quota', () => kubectl(['-n', 'ages', 'get', 'quota']).includes('0/1'));
+  const workload = deployment('large') as { spec: { template: { metadata: object; spec: object } } };
+  const { template } = workload.spec;
+  Object.assign(template.metadata, { annotations: { [growsWithKey]: 'b-2' } });
+  const sized = (name: string, cpu: string) => [{ name, image: 'app', resources: { requests: { cpu } } }];
+  template.spec = { initContainers: sized('migrate', '500m'), containers: sized('app', '100m') };
+  apply(workload);
+  assert.deepEqual(labelAndInjected(await replacePod('app=large')), ['a-1', 'a-1']);
+  assert.match(kubectl(['-n', 'ages', 'get', 'events']), /exceeded quota: tight/);
 });
 
 test('an owner of an unwatched kind ages from the first review, also across a restart of the server', async () => {

@@ -27,7 +27,7 @@ export function krisprRoute(options: Options): Route {
       return { kind: 'answered', answer: outcome.answer, verdict: 'pass', because: outcome.because, dryRun: false };
     const { answer, verdict, summary, origin } = outcome;
     if (verdict.kind === 'label' && verdict.because !== 'rejected' && origin !== undefined && !summary.dryRun)
-      options.caches.rejections?.labelled(origin, verdict, options.nowMs());
+      options.caches.rejections?.labelled(origin, verdict.revision, options.nowMs());
     return {
       kind: 'answered',
       answer,

@@ -309,6 +309,18 @@ for (const [label, spec, revisions, expected] of [
   ['', { containers: [app, sleeping] }, ['1-27-0'], undefined],
   ['', { containers: [app, sleeping] }, ['1-27-0', '1-25-2'], 'false'],
   ['', { ...sharing, restartPolicy: 'Never' }, ['1-27-0', '1-25-2'], undefined],
+  [
+    '',
+    { containers: [app], initContainers: [{ name: 'fetch' }], restartPolicy: 'Never' },
+    ['1-25-2', '1-27-0'],
+    undefined,
+  ],
+  [
+    '1-27-0',
+    { containers: [app], initContainers: [{ name: 'fetch' }], restartPolicy: 'Never' },
+    ['1-25-2', '1-27-0'],
+    'true',
+  ],
   ['prod', { restartPolicy: 'Never', containers: [{ name: 'app' }] }, ['1-25-2', '1-27-0'], 'true'],
 ] as const)
   test(`a pod with the label "${label}" that is held on ${revisions.join(' beside ')} gets the annotation ${expected}`, () => {

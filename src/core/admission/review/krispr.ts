@@ -14,6 +14,7 @@ import { brokenAgentReason, limitName, revisionKey, textMap, versionOfRevision }
 import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
+import { growsInUpgrade } from './grows.ts';
 import { type GuardContext, guardPod } from './guard.ts';
 import { type HarmContext, harmTest } from './harm.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
@@ -107,7 +108,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     kind: 'decided',
     verdict,
     answer,
-    origin,
+    origin: origin && { ...origin, grows: growsInUpgrade(pod, verdict, context) },
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
 }

@@ -10,21 +10,16 @@ const event = (message = invalid, uid = 'u', namespace = 'shop') => ({
   message,
 });
 
-const upgrade = { revision: 'b-2', because: 'age', movesBack: false } as const;
-const quota = (requested: string) => `pods "x" is forbidden: exceeded quota: q, requested: ${requested}, used: …`;
-
 /** Krispr labels a pod at 0 ms. */
 function after(...events: readonly (readonly [atMs: number, event: object])[]): Rejections {
   const rejections = new Rejections();
-  rejections.labelled(of(), upgrade, 0);
+  rejections.labelled(of(), 'b-2', 0);
   for (const [atMs, each] of events) rejections.failed(each, atMs);
   return rejections;
 }
 
 const causes: readonly (readonly [message: string, counts: boolean])[] = [
   [invalid, true],
-  [quota('limits.memory=3Gi,requests.cpu=100m'), true],
-  [quota('limits.memory=3Gi,pods=1'), false],
   ['pods "x" is forbidden: failed quota: q: must specify limits.cpu for: istio-init,istio-proxy', true],
   ['admission webhook "rev.object.sidecar-injector.istio.io" denied the request: requested template not found', true],
   ["pods \"x\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no", false],
@@ -75,38 +70,18 @@ test('the new revision is tried again after more rejections than other replicas 
 
 test('only the latest 10,000 controllers are kept', () => {
   const rejections = after([50, event()]);
-  for (let i = 0; i < 10_000; i++) rejections.labelled(of(`other-${i}`), upgrade, 60);
+  for (let i = 0; i < 10_000; i++) rejections.labelled(of(`other-${i}`), 'b-2', 60);
   assert.equal(rejections.has(of(), 'b-2', 70), false);
 });
 
-for (const [later, counts] of [
-  [['cpu=2'], true],
-  [['cpu=2', 'cpu=3'], true],
-  [['cpu=3'], false],
-  [['cpu=4'], false],
+for (const [requested, grows, counts] of [
+  ['limits.memory=3Gi', true, true],
+  ['limits.memory=3Gi', false, false],
+  ['pods=1', true, false],
 ] as const)
-  test(`a quota rejects cpu=3, and later ${later.join(' and ')}: pods keep their label: ${counts}`, () => {
-    const events = later.map((each) => [3000, event(quota(each))] as const);
-    assert.equal(after([50, event(quota('cpu=3'))], ...events).has(of(), 'b-2', 4000), counts);
-  });
-
-test('a quota that is full for both revisions does not count again', () => {
-  const full = event(quota('cpu=3'));
-  const rejections = after([50, full], [3000, full]);
-  rejections.labelled(of(), upgrade, 5000);
-  rejections.failed(full, 5050);
-  assert.equal(rejections.has(of(), 'b-2', 6000), false);
-});
-
-for (const change of [
-  { movesBack: true },
-  { because: 'held' },
-  { because: 'retired' },
-  { because: 'unlabelled' },
-] as const)
-  test(`a quota does not count for ${JSON.stringify(change)}`, () => {
+  test(`a quota rejects ${requested} of a pod that ${grows ? 'grows' : 'does not grow'}`, () => {
     const rejections = new Rejections();
-    rejections.labelled(of(), { ...upgrade, ...change }, 0);
-    rejections.failed(event(quota('cpu=3')), 50);
-    assert.equal(rejections.has(of(), 'b-2', 60), false);
+    rejections.labelled({ ...of(), grows }, 'b-2', 0);
+    rejections.failed(event(`pods "x" is forbidden: exceeded quota: q, requested: ${requested}, used: …`), 50);
+    assert.equal(rejections.has(of(), 'b-2', 60), counts);
   });

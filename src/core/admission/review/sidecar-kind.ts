@@ -6,6 +6,7 @@ import {
   isNativeByDefault,
   type KindDependence,
   type Labels,
+  mayDependOnSidecarKind,
   nativeSidecarKey,
   needsNativeSidecar,
   overridingLabel,
@@ -35,7 +36,8 @@ interface Context {
 export function keepSidecarKind(pod: Subject, revision: string, context: Context) {
   const reasons = sidecarKindDependences((at) => pod.at('template', at));
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
-  const reason = reasons.find((each) => mustKeep(each, { reasons, label, revision }, context));
+  const hasInitContainer = reasons.length > 0 && mayDependOnSidecarKind((at) => pod.at('template', at));
+  const reason = reasons.find((each) => mustKeep(each, { reasons, hasInitContainer, label, revision }, context));
   if (reason === undefined) return { patch: [], warnings: [] };
   const isGuess = ['job', 'early', 'limits', 'files'].includes(reason);
   if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
@@ -56,6 +58,7 @@ function mayGuess(pod: Subject, label: string, { namespaceLabels }: Context): bo
 
 interface Relabelled {
   readonly reasons: readonly KindDependence[];
+  readonly hasInitContainer: boolean;
   readonly label: string;
   readonly revision: string;
 }
@@ -63,7 +66,7 @@ interface Relabelled {
 /** Some of these pods work with the other kind, because of a setting or a script that is not known here. They must not lose that kind. */
 function mustKeep(
   reason: KindDependence,
-  { reasons, label, revision }: Relabelled,
+  { reasons, hasInitContainer, label, revision }: Relabelled,
   { rules: { versionOf = versionOfRevision }, served, kubernetesMinor }: Context,
 ): boolean {
   const changeFrom = (old: string) =>
@@ -80,5 +83,7 @@ function mustKeep(
   // Fairway's injector decides by the nodes, whatever the version of its revision.
   if (isOwn(label) && !isOwn(revision))
     return breaksPods(reason, { ...changeFrom(label), wasNative: isNativeByDefault(undefined, kubernetesMinor) });
-  return before.some((old) => breaksPods(reason, changeFrom(old)));
+  const breaks = (old: string): boolean => breaksPods(reason, changeFrom(old));
+  // A native sidecar can block the requests of an init container, so such a pod must be known to have had one.
+  return hasInitContainer && reason !== 'early' ? before.every(breaks) : before.some(breaks);
 }
