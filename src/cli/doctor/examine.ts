@@ -26,17 +26,13 @@ import { readStaleRules } from '../shared/stale-rules.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
 import { afterHolds } from './after-holds.ts';
 import { readGatewayProblems } from './gateways.ts';
+import { readGuardProblems } from './guard.ts';
 import { readNextSidecarProblems } from './next-sidecars.ts';
 import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
 
 type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
-const furtherChecks: readonly Check[] = [
-  readTemplateProblems,
-  readOwnTemplateProblems,
-  readNextSidecarProblems,
-  readGatewayProblems,
-];
+const furtherChecks: readonly Check[] = [readTemplateProblems, readOwnTemplateProblems, readGatewayProblems];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;
@@ -55,7 +51,8 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
     const later = unheld === undefined ? [] : afterHolds(now, await readFindings(cluster, unheld, flags));
     const unused = lifecycleFindings(read?.fleet.lifecycle, injectedByIstiod(snapshot));
     const stale = await readStaleRules(cluster, snapshot, read);
-    const found = [now, later, unused, hiddenRevision(snapshot, read), stale].flat();
+    const guard = await readGuardProblems(cluster, snapshot, read);
+    const found = [now, later, unused, guard, hiddenRevision(snapshot, read), stale].flat();
     return [...found.map((each) => problemWithAccess(each, flags)), ...problems, ...skipped];
   } catch (error) {
     throw error instanceof TypeError ? malformed(error) : error;
@@ -67,7 +64,7 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
 async function readFindings(cluster: ApiServer, snapshot: Snapshot, { namespace }: ExamineFlags) {
   const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
   const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot, namespace)));
-  return [diagnosed, ...further].flat();
+  return [diagnosed, ...further, await readNextSidecarProblems(cluster, snapshot, diagnosed)].flat();
 }
 
 /** What `fairway adopt` prints for the namespaces with a label. */

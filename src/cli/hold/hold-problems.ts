@@ -26,6 +26,7 @@ import { selectPods } from '../move/select-pods.ts';
 import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { customInjectionOfPod } from '../shared/pods.ts';
+import { readRevisionDifferences } from '../shared/revision-differences.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
@@ -40,6 +41,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
   const gateways = pods.filter((pod) => namesGatewayTemplate(readerOf(pod)));
+  const users = pods.map((pod) => templateUserOf(pod, hold));
   const ignoring = [
     ...gatewayProblems(pods, hold),
     ...operatorProblems(pods, hold),
@@ -47,14 +49,11 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...(await readKeptAgents(cluster, pods, hold)),
     ...(await readSidecarKindProblems(cluster, pods, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
-    ...(
-      await readTemplateRejections(
-        cluster,
-        pods.map((pod) => templateUserOf(pod, hold)),
-      )
-    ).problems,
+    ...(await readTemplateRejections(cluster, users)).problems,
   ];
-  return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
+  const changes = pods.map(({ metadata }) => ({ from: proxyRevision(metadata) ?? revision, to: revision }));
+  const differences = await readRevisionDifferences(cluster, changes);
+  return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring, ...differences];
 }
 
 /** istiod creates the pods of a Gateway, so only the Gateway's own label changes their revision. */

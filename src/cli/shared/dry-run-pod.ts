@@ -58,8 +58,7 @@ export async function dryRunSidecar(
     annotations: pastKrispr,
   });
   if (status !== 201) return reasonOf({ status, body });
-  const { injected } = labelsOf(body, pathOf(namespace));
-  if (injected === undefined || revisionName(injected) !== revision) return undefined;
+  if (!hasRevision(body, { namespace, revision })) return undefined;
   const checked = (list: string) =>
     objectsAt(objectAt(asObject(body), 'spec'), list).map((each): JsonObject => {
       const { name, image, securityContext, restartPolicy } = each;
@@ -70,6 +69,27 @@ export async function dryRunSidecar(
     });
   const { [injectionStatusKey]: injection = '' } = textsAt(objectAt(asObject(body), 'metadata'), 'annotations');
   return { initContainers: checked('initContainers'), containers: checked('containers'), injection };
+}
+
+/** The injected spec of a server with a preStop sleep. Undefined if the pod is rejected or gets another revision. */
+export async function dryRunGuarded(
+  cluster: ApiServer,
+  { namespace, revision }: Readonly<Record<'namespace' | 'revision', string>>,
+  { seconds, graceSeconds }: Readonly<Record<'seconds' | 'graceSeconds', number>>,
+): Promise<JsonObject | undefined> {
+  const server = { ...container, ports: [{ containerPort: 8080 }], lifecycle: { preStop: { sleep: { seconds } } } };
+  const metadata = { labels: { [revisionKey]: revision }, annotations: pastKrispr };
+  const guarded = { containers: [server], terminationGracePeriodSeconds: graceSeconds };
+  const { status, body } = await create(cluster, namespace, metadata, guarded);
+  return status === 201 && hasRevision(body, { namespace, revision }) ? objectAt(asObject(body), 'spec') : undefined;
+}
+
+function hasRevision(
+  pod: unknown,
+  { namespace, revision }: Readonly<Record<'namespace' | 'revision', string>>,
+): boolean {
+  const { injected } = labelsOf(pod, pathOf(namespace));
+  return injected !== undefined && revisionName(injected) === revision;
 }
 
 /** The annotations of a new pod of this workload, or the API server's message if the pod is rejected. */
@@ -113,7 +133,7 @@ function create(
   cluster: ApiServer,
   namespace: string,
   { labels, annotations }: { readonly labels: Labels; readonly annotations: Labels | undefined },
-  more?: Sidecar,
+  more?: object,
 ): Promise<ClusterResponse> {
   // An injector with the policy `disabled` needs this annotation. Unlike the label, it does not decide which injector is called.
   const metadata = { generateName: 'fairway-doctor-', labels, annotations: { [injectKey]: 'true', ...annotations } };

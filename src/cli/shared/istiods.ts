@@ -64,6 +64,12 @@ export function istiodImages(istiods: readonly Istiod[]): ReadonlyMap<string, st
   return new Map(istiods.map((istiod) => [revisionOf(istiod), imageOf(istiod) ?? '']));
 }
 
+/** The variables of each revision's control plane. Those with `valueFrom` are empty. */
+export function istiodVariables(istiods: readonly Istiod[]): ReadonlyMap<string, Record<string, string>> {
+  const entriesOf = (istiod: Istiod) => variablesOf(istiod).map(({ name, value = '' }) => [name, value] as const);
+  return new Map(istiods.map((istiod) => [revisionOf(istiod), Object.fromEntries(entriesOf(istiod))]));
+}
+
 /** Empty if the account may not list them. */
 export async function readIstiodImages(cluster: ApiServer): Promise<ReadonlyMap<string, string>> {
   return istiodImages(await readIstiods(cluster).catch(noneIfForbidden));

@@ -21,6 +21,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { namespacesOf } from './cluster-objects.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
+import { readRevisionDifferences } from './revision-differences.ts';
 import { readSelecting } from './selecting-objects.ts';
 import { readSidecarRejections } from './sidecar-rejections.ts';
 import { readSilentRevisions } from './silent-revisions.ts';
@@ -65,7 +66,7 @@ async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[]
   const all = await namespacesOf(cluster);
   const templates = await readTemplateRejections(cluster, templateUsers(adoptions, facts), freeNamespaces(all));
   const sidecars = await readSidecarRejections(cluster, changes, all);
-  const problems = [...templates.problems, ...sidecars.problems];
+  const problems = [...templates.problems, ...sidecars.problems, ...(await readRevisionDifferences(cluster, changes))];
   return { rejectedTemplates: templates.workloads, rejectingNamespaces: sidecars.namespaces, problems };
 }
 

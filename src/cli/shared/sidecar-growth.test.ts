@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ApiServer } from '../../ports/cluster.ts';
 import { readGrowth } from './sidecar-growth.ts';
+import { listServer } from './testing/list-server.ts';
 
 const sized = (name: string, memory: string) => ({ name, resources: { limits: { memory } } });
 const classic = (memory: string) => ({ initContainers: [], containers: [sized('istio-proxy', memory)] });
@@ -32,10 +32,8 @@ for (const [what, rules, sidecar, own, expected] of [
   test(`the growth of two pods with ${what}`, async () => {
     const annotations = { 'sidecar.istio.io/status': '{"revision":"a"}', ...own };
     const pod = { metadata: { ...metadata, annotations }, spec };
-    const lists = Object.entries({ ...rules, pods: [pod, pod] });
-    const send: ApiServer['send'] = ({ path }) =>
-      Promise.resolve({ status: 200, body: { items: lists.find(([plural]) => path.includes(plural))?.[1] ?? [] } });
-    const problems = await readGrowth({ send }, [{ namespace: 'shop', to: 'b', sidecar }]);
+    const cluster = listServer({ ...rules, pods: [pod, pod] });
+    const problems = await readGrowth(cluster, [{ namespace: 'shop', to: 'b', sidecar }]);
     assert.match(problems.map(({ message }) => message).join(), expected);
   });
 

@@ -21,7 +21,7 @@ import { writeProblems } from '../shared/print.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { readStaleRules } from '../shared/stale-rules.ts';
 import { type StatesFlags } from './read-clusters.ts';
-import { readSidecars, readTemplates, untriedSidecars } from './read-templates.ts';
+import { readChangeWarnings, readSidecars, readTemplates, untriedSidecars } from './read-templates.ts';
 
 export async function readMore(cluster: ApiServer, state: ClusterState, flags: StatesFlags, io: Io) {
   const known = { namespaces: await namespacesOf(cluster), configurations: await configurationsOf(cluster) };
@@ -29,6 +29,7 @@ export async function readMore(cluster: ApiServer, state: ClusterState, flags: S
   // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
   writeProblems(inCluster(state, [...stale, ...remoteFindings(known.configurations)]), io);
+  writeProblems(inCluster(state, await readChangeWarnings(cluster, { ...state, ...more })), io);
   if (flags.manifests !== undefined) {
     writeProblems(inCluster(state, untriedSidecars({ ...state, ...more })), io);
     return more;

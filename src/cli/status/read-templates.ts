@@ -3,6 +3,8 @@ import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progre
 import { type InventoryWorkload, isInstalled, resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { readRevisionDifferences } from '../shared/revision-differences.ts';
+import { readRunningKindProblems } from '../shared/running-kinds.ts';
 import { readSidecarRejections, untriedWarning } from '../shared/sidecar-rejections.ts';
 import { freeNamespaces, readTemplateRejections } from '../shared/template-rejections.ts';
 
@@ -18,6 +20,18 @@ export async function readTemplates(cluster: ApiServer, state: ClusterState) {
 export async function readSidecars(cluster: ApiServer, state: ClusterState) {
   const changes = changesOf(state).filter(({ isLabelled }) => isLabelled);
   return await readSidecarRejections(cluster, changes, namespacesIn(state));
+}
+
+/** Whole pods are read only in the namespaces that may get a label command. */
+export async function readChangeWarnings(cluster: ApiServer, state: ClusterState) {
+  const changes = changesOf(state);
+  const labelled = changes.filter(({ isLabelled }) => isLabelled);
+  const known = state.inventory.workloads.filter((each) => each.mayDependOnKind ?? each.kindDependences);
+  const kinds = state.sidecarKinds ?? new Map<string, boolean>();
+  return [
+    ...(await readRevisionDifferences(cluster, changes)),
+    ...(await readRunningKindProblems(cluster, labelled, { kinds, reported: new Set(known.map(workloadKey)) })),
+  ];
 }
 
 /** The warning for objects from files, which allow no dry run. */

@@ -46,6 +46,24 @@ export function undiscovered(
   });
 }
 
+/** The namespaces that `from` discovers with their present labels, but `to` does not. */
+export function hiddenNamespaces(
+  configMaps: readonly JsonObject[],
+  { from, to }: Readonly<Record<'from' | 'to', string>>,
+  namespaces: readonly { readonly name: string; readonly labels: Labels }[],
+): readonly string[] {
+  const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
+  return namespaces.flatMap((each) => {
+    const ignoring = limited
+      .filter(
+        ({ namespace, selectors }) =>
+          namespace !== each.name && !selectors.some((one) => selects(one, selectableLabels(each))),
+      )
+      .map(({ revision }) => revision);
+    return ignoring.includes(to) && !ignoring.includes(from) ? [each.name] : [];
+  });
+}
+
 /** If the label of a namespace decides, its pods get another revision only with another label. */
 function labelsWith(labels: Labels, revision: string): Labels {
   return (labels[revisionKey] ?? revision) === revision ? labels : { ...labels, [revisionKey]: revision };

@@ -14,13 +14,14 @@ export { boundPath, isEnvoyFilter, machineGroupKey, mayBeBound } from './bound-c
 export { selectorsByRevision } from './by-revision.ts';
 export { closedListeners } from './closed-listeners.ts';
 export { customInjectionOf } from './custom-injection.ts';
-export { discoverySelectorsOf, discoveryText, undiscovered } from './discovery.ts';
+export { discoverySelectorsOf, discoveryText, hiddenNamespaces, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { guardAnnotation, guardSeconds } from './guard-annotation.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
 export { followsUnusualValues, injectValueProblem, meaningOf, unusualInjectValue } from './inject-value.ts';
+export { injectedPodProblems } from './injected-pod.ts';
 export { isAtLeast, isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { isNetworkPolicy, istiodLimitText } from './istiod-limits.ts';
 export {
@@ -138,6 +139,7 @@ export {
   startsRejecting,
   withoutMetricsPort,
 } from './rejected-annotations.ts';
+export { changedSettings, type RevisionSettings, settingsIn } from './revision-settings.ts';
 export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export { configuringTypes, listPath, type ObjectType, selectingTypes } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';

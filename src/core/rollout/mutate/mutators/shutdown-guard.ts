@@ -119,9 +119,8 @@ function drainRemarks(subject: Subject, revision: string, options: ShutdownGuard
 
 /** The warnings for pods without settings of their own. Krispr guards pods that `mutate` never sees, and only controllers get its warnings. */
 export function guardProblems(fleet: Fleet & Proxies, revisions: readonly string[]): readonly Problem[] {
-  if (fleet.shutdownGuard === undefined || (fleet.kubernetesMinor ?? sleepActionMinor) < sleepActionMinor) return [];
-  const seconds = fleet.shutdownGuard.seconds === 'auto' ? longestSeconds : fleet.shutdownGuard.seconds;
-  const pod = { seconds, graceSeconds: defaultGraceSeconds + seconds };
+  const pod = longestGuard(fleet);
+  if (pod === undefined) return [];
   return revisions.flatMap((revision) =>
     guardedDrain(pod, revision, fleet, fleet.kubernetesMinor).map((problem) => ({
       ...problem,
@@ -129,6 +128,13 @@ export function guardProblems(fleet: Fleet & Proxies, revisions: readonly string
       hint: `make terminationDrainDuration and drainDuration of the mesh longer than the guard, and repeat them in \`lifecycle\` of fairway.yml. If the revision has Fairway's agent, set its proxyImage there`,
     })),
   );
+}
+
+/** The longest sleep, and the default grace period with it. Undefined if the guard is off. */
+export function longestGuard({ shutdownGuard: guard, kubernetesMinor = sleepActionMinor }: Fleet) {
+  if (guard === undefined || kubernetesMinor < sleepActionMinor) return undefined;
+  const seconds = guard.seconds === 'auto' ? longestSeconds : guard.seconds;
+  return { seconds, graceSeconds: defaultGraceSeconds + seconds };
 }
 
 function annotationOf(subject: Subject, key: string): string {

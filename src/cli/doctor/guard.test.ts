@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ReadRules } from '../../core/admission/review/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { readGuardProblems } from './guard.ts';
+
+const known = { namespaces: [{ name: 'shop', labels: {} }], configurations: [] };
+const rules = { assignmentOf: () => ({ kind: 'assigned', bucket: 'production', revision: '1-28-0' }) };
+const metadata = { annotations: { 'sidecar.istio.io/status': '{"revision":"1-28-0"}' } };
+
+for (const [list, drain, buckets, count] of [
+  ['containers', '5s', ['production'], 1],
+  ['containers', '20s', ['production'], 0],
+  ['containers', '5s', ['staging'], 0],
+  ['initContainers', '5s', ['production'], 0],
+] as const)
+  test(`a proxy in ${list} that drains for ${drain}, with a guard for ${buckets.join()}: ${count} warnings`, async () => {
+    const proxy = { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: `terminationDrainDuration: ${drain}` }] };
+    const send: ApiServer['send'] = ({ body }) => {
+      const { spec } = body as { spec: Record<string, object[]> };
+      return Promise.resolve({
+        status: 201,
+        body: { metadata, spec: { ...spec, [list]: [...(spec[list] ?? []), proxy] } },
+      });
+    };
+    const read = { rules, fleet: { shutdownGuard: { seconds: 5, buckets } } } as unknown as ReadRules;
+    assert.equal((await readGuardProblems({ send }, known, read)).length, count);
+  });

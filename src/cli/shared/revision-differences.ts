@@ -1,0 +1,63 @@
+// Warns if the next revision of some pods was installed with other settings than their present one.
+import type { Problem } from '../../core/std/errors.ts';
+import { type JsonObject, valueAt } from '../../core/std/json.ts';
+import { listNames } from '../../core/std/list-names.ts';
+import {
+  changedSettings,
+  discoverySelectorsOf,
+  hiddenNamespaces,
+  type RevisionSettings,
+  revisionKey,
+  settingsIn,
+} from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { namespacesOf } from './cluster-objects.ts';
+import { readMeshConfigMaps } from './control-planes.ts';
+import { istiodVariables, readIstiods } from './istiods.ts';
+import { noneIfForbidden } from './list-objects.ts';
+
+type Change = Readonly<Record<'from' | 'to', string>>;
+
+const warning = { code: 'revision-differs', severity: 'warning' } as const;
+
+/** What the account may not read is not compared. The messages contain no values, because these can be secret. */
+export async function readRevisionDifferences(cluster: ApiServer, all: readonly Change[]): Promise<readonly Problem[]> {
+  const changes = new Map(all.filter(({ from, to }) => from !== to).map((each) => [`${each.from} ${each.to}`, each]));
+  if (changes.size === 0) return [];
+  const configMaps = await readMeshConfigMaps(cluster);
+  const settings = settingsByRevision(configMaps, istiodVariables(await readIstiods(cluster).catch(noneIfForbidden)));
+  const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
+  const namespaces = isLimited ? await namespacesOf(cluster).catch(noneIfForbidden) : [];
+  return [...changes.values()].flatMap((change) => {
+    const [from, to] = [settings.get(change.from), settings.get(change.to)];
+    if (from === undefined || to === undefined) return [];
+    return [
+      ...settingsWarning(change, changedSettings({ from, to })),
+      ...discoveryWarning(change, hiddenNamespaces(configMaps, change, namespaces)),
+    ];
+  });
+}
+
+function settingsByRevision(configMaps: readonly JsonObject[], variables: ReadonlyMap<string, JsonObject>) {
+  const settings = new Map<unknown, RevisionSettings>(
+    variables.entries().map(([revision, env]) => [revision, { env }]),
+  );
+  for (const configMap of configMaps) {
+    const revision = valueAt(configMap, ['metadata', 'labels', revisionKey]);
+    settings.set(revision, { ...settings.get(revision), ...settingsIn(configMap) });
+  }
+  return settings;
+}
+
+function settingsWarning({ from, to }: Change, paths: readonly string[]): readonly Problem[] {
+  if (paths.length === 0) return [];
+  const message = `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}`;
+  const hint = `install ${to} with the settings of ${from}; if the change is intended, move one namespace first`;
+  return [{ ...warning, message, hint }];
+}
+
+function discoveryWarning({ from, to }: Change, namespaces: readonly string[]): readonly Problem[] {
+  if (namespaces.length === 0) return [];
+  const message = `${from} discovers ${listNames(namespaces)}, but ${to} does not, so calls of pods that move to Services there may fail`;
+  return [{ ...warning, message, hint: `let the discoverySelectors of ${to} select every namespace that pods call` }];
+}

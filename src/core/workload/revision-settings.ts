@@ -1,0 +1,78 @@
+// The settings of a revision that can change what happens to requests. Each revision is installed with its own values, so one is easily left out.
+import {
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  nameOf,
+  objectAt,
+  objectsAt,
+  parseObject,
+  sameJson,
+  textAt,
+} from '../std/json.ts';
+import { meshConfigOf } from './mesh-config.ts';
+
+/** Addresses of the revision itself, telemetry, and what other checks compare. */
+const ignoredOfMesh =
+  /^meshConfig\.(?:accessLog|enableTracing|enablePrometheusMerge|discoverySelectors|defaultProviders|defaultConfig\.(?:discoveryAddress|image|tracing|proxyStatsMatcher|concurrency))/;
+
+/** Most other values and variables differ between the charts of two versions, or do not affect requests. */
+const compared = [
+  /^values\.global\.(?:network|meshID|meshNetworks|multiCluster\.clusterName|caAddress|pilotCertProvider|imagePullSecrets)(?:\.|$)/,
+  /^values\.global\.proxy\.(?:include|exclude|clusterDomain|autoInject|holdApplication|lifecycle)/,
+  /^values\.sidecarInjectorWebhook\.(?:neverInject|alwaysInject|injectedAnnotations|defaultTemplates|rewriteApp)/,
+  /^values\.(?:pilot\.cni|istio_cni)\.enabled$/,
+  /^env\.(?!ENABLE_NATIVE_SIDECARS|PILOT_(?:TRACE|PUSH|DEBOUNCE|ENABLE_ANALYSIS))(?:PILOT|ENABLE|ISTIO|EXTERNAL|VERIFY|CLUSTER|COMPLIANCE)_/,
+];
+
+/** Settings that people often write with their default. */
+const defaults: Readonly<Record<string, JsonValue>> = {
+  'meshConfig.trustDomain': 'cluster.local',
+  'meshConfig.outboundTrafficPolicy.mode': 'ALLOW_ANY',
+  'meshConfig.enableAutoMtls': true,
+  'meshConfig.defaultConfig.holdApplicationUntilProxyStarts': false,
+  'values.global.proxy.holdApplicationUntilProxyStarts': false,
+  'values.pilot.cni.enabled': false,
+  'values.istio_cni.enabled': false,
+};
+
+/** A part is missing if its source was not found. */
+export interface RevisionSettings {
+  readonly meshConfig?: JsonObject | undefined;
+  readonly values?: JsonObject | undefined;
+  /** The variables of istiod. */
+  readonly env?: JsonObject | undefined;
+}
+
+/** The parts that a ConfigMap of a control plane contains. */
+export function settingsIn(configMap: JsonObject): RevisionSettings {
+  const data = objectAt(configMap, 'data');
+  if ('config' in data) return { values: parseObject(textAt(data, 'values') ?? '') };
+  return 'mesh' in data ? { meshConfig: meshConfigOf(configMap) } : {};
+}
+
+/** The paths of the settings that differ, sorted. Only the parts that both revisions have are compared. */
+export function changedSettings({ from, to }: Readonly<Record<'from' | 'to', RevisionSettings>>): readonly string[] {
+  const parts = (['meshConfig', 'values', 'env'] as const).filter((part) => from[part] && to[part]);
+  const flatten = (all: RevisionSettings) => new Map(parts.flatMap((part) => leavesOf(all[part] ?? {}, part)));
+  const [before, after] = [flatten(from), flatten(to)];
+  // A further provider changes nothing for the present policies.
+  const paths = new Set([...before.keys(), ...after.keys().filter((path) => !path.startsWith(providers))]);
+  const differs = (path: string) => !sameJson(before.get(path) ?? defaults[path], after.get(path) ?? defaults[path]);
+  return [...paths].filter((path) => isCompared(path) && differs(path)).sort();
+}
+
+const providers = 'meshConfig.extensionProviders';
+const maxPathLength = 200;
+
+/** Empty values are left out, because charts write them for settings that are not set. */
+function leavesOf(value: JsonValue, path: string): readonly (readonly [string, JsonValue])[] {
+  if (path === providers) return objectsAt({ value }, 'value').map((each) => [`${path}[${nameOf(each)}]`, each]);
+  if (isObject(value) && path.length < maxPathLength)
+    return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, `${path}.${key}`));
+  return value === null || value === '' || sameJson(value, []) ? [] : [[path, value]];
+}
+
+function isCompared(path: string): boolean {
+  return path.startsWith('meshConfig.') ? !ignoredOfMesh.test(path) : compared.some((pattern) => pattern.test(path));
+}
