@@ -25,6 +25,7 @@ import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
+import { newDifferenceReader } from '../shared/revision-differences.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import type { MoveFlags } from './flags.ts';
 import { readHoldObstacle, readWanted } from './holds.ts';
@@ -47,7 +48,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   try {
     writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
     const readSelectors = revisionSelectors(connection, io.nowMs, undefined, unreadRootWarner(io));
-    const shared = { proven: new ProvenProxies(), readSelectors };
+    const shared = { proven: new ProvenProxies(), readSelectors, readDifferences: newDifferenceReader(connection) };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);
   } finally {
     done();
@@ -101,6 +102,7 @@ interface Call extends Omit<Interruptions, 'done'> {
   /** One for all namespaces, so that only the first pod of the call waits for the proof. */
   readonly proven: ProvenProxies;
   readonly readSelectors: ReadSelectors;
+  readonly readDifferences: ReturnType<typeof newDifferenceReader>;
 }
 
 /** Returns the number of pods that have begun. */
@@ -114,10 +116,8 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   if (flags.dryRun !== true) await gate.restoreAll();
   const pods = await selectPods(connection, { ...flags, namespace, workloads, selector: flags.selector });
   const selecting = await call.readSelectors(namespace);
-  const [metrics, stuck] = [
-    await readMetrics(connection, namespace),
-    await readStuckPods(connection, namespace, io.nowMs()),
-  ];
+  const metrics = await readMetrics(connection, namespace);
+  const stuck = await readStuckPods(connection, namespace, io.nowMs());
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, async (pod) => ({
     pod,
@@ -125,8 +125,13 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   }));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
+  if (!isBack) writeProblems(await call.readDifferences(candidates.flatMap(changeOf)), io);
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), call);
   return moving.slice(0, flags.atMost).length;
+}
+
+function changeOf({ prepared }: Candidate) {
+  return prepared.kind === 'moves' ? [{ from: prepared.from, to: prepared.move.destination.revision }] : [];
 }
 
 /** After failures in several namespaces, the same would probably happen in the others. */

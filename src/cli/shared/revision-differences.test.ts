@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readRevisionDifferences } from './revision-differences.ts';
+import { newDifferenceReader } from './revision-differences.ts';
 import { listServer } from './testing/list-server.ts';
 
 type Installed = Partial<Record<'mesh' | 'values' | 'env', object>>;
@@ -39,7 +39,8 @@ for (const [from, to, expected] of rows)
       namespaces: [{ metadata: { name: 'shop' } }],
     });
     const changes = ['a', 'a', 'gone'].map((each) => ({ from: each, to: 'b' }));
-    const problems = await readRevisionDifferences(cluster, changes);
+    const read = newDifferenceReader(cluster);
+    const problems = [...(await read(changes)), ...(await read(changes))];
     assert.ok(problems.length <= 1);
     assert.match(problems[0]?.message ?? '', expected);
   });

@@ -22,7 +22,7 @@ const warning = { code: 'revision-differs', severity: 'warning' } as const;
 
 /** What the account may not read is not compared. The messages contain no values, because these can be secret. */
 export async function readRevisionDifferences(cluster: ApiServer, all: readonly Change[]): Promise<readonly Problem[]> {
-  const changes = new Map(all.filter(({ from, to }) => from !== to).map((each) => [`${each.from} ${each.to}`, each]));
+  const changes = new Map(all.filter(({ from, to }) => from !== to).map((each) => [keyOf(each), each]));
   if (changes.size === 0) return [];
   const configMaps = await readMeshConfigMaps(cluster);
   const settings = settingsByRevision(configMaps, istiodVariables(await readIstiods(cluster).catch(noneIfForbidden)));
@@ -37,6 +37,18 @@ export async function readRevisionDifferences(cluster: ApiServer, all: readonly 
     ];
   });
 }
+
+/** The function compares each pair of revisions only once. */
+export function newDifferenceReader(cluster: ApiServer): (changes: readonly Change[]) => Promise<readonly Problem[]> {
+  const known = new Set<string>();
+  return (changes) => {
+    const unknown = changes.filter((each) => !known.has(keyOf(each)));
+    for (const each of unknown) known.add(keyOf(each));
+    return readRevisionDifferences(cluster, unknown);
+  };
+}
+
+const keyOf = ({ from, to }: Change): string => `${from} ${to}`;
 
 function settingsByRevision(configMaps: readonly JsonObject[], variables: ReadonlyMap<string, JsonObject>) {
   const settings = new Map<unknown, RevisionSettings>(

@@ -34,10 +34,10 @@ function closingsOf({ isNative, preStop = {}, proxyConfig }: Proxy, hookSeconds:
   const drainSeconds = proxySettingSeconds(proxyConfig, 'drainDuration', usualDrainMs);
   const startSeconds = drain?.afterSeconds ?? (isNative ? never : longestHookSeconds(preStop));
   return [
-    { seconds: quit?.afterSeconds ?? never, hint: "remove /quitquitquit from the proxy's preStop hook" },
+    { seconds: quit?.afterSeconds ?? never, hint: 'remove /quitquitquit from the preStop hook' },
     {
       seconds: drain?.command.includes('graceful') === false ? startSeconds : never,
-      hint: "call 'drain_listeners?inboundonly&graceful' in the proxy's preStop hook; a shell needs the quotes",
+      hint: "call 'drain_listeners?inboundonly&graceful' in the preStop hook; a shell needs the quotes",
     },
     {
       seconds: drain?.command.includes('skip_exit') === true ? never : startSeconds + drainSeconds,

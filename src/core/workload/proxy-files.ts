@@ -9,6 +9,8 @@ const identityVolumes = ['workload-certs', 'workload-socket', 'credential-socket
 /** Whether an init container can write to an emptyDir that the proxy mounts. Those before a native proxy do not count. */
 export function suppliesProxyFiles(at: Reader): boolean {
   if (at(['spec', 'initContainers', '0', 'name']) === undefined || namesGatewayTemplate(at)) return false;
+  // Such a proxy writes its certificates into the shared volume, and an init container may wait for them.
+  if (labelText(at(['metadata', 'annotations', 'proxy.istio.io/config'])).includes('OUTPUT_CERTS')) return false;
   const own = ownProxyPath(at);
   const first = own?.[1] === 'initContainers' ? Number(own[2]) + 1 : 0;
   const shared = proxyMounts(at, own).difference(filledVolumes(at));

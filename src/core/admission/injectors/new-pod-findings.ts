@@ -1,10 +1,12 @@
 // Findings about workloads whose new pods are rejected, or stop working with the kind of sidecar that they get.
 import type { Problem } from '../../std/errors.ts';
 import {
+  defaultKindChange,
   initContainerProblem,
   type KindDependence,
   needsNativeSidecar,
   sidecarKindProblems,
+  versionOfRevision,
 } from '../../workload/index.ts';
 import type { WorkloadFacts } from './aging.ts';
 import { injectedByFairway, revisionBehind } from './configuration.ts';
@@ -38,7 +40,8 @@ export function newPodFindings({ workloads, proxies, nodes }: Facts, injection: 
       next: desired === undefined ? current : [revisionBehind(injection.injectors, desired), ...current],
     };
     const known = { ...revisions, current, running };
-    return findingsOf(workload, known, kinds).map((problem) => ({ ...problem, path: key }));
+    const guessed = ofWrongGuess(workload, injection, { kinds: present, nodes });
+    return [...findingsOf(workload, known, kinds), ...guessed].map((problem) => ({ ...problem, path: key }));
   });
 }
 
@@ -81,6 +84,21 @@ function ofKind(
     return sidecarKindProblems([dependence], { wasNative: needed, isNative: !needed }, revision);
   });
   return found.slice(0, 1);
+}
+
+/** Krispr knows only the versions. So it keeps a native sidecar that the pods never had if a setting or an old node made theirs classic. */
+function ofWrongGuess(
+  { namespace, revision = '', kindDependences = [], mayDependOnKind }: WorkloadFacts,
+  { rules }: Injection,
+  { kinds, nodes }: Pick<Facts, 'nodes'> & { readonly kinds: SidecarKinds },
+): readonly Problem[] {
+  const next = rules?.revisionOf(namespace) ?? revision;
+  const staysClassic = kinds.get(revision) === false && kinds.get(next) === false;
+  if (!staysClassic || mayDependOnKind !== true || !kindDependences.some(needsNativeSidecar)) return [];
+  const versionOf = rules?.versionOf ?? versionOfRevision;
+  const newest = Math.max(0, ...nodes.map(({ minor = 0 }) => minor));
+  const { wasNative, isNative } = defaultKindChange({ from: versionOf(revision), to: versionOf(next) }, newest);
+  return wasNative && isNative !== true ? [initContainerProblem(next, true)] : [];
 }
 
 /** `known` are the revisions of its template and of its running pods. */

@@ -175,6 +175,13 @@ for (const [what, label, annotations, spec, expected] of [
     { containers: [app], initContainers: [{ name: 'fetch', volumeMounts: [{ name: 'workload-certs' }] }] },
     'false',
   ],
+  [
+    'certificates from its proxy',
+    '1-26-0',
+    { 'proxy.istio.io/config': 'proxyMetadata: {OUTPUT_CERTS: /f}' },
+    sharing,
+    undefined,
+  ],
   ['files for a proxy that is native already', '1-27-0', {}, sharing, undefined],
   ['a sleep in its gateway', '1-26-0', {}, { containers: [sleeping] }, undefined],
   ['its own choice', '1-26-0', { [kindKey]: 'true' }, { containers: [app, sleeping] }, undefined],

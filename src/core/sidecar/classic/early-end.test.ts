@@ -49,3 +49,10 @@ test("a hook that closes outbound listeners is reported although the application
   });
   assert.deepEqual(counts, [1, 1, 0]);
 });
+
+test("the application's own hook can close the listeners", () => {
+  const initContainers = [{ name: 'istio-proxy', restartPolicy: 'Always' }];
+  const call = 'curl -X POST localhost:15000/drain_listeners?inboundonly';
+  const count = (script: string) => proxyOrderRisks({ initContainers, containers: [hook(script)] }).length;
+  assert.deepEqual([`${call}; sleep 9`, `sleep 9; ${call}`].map(count), [1, 0]);
+});

@@ -81,15 +81,24 @@ export function proxyHookRisks(
   hookSeconds: number,
 ): readonly Problem[] {
   const preStop = objectAt(objectAt(proxy, 'lifecycle'), 'preStop');
-  const isNative = proxy['restartPolicy'] === 'Always';
-  const closed =
-    hookSeconds > 0 ? closedListeners(hookSeconds, { isNative, preStop, proxyConfig: settingsOf(proxy) }) : [];
-  if (closed.length > 0) return closed;
+  const [closed] = hookSeconds > 0 ? closedListenerRisks({ proxy, apps }, hookSeconds) : [];
+  if (closed !== undefined) return [closed];
   const request = findRequest(preStop, /quitquitquit|drain_listeners(?!\?)/);
   if (apps.length === 0 || request === undefined || request.afterSeconds >= longestSleepSeconds(graceSeconds(spec)))
     return [];
   const message = `the proxy's preStop hook closes Envoy's outbound listeners after ${request.afterSeconds} s, while the application may still run`;
   return [{ ...warning, message, hint: 'remove its call of /quitquitquit or /drain_listeners' }];
+}
+
+/** A hook of the application can call Envoy too. As with a native sidecar, the proxy's SIGTERM does not follow that hook. */
+function closedListenerRisks({ proxy, apps }: Pick<ClassicPod, 'proxy' | 'apps'>, hookSeconds: number) {
+  const proxyConfig = settingsOf(proxy);
+  const hookOf = (container: JsonObject) => objectAt(objectAt(container, 'lifecycle'), 'preStop');
+  const caller = apps.find((app) => findRequest(hookOf(app), /drain_listeners|quitquitquit/) !== undefined);
+  return [proxy, caller ?? {}].flatMap((each) => {
+    const isNative = each !== proxy || proxy['restartPolicy'] === 'Always';
+    return closedListeners(hookSeconds, { isNative, preStop: hookOf(each), proxyConfig });
+  });
 }
 
 function unseenRisk(pod: ClassicPod): readonly Problem[] {
