@@ -655,3 +655,16 @@ test('a workload whose running pods have a sidecar is reported if its next pods 
   const namespaces = [{ name: 'shop', labels: { 'istio.io/rev': 'a-1' } }];
   assert.equal(found({ ...withoutKrispr, namespaces }, true), '');
 });
+
+test('a Job with an init container is reported if Krispr takes its classic sidecar for a native one', () => {
+  const workloads = [{ ...old, kindDependences: ['job'], mayDependOnKind: true } as const];
+  const isReported = (version: string): boolean => {
+    const rules = {
+      ...(healthy.rules as RuleFacts),
+      versionOf: (each: string) => (each === 'a-1' ? version : '1.26.0'),
+    };
+    const found = diagnose({ ...healthy, ...withKinds('never', 'never', 'job'), workloads, rules });
+    return found.some(({ code }) => code === 'sidecar-kind');
+  };
+  assert.deepEqual(['1.28.0', '1.26.1'].map(isReported), [true, false]);
+});
