@@ -7,9 +7,16 @@ type Installed = Partial<Record<'mesh' | 'values' | 'env', object>>;
 
 function objectsOf(revision: string, { mesh = {}, values = {}, env = [] }: Installed) {
   const metadata = { name: revision, namespace: 'istio-system', labels: { 'istio.io/rev': revision } };
-  const parts = [{ mesh: JSON.stringify(mesh) }, { config: '', values: JSON.stringify(values) }];
+  const parts = Object.entries({
+    istio: { mesh: JSON.stringify(mesh) },
+    'istio-sidecar-injector': { values: JSON.stringify(values) },
+    backup: { mesh: `trustDomain: ${revision}` },
+  });
   const spec = { template: { spec: { containers: [{ name: 'discovery', env }] } } };
-  return { configMaps: parts.map((data) => ({ metadata, data })), istiod: { metadata, spec } };
+  return {
+    configMaps: parts.map(([name, data]) => ({ metadata: { ...metadata, name: `${name}-${revision}` }, data })),
+    istiod: { metadata, spec },
+  };
 }
 
 const provider = { mesh: { extensionProviders: [{ name: 'sso' }] } };
@@ -26,6 +33,11 @@ const rows: readonly (readonly [from: Installed, to: Installed, expected: RegExp
   ],
   [{ env: ['PILOT_HTTP10', 'REVISION'].map((name) => ({ name, value: '1' })) }, {}, /: env.PILOT_HTTP10$/],
   [{}, limited, /^a discovers shop, but b does not/],
+  [
+    { values: { istio_cni: { enabled: true }, pilot: { cni: { enabled: false } } } },
+    { values: { pilot: { cni: { enabled: true } } } },
+    /^$/,
+  ],
   [limited, limited, /^$/],
   [limited, {}, /^$/],
 ];

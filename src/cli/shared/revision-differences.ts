@@ -64,12 +64,12 @@ function settingsByRevision(configMaps: readonly JsonObject[], variables: Readon
 function settingsWarning({ from, to }: Change, paths: readonly string[]): readonly Problem[] {
   if (paths.length === 0) return [];
   const message = `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}`;
-  const hint = `install ${to} with the settings of ${from}; if the change is intended, move one namespace first`;
+  const hint = `check that each difference is intended, as those of compatibilityVersion are; otherwise correct the installation of ${to}`;
   return [{ ...warning, message, hint }];
 }
 
 function discoveryWarning({ from, to }: Change, namespaces: readonly string[]): readonly Problem[] {
   if (namespaces.length === 0) return [];
-  const message = `${from} discovers ${listNames(namespaces)}, but ${to} does not, so calls of pods that move to Services there may fail`;
+  const message = `${from} discovers ${listNames(namespaces, 100)}, but ${to} does not, so calls of pods that move to Services there may fail`;
   return [{ ...warning, message, hint: `let the discoverySelectors of ${to} select every namespace that pods call` }];
 }

@@ -1,13 +1,9 @@
 // Whether the successor of an injected pod may not work with the other kind of sidecar.
 import type { Problem } from '../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, valueAt } from '../std/json.ts';
+import { initContainerProblem, mayDependOnSidecarKind } from './init-containers.ts';
 import { ownProxyPath, proxyName } from './own-proxy.ts';
-import {
-  initContainerProblem,
-  mayDependOnSidecarKind,
-  sidecarKindDependences,
-  sidecarKindProblems,
-} from './sidecar-kind.ts';
+import { sidecarKindDependences, sidecarKindProblems } from './sidecar-kind.ts';
 
 interface NextSidecar {
   readonly revision: string;

@@ -10,19 +10,20 @@ import {
   sameJson,
   textAt,
 } from '../std/json.ts';
+import { defaultRevision, revisionKey, textMap } from './labels.ts';
 import { meshConfigOf } from './mesh-config.ts';
 
 /** Addresses of the revision itself, telemetry, and what other checks compare. */
 const ignoredOfMesh =
-  /^meshConfig\.(?:accessLog|enableTracing|enablePrometheusMerge|discoverySelectors|defaultProviders|defaultConfig\.(?:discoveryAddress|image|tracing|proxyStatsMatcher|concurrency))/;
+  /^meshConfig\.(?:accessLog|enableTracing|enablePrometheusMerge|discoverySelectors|serviceScopeConfigs|defaultProviders|defaultConfig\.(?:discoveryAddress|image|tracing|proxyStatsMatcher|concurrency))/;
 
 /** Most other values and variables differ between the charts of two versions, or do not affect requests. */
 const compared = [
-  /^values\.global\.(?:network|meshID|meshNetworks|multiCluster\.clusterName|caAddress|pilotCertProvider|imagePullSecrets)(?:\.|$)/,
+  /^values\.global\.(?:network|meshID|meshNetworks|multiCluster\.clusterName|caAddress|pilotCertProvider|mountMtlsCerts|imagePullSecrets)(?:\.|$)/,
   /^values\.global\.proxy\.(?:include|exclude|clusterDomain|autoInject|holdApplication|lifecycle)/,
   /^values\.sidecarInjectorWebhook\.(?:neverInject|alwaysInject|injectedAnnotations|defaultTemplates|rewriteApp)/,
-  /^values\.(?:pilot\.cni|istio_cni)\.enabled$/,
-  /^env\.(?!ENABLE_NATIVE_SIDECARS|PILOT_(?:TRACE|PUSH|DEBOUNCE|ENABLE_ANALYSIS))(?:PILOT|ENABLE|ISTIO|EXTERNAL|VERIFY|CLUSTER|COMPLIANCE)_/,
+  /^values\.pilot\.cni\.enabled$/,
+  /^env\.(?!ENABLE_NATIVE_SIDECARS|PILOT_(?:TRACE|PUSH|DEBOUNCE|ENABLE_ANALYSIS))(?:PILOT|ENABLE|ISTIO|EXTERNAL|VERIFY|CLUSTER|COMPLIANCE|TOKEN)_/,
 ];
 
 /** Settings that people often write with their default. */
@@ -32,8 +33,7 @@ const defaults: Readonly<Record<string, JsonValue>> = {
   'meshConfig.enableAutoMtls': true,
   'meshConfig.defaultConfig.holdApplicationUntilProxyStarts': false,
   'values.global.proxy.holdApplicationUntilProxyStarts': false,
-  'values.pilot.cni.enabled': false,
-  'values.istio_cni.enabled': false,
+  'values.global.mountMtlsCerts': false,
 };
 
 /** A part is missing if its source was not found. */
@@ -47,8 +47,11 @@ export interface RevisionSettings {
 /** The parts that a ConfigMap of a control plane contains. */
 export function settingsIn(configMap: JsonObject): RevisionSettings {
   const data = objectAt(configMap, 'data');
-  if ('config' in data) return { values: parseObject(textAt(data, 'values') ?? '') };
-  return 'mesh' in data ? { meshConfig: meshConfigOf(configMap) } : {};
+  const { name, labels } = objectAt(configMap, 'metadata');
+  const revision = textMap(labels)[revisionKey] ?? defaultRevision;
+  const isNamed = (base: string): boolean => name === base || name === `${base}-${revision}`;
+  if (isNamed('istio-sidecar-injector')) return { values: parseObject(textAt(data, 'values') ?? '') };
+  return isNamed('istio') ? { meshConfig: meshConfigOf(configMap) } : {};
 }
 
 /** The paths of the settings that differ, sorted. Only the parts that both revisions have are compared. */
@@ -67,6 +70,9 @@ const maxPathLength = 200;
 
 /** Empty values are left out, because charts write them for settings that are not set. */
 function leavesOf(value: JsonValue, path: string): readonly (readonly [string, JsonValue])[] {
+  // The chart has two names for this setting, and either one turns it on.
+  if (/^values\.(?:pilot\.cni|istio_cni)\.enabled$/.test(path))
+    return value === true ? [['values.pilot.cni.enabled', true]] : [];
   if (path === providers) return objectsAt({ value }, 'value').map((each) => [`${path}[${nameOf(each)}]`, each]);
   if (isObject(value) && path.length < maxPathLength)
     return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, `${path}.${key}`));

@@ -1,6 +1,7 @@
 // Finds pods that work with only one kind of sidecar, native or classic, and do not name it in an annotation.
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
+import { isIstioContainer } from './init-containers.ts';
 import { injectionStatusKey } from './labels.ts';
 import { isNativeByDefault, nativeSidecarKey } from './native-sidecars.ts';
 import {
@@ -88,10 +89,6 @@ function isAwaited(at: Reader, path: readonly string[]): boolean {
   return at([...path, 'restartPolicy']) !== 'Always' || wait !== undefined;
 }
 
-function isIstioContainer(name: unknown): boolean {
-  return typeof name === 'string' && /^istio-(?:init|validation|proxy)$/.test(name);
-}
-
 function leavesProxyRunning(at: Reader): boolean {
   const restarts = at(['spec', 'restartPolicy']);
   if (restarts !== 'Never' && restarts !== 'OnFailure') return false;
@@ -161,6 +158,11 @@ export function kindAnnotationHint(workloads: readonly string[], isNative: boole
   return `first annotate the pod template of ${listNames(workloads)} with ${nativeSidecarKey}: "${isNative}"`;
 }
 
+const exceptions: Partial<Record<KindDependence, string>> = {
+  files: ', or with "true" if the proxy starts without these files',
+  job: ', or with "false" if its Jobs already complete with a classic sidecar',
+};
+
 /** A warning if the pods stop working with `revision`. */
 export function sidecarKindProblems(
   all: readonly KindDependence[],
@@ -171,27 +173,7 @@ export function sidecarKindProblems(
   if (dependence === undefined) return [];
   const [needsNative, has, result] = dependences[dependence];
   const message = `${has}; if the istiod of ${revision} injects ${needsNative ? 'classic' : 'native'} sidecars, ${result}`;
-  const otherwise = dependence === 'files' ? ', or with "true" if the proxy starts without these files' : '';
+  const otherwise = exceptions[dependence] ?? '';
   const hint = `${dependence === 'injected' ? 'inject it after fairway mutate, or ' : ''}annotate the template with ${nativeSidecarKey}: "${needsNative}"${otherwise}`;
   return [{ severity: 'warning', code: 'sidecar-kind', message, hint }];
-}
-
-/** Whether the pod has an init container and does not name its kind of sidecar. Only its owner knows whether that container uses the mesh. */
-export function mayDependOnSidecarKind(at: Reader): boolean {
-  if (at(['metadata', 'annotations', nativeSidecarKey]) !== undefined || namesGatewayTemplate(at)) return false;
-  return findContainerPath(at, (name) => !isIstioContainer(name), ['initContainers']) !== undefined;
-}
-
-/**
- * The warning for such a pod, if it gets the other kind of sidecar with `revision`. Without Istio's CNI plugin, init containers run before
- * the traffic rules of a classic sidecar, so they can reach every address outside of the mesh.
- */
-export function initContainerProblem(revision: string, isNative = false): Problem {
-  const message = isNative
-    ? `its init containers run after the native sidecar of ${revision}; its pods may never start if the proxy needs their files, or if the mesh blocks their requests, as with REGISTRY_ONLY`
-    : `its init containers run before a classic sidecar of ${revision}; if one of them calls the mesh, its pods may never start`;
-  const hint = isNative
-    ? `add ServiceEntries for what they call, or annotate the template with ${nativeSidecarKey}: "false"`
-    : `annotate the template with ${nativeSidecarKey}: "true", or with "false" if none does`;
-  return { severity: 'warning', code: 'sidecar-kind', message, hint };
 }

@@ -328,6 +328,12 @@ for (const [label, spec, revisions, expected] of [
     ['1-25-2', '1-27-0'],
     'true',
   ],
+  [
+    '',
+    { containers: [app], initContainers: [{ name: 'fetch' }], resources: { limits: { cpu: 1 } } },
+    ['1-25-2', '1-27-0'],
+    'true',
+  ],
   ['prod', { restartPolicy: 'Never', containers: [{ name: 'app' }] }, ['1-25-2', '1-27-0'], 'true'],
 ] as const)
   test(`a pod with the label "${label}" that is held on ${revisions.join(' beside ')} gets the annotation ${expected}`, () => {

@@ -84,6 +84,6 @@ function mustKeep(
   if (isOwn(label) && !isOwn(revision))
     return breaksPods(reason, { ...changeFrom(label), wasNative: isNativeByDefault(undefined, kubernetesMinor) });
   const breaks = (old: string): boolean => breaksPods(reason, changeFrom(old));
-  // A native sidecar can block the requests of an init container, so such a pod must be known to have had one.
-  return hasInitContainer && reason !== 'early' ? before.every(breaks) : before.some(breaks);
+  // A native sidecar can block the requests of an init container, so such a Job must be known to have had one.
+  return hasInitContainer && reason === 'job' ? before.every(breaks) : before.some(breaks);
 }

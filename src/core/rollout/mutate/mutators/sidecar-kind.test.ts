@@ -63,5 +63,5 @@ for (const [spec, from, to, annotation, kubernetesMinor] of [
       { at: (_, path) => valueAt<JsonValue>(pod, path) },
       { revision: to, versionOf: versionOfRevision, kubernetesMinor },
     );
-    assert.equal(/"(\w+)"$/.exec(remark?.hint ?? '')?.[1], annotation);
+    assert.equal(/nativeSidecar: "(\w+)"/.exec(remark?.hint ?? '')?.[1], annotation);
   });
