@@ -31,7 +31,7 @@ export function readBody(request: IncomingMessage, memory: MemoryBudget): Promis
   return collect(request, memory);
 }
 
-/** The first end counts; `close` follows every `end`. */
+/** Removes its listeners at the end. They would keep the body in memory for as long as the client does not read the answer. */
 function collect(request: IncomingMessage, memory: MemoryBudget): Promise<Body> {
   const { promise, resolve } = Promise.withResolvers<Body>();
   const pieces: Buffer[] = [];
@@ -43,18 +43,18 @@ function collect(request: IncomingMessage, memory: MemoryBudget): Promise<Body> 
     if (length > maxBodyBytes) end(tooLong);
   };
   const end = (body: Body): void => {
-    request.off('data', take);
+    request.off('data', take).off('end', finish).off('close', abort);
     pieces.length = 0;
     memory.release(share);
     resolve(body);
   };
+  const [finish, abort] = [() => end(bodyOf(pieces)), () => end({ kind: 'aborted' })];
   const share = memory.open(() => {
     // Frees the pieces at once, because the socket emits `close` only after other connections were read.
-    end({ kind: 'aborted' });
+    abort();
     request.socket.destroy();
   });
-  request.on('data', take).on('end', () => end(bodyOf(pieces)));
-  request.on('close', () => end({ kind: 'aborted' }));
+  request.on('data', take).on('end', finish).on('close', abort);
   return promise;
 }
 
