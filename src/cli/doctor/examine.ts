@@ -29,10 +29,16 @@ import { readGatewayProblems } from './gateways.ts';
 import { readGuardProblems } from './guard.ts';
 import { readNextSidecarProblems } from './next-sidecars.ts';
 import { readOwnTemplateProblems } from './own-templates.ts';
+import { readProxyImageProblems } from './proxy-images.ts';
 import { readSnapshot } from './snapshot.ts';
 
 type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
-const furtherChecks: readonly Check[] = [readTemplateProblems, readOwnTemplateProblems, readGatewayProblems];
+const furtherChecks: readonly Check[] = [
+  readTemplateProblems,
+  readOwnTemplateProblems,
+  readGatewayProblems,
+  readProxyImageProblems,
+];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;

@@ -17,6 +17,7 @@ for (const [list, drain, buckets, count] of [
   test(`a proxy in ${list} that drains for ${drain}, with a guard for ${buckets.join()}: ${count} warnings`, async () => {
     const proxy = { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: `terminationDrainDuration: ${drain}` }] };
     const send: ApiServer['send'] = ({ body }) => {
+      if (body === undefined) return Promise.resolve({ status: 200, body: { items: [] } });
       const { spec } = body as { spec: Record<string, object[]> };
       return Promise.resolve({
         status: 201,
@@ -26,3 +27,24 @@ for (const [list, drain, buckets, count] of [
     const read = { rules, fleet: { shutdownGuard: { seconds: 5, buckets } } } as unknown as ReadRules;
     assert.equal((await readGuardProblems({ send }, known, read)).length, count);
   });
+
+test('the revision and the kind of sidecar of a running pod are tried too', async () => {
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"1-26-0"}', 'sidecar.istio.io/nativeSidecar': 'false' };
+  const items = [{ metadata: { name: 'web', namespace: 'shop', annotations } }];
+  const webhook = {
+    name: 'rev.object.sidecar-injector.istio.io',
+    objectSelector: { matchExpressions: [{ key: 'istio.io/rev', operator: 'In', values: ['1-26-0'] }] },
+    rules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] }],
+  };
+  const configurations = [
+    { metadata: { name: 'istio-sidecar-injector-1-26-0', labels: { 'istio.io/rev': '1-26-0' } }, webhooks: [webhook] },
+  ];
+  const sent: unknown[] = [];
+  const send: ApiServer['send'] = ({ body }) => {
+    sent.push(body);
+    return Promise.resolve({ status: 200, body: { items } });
+  };
+  const read = { rules, fleet: { shutdownGuard: { seconds: 5 } } } as unknown as ReadRules;
+  await readGuardProblems({ send }, { ...known, configurations }, read);
+  assert.match(JSON.stringify(sent), /"1-26-0"\},"annotations":\{[^}]*nativeSidecar":"false"/);
+});

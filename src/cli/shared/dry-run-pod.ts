@@ -6,6 +6,7 @@ import {
   injectionStatusKey,
   injectKey,
   type Labels,
+  nativeSidecarKey,
   proxyRevision,
   revisionKey,
   revisionName,
@@ -71,14 +72,22 @@ export async function dryRunSidecar(
   return { initContainers: checked('initContainers'), containers: checked('containers'), injection };
 }
 
+export interface GuardedProxy {
+  readonly namespace: string;
+  readonly revision: string;
+  /** The pod asks for a classic sidecar. */
+  readonly isClassic: boolean;
+}
+
 /** The injected spec of a server with a preStop sleep. Undefined if the pod is rejected or gets another revision. */
 export async function dryRunGuarded(
   cluster: ApiServer,
-  { namespace, revision }: Readonly<Record<'namespace' | 'revision', string>>,
+  { namespace, revision, isClassic }: GuardedProxy,
   { seconds, graceSeconds }: Readonly<Record<'seconds' | 'graceSeconds', number>>,
 ): Promise<JsonObject | undefined> {
   const server = { ...container, ports: [{ containerPort: 8080 }], lifecycle: { preStop: { sleep: { seconds } } } };
-  const metadata = { labels: { [revisionKey]: revision }, annotations: pastKrispr };
+  const annotations = { ...pastKrispr, ...(isClassic && { [nativeSidecarKey]: 'false' }) };
+  const metadata = { labels: { [revisionKey]: revision }, annotations };
   const guarded = { containers: [server], terminationGracePeriodSeconds: graceSeconds };
   const { status, body } = await create(cluster, namespace, metadata, guarded);
   return status === 201 && hasRevision(body, { namespace, revision }) ? objectAt(asObject(body), 'spec') : undefined;

@@ -38,6 +38,12 @@ const rows: readonly (readonly [from: Installed, to: Installed, expected: RegExp
     { values: { pilot: { cni: { enabled: true } } } },
     /^$/,
   ],
+  [
+    { mesh: { defaultHttpRetryPolicy: {} } },
+    { values: { global: { hub: 'other' } } },
+    /RetryPolicy, values.global.hub$/,
+  ],
+  [{ values: { global: { tag: '1-fairway' } } }, { values: { global: { tag: '2' } } }, /: values.global.tag$/],
   [limited, limited, /^$/],
   [limited, {}, /^$/],
 ];

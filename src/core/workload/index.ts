@@ -20,7 +20,7 @@ export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
 export { guardAnnotation, guardSeconds } from './guard-annotation.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
-export { initContainerProblem, mayDependOnSidecarKind } from './init-containers.ts';
+export { initContainerProblem, isIstioContainer, mayDependOnSidecarKind } from './init-containers.ts';
 export { followsUnusualValues, injectValueProblem, meaningOf, unusualInjectValue } from './inject-value.ts';
 export { injectedPodProblems } from './injected-pod.ts';
 export { isAtLeast, isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';

@@ -30,8 +30,12 @@ function commandOf(container: JsonObject): string {
   const { command } = objectAt(objectAt(objectAt(container, 'lifecycle'), 'preStop'), 'exec');
   return asList(command)
     .filter((word) => typeof word === 'string')
-    .join(' ');
+    .join(' ')
+    .slice(0, maxCommandLength);
 }
+
+/** Krispr reads the hooks of untrusted pods. */
+const maxCommandLength = 32_768;
 
 /** `sleep` adds up its arguments. A number before `>` is a file descriptor. */
 const sleeps =

@@ -10,10 +10,11 @@ for (const [mounts, source, readOnly, expected] of [
   [keyed, 'emptyDir', false, 'files'],
   [listed, 'emptyDir', true, undefined],
   [listed, undefined, false, 'files'],
+  [listed.padStart(40_000), 'emptyDir', false, undefined],
   [listed, 'secret', false, undefined],
   ['{"g":{"mountPath":"/f"}}', 'emptyDir', false, undefined],
 ] as const)
-  test(`a proxy that mounts ${mounts}, and an init container with ${source} f, readOnly ${readOnly}`, () => {
+  test(`a proxy that mounts ${mounts.trim()} in ${mounts.length} characters, and an init container with ${source} f, readOnly ${readOnly}`, () => {
     const initContainers = [{ name: 'copy', volumeMounts: [{ name: 'f', readOnly }] }];
     const pod: JsonObject = {
       metadata: { annotations: { 'sidecar.istio.io/userVolumeMount': mounts } },

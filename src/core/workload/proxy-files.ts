@@ -31,10 +31,13 @@ function filledVolumes(at: Reader): ReadonlySet<string> {
   );
 }
 
+/** Enough for hundreds of mounts. Any client can send Krispr an annotation with a million words. */
+const maxMountsLength = 32_768;
+
 /** The annotation has the names as keys or as values, so all its quoted words count. */
 function proxyMounts(at: Reader, own: readonly string[] | undefined): ReadonlySet<string> {
   const annotation = labelText(at(['metadata', 'annotations', 'sidecar.istio.io/userVolumeMount']));
-  const words = annotation.match(/(?<=")[a-z0-9-]{1,63}(?=")/g) ?? [];
+  const words = annotation.slice(0, maxMountsLength).match(/(?<=")[a-z0-9-]{1,63}(?=")/g) ?? [];
   return new Set([...identityVolumes, ...words, ...(own === undefined ? [] : mountsAt(at, own).map(nameOf))]);
 }
 

@@ -10,6 +10,7 @@ import {
   sameJson,
   textAt,
 } from '../std/json.ts';
+import { hasFairwayAgent } from './agent-version.ts';
 import { defaultRevision, revisionKey, textMap } from './labels.ts';
 import { meshConfigOf } from './mesh-config.ts';
 
@@ -19,8 +20,8 @@ const ignoredOfMesh =
 
 /** Most other values and variables differ between the charts of two versions, or do not affect requests. */
 const compared = [
-  /^values\.global\.(?:network|meshID|meshNetworks|multiCluster\.clusterName|caAddress|pilotCertProvider|mountMtlsCerts|imagePullSecrets)(?:\.|$)/,
-  /^values\.global\.proxy\.(?:include|exclude|clusterDomain|autoInject|holdApplication|lifecycle)/,
+  /^values\.global\.(?:hub|tag|variant|network|meshID|meshNetworks|multiCluster\.clusterName|caAddress|pilotCertProvider|mountMtlsCerts|imagePullSecrets)(?:\.|$)/,
+  /^values\.global\.proxy\.(?:image$|resources|include|exclude|clusterDomain|autoInject|holdApplication|lifecycle)/,
   /^values\.sidecarInjectorWebhook\.(?:neverInject|alwaysInject|injectedAnnotations|defaultTemplates|rewriteApp)/,
   /^values\.pilot\.cni\.enabled$/,
   /^env\.(?!ENABLE_NATIVE_SIDECARS|PILOT_(?:TRACE|PUSH|DEBOUNCE|ENABLE_ANALYSIS))(?:PILOT|ENABLE|ISTIO|EXTERNAL|VERIFY|CLUSTER|COMPLIANCE|TOKEN)_/,
@@ -74,6 +75,11 @@ function leavesOf(value: JsonValue, path: string): readonly (readonly [string, J
   if (/^values\.(?:pilot\.cni|istio_cni)\.enabled$/.test(path))
     return value === true ? [['values.pilot.cni.enabled', true]] : [];
   if (path === providers) return objectsAt({ value }, 'value').map((each) => [`${path}[${nameOf(each)}]`, each]);
+  // The images always differ, so only their agent is compared.
+  if (/^values\.global\.(?:tag|proxy\.image)$/.test(path))
+    return hasFairwayAgent(JSON.stringify(value)) ? [[path, true]] : [];
+  // These have an effect without any field.
+  if (/^meshConfig\.(?:defaultHttpRetryPolicy|tcpKeepalive)$/.test(path) && isObject(value)) return [[path, value]];
   if (isObject(value) && path.length < maxPathLength)
     return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, `${path}.${key}`));
   return value === null || value === '' || sameJson(value, []) ? [] : [[path, value]];

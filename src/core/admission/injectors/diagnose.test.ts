@@ -180,6 +180,15 @@ const rows: readonly (readonly [name: string, changes: Partial<Snapshot>, codes:
     },
     ['revision-in-use', 'sidecar-kind', 'native-sidecars'],
   ],
+  [
+    'an init container of a CronJob that only Krispr labels, before native sidecars',
+    {
+      ...withKinds('never', 'auto', 'job'),
+      proxies: [],
+      workloads: [{ ...old, revision: 'gone', mayDependOnKind: true }],
+    },
+    ['revision-in-use', 'sidecar-kind', 'native-sidecars'],
+  ],
   ['rejected pods', { workloads: [{ ...old, hasRejectedPods: true }] }, ['pods-rejected']],
   ['rejected pods without a sidecar', { workloads: [{ ...old, hasRejectedPods: true, isOutside: true }] }, []],
   ['no Krispr', { configurations: injectors }, ['krispr-missing']],

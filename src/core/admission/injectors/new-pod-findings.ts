@@ -55,7 +55,8 @@ function findingsOf(
   const ofDependence = ofKind(workload, revisions, kinds);
   const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofDependence];
   const isPossible = mayDependOnKind === true && ofDependence.length === 0 && !kindDependences?.some(hasClassicProxy);
-  return [...found, ...(isPossible ? ofInitContainers([...current, ...running], revisions.next[0], kinds) : [])];
+  const known = running.length > 0 ? [...current, ...running] : revisions.before;
+  return [...found, ...(isPossible ? ofInitContainers(known, revisions.next[0], kinds) : [])];
 }
 
 /** Krispr keeps the classic sidecar of these pods. */
@@ -101,7 +102,7 @@ function ofWrongGuess(
   return wasNative && isNative !== true ? [initContainerProblem(next, true)] : [];
 }
 
-/** `known` are the revisions of its template and of its running pods. */
+/** `known` are the revisions of its template and of its running pods, or all if it has neither. */
 function ofInitContainers(known: readonly string[], next: string | undefined, kinds: SidecarKinds): readonly Problem[] {
   const isNative = kinds.get(next ?? '');
   if (next === undefined || isNative === undefined || !known.some((each) => kinds.get(each) === !isNative)) return [];

@@ -365,3 +365,16 @@ test('the answer and the log do not repeat a very long label or name', () => {
   assert.equal(outcome.kind, 'decided');
   assert.ok(JSON.stringify(outcome).length < 5000);
 });
+
+test('an unlabelled Job with an init container keeps its native sidecar during a hold', () => {
+  const spec = { containers: [app], initContainers: [{ name: 'fetch' }], restartPolicy: 'Never' };
+  const rules = {
+    ...context.rules,
+    assignmentOf: () => assigned('shop', '1-27-0'),
+    unlabelled: () => 'label' as const,
+  };
+  const served = { revisions: new Set(['1-26-0', '1-27-0']), tags: new Set<string>() };
+  const holds = new Map([['shop', { namespace: 'shop', revision: '1-26-0', untilMs: 9, because: '' }]]);
+  const result = reviewKrispr(review({ object: { metadata: {}, spec } }), { ...context, rules, served, holds }, 0);
+  assert.match(JSON.stringify(result), /nativeSidecar":"true"/);
+});

@@ -37,7 +37,10 @@ export function keepSidecarKind(pod: Subject, revision: string, context: Context
   const reasons = sidecarKindDependences((at) => pod.at('template', at));
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
   const hasInitContainer = reasons.length > 0 && mayDependOnSidecarKind((at) => pod.at('template', at));
-  const reason = reasons.find((each) => mustKeep(each, { reasons, hasInitContainer, label, revision }, context));
+  const assignment = context.rules.assignmentOf(pod.namespace ?? '');
+  const assigned = assignment.kind === 'assigned' ? assignment.revision : revision;
+  const relabelled = { reasons, hasInitContainer, label, revision, assigned };
+  const reason = reasons.find((each) => mustKeep(each, relabelled, context));
   if (reason === undefined) return { patch: [], warnings: [] };
   const isGuess = ['job', 'early', 'limits', 'files'].includes(reason);
   if (isGuess && !mayGuess(pod, label, context)) return { patch: [], warnings: [] };
@@ -61,12 +64,14 @@ interface Relabelled {
   readonly hasInitContainer: boolean;
   readonly label: string;
   readonly revision: string;
+  /** That of rollouts.yml. During a hold, unlabelled pods had it before. */
+  readonly assigned: string;
 }
 
 /** Some of these pods work with the other kind, because of a setting or a script that is not known here. They must not lose that kind. */
 function mustKeep(
   reason: KindDependence,
-  { reasons, hasInitContainer, label, revision }: Relabelled,
+  { reasons, hasInitContainer, label, revision, assigned }: Relabelled,
   { rules: { versionOf = versionOfRevision }, served, kubernetesMinor }: Context,
 ): boolean {
   const changeFrom = (old: string) =>
@@ -85,5 +90,7 @@ function mustKeep(
     return breaksPods(reason, { ...changeFrom(label), wasNative: isNativeByDefault(undefined, kubernetesMinor) });
   const breaks = (old: string): boolean => breaksPods(reason, changeFrom(old));
   // A native sidecar can block the requests of an init container, so such a Job must be known to have had one.
-  return hasInitContainer && reason === 'job' ? before.every(breaks) : before.some(breaks);
+  if (hasInitContainer && reason === 'job')
+    return before.every(breaks) || (before.includes(assigned) && breaks(assigned));
+  return before.some(breaks);
 }

@@ -21,6 +21,7 @@ import { guardedDrain, type Proxies } from './guarded-drain.ts';
 import { raiseDrainDeadline } from './raise-drain-deadline.ts';
 import type { RevisionOf } from './revision-label.ts';
 import { skipsPatch } from './skips-patch.ts';
+import { skipsStopOrder } from './skips-stop-order.ts';
 
 export interface ShutdownGuardOptions {
   /** Seconds of the sleep. `auto` is the time until the readiness probe fails, at least 5 and at most 15. */
@@ -73,7 +74,9 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   const impossible = skipsGrace(subject) ?? skipsKubernetes(kubernetesMinor);
   if (impossible !== undefined) return impossible;
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
-  return skipsPatch(subject) ?? { kind: 'applies', remarks };
+  const containers = containersOf(subject, 'containers');
+  const unsafe = skipsPatch(subject) ?? skipsStopOrder(containers, sleepSeconds(containers, options.seconds));
+  return unsafe ?? { kind: 'applies', remarks };
 }
 
 function skipsGrace(subject: Subject): Verdict | undefined {
