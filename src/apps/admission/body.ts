@@ -48,7 +48,8 @@ function collect(request: IncomingMessage, memory: MemoryBudget): Promise<Body> 
     memory.release(share);
     resolve(body);
   };
-  const [finish, abort] = [() => end(bodyOf(pieces)), () => end({ kind: 'aborted' })];
+  const finish = (): void => end(bodyOf(pieces));
+  const abort = (): void => end({ kind: 'aborted' });
   const share = memory.open(() => {
     // Frees the pieces at once, because the socket emits `close` only after other connections were read.
     abort();

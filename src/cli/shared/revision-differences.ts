@@ -64,7 +64,7 @@ function settingsByRevision(configMaps: readonly JsonObject[], variables: Readon
 function settingsWarning({ from, to }: Change, paths: readonly string[]): readonly Problem[] {
   if (paths.length === 0) return [];
   const message = `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}`;
-  const hint = `check that each difference is intended, as those of compatibilityVersion are; otherwise correct the installation of ${to}`;
+  const hint = `if each difference is intended, move one namespace first; otherwise correct the installation of ${to}`;
   return [{ ...warning, message, hint }];
 }
 

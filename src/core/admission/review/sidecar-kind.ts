@@ -64,7 +64,7 @@ interface Relabelled {
   readonly hasInitContainer: boolean;
   readonly label: string;
   readonly revision: string;
-  /** That of rollouts.yml. During a hold, unlabelled pods had it before. */
+  /** That of rollouts.yml. During a hold, unlabelled pods are assumed to have had it. */
   readonly assigned: string;
 }
 

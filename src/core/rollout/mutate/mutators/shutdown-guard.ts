@@ -75,8 +75,8 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   if (impossible !== undefined) return impossible;
   const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
   const containers = containersOf(subject, 'containers');
-  const unsafe = skipsPatch(subject) ?? skipsStopOrder(containers, sleepSeconds(containers, options.seconds));
-  return unsafe ?? { kind: 'applies', remarks };
+  const sleeps = { seconds: sleepSeconds(containers, options.seconds), added: addedSeconds(subject) };
+  return skipsPatch(subject) ?? skipsStopOrder(containers, sleeps) ?? { kind: 'applies', remarks };
 }
 
 function skipsGrace(subject: Subject): Verdict | undefined {

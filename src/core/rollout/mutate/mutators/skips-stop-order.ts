@@ -1,6 +1,6 @@
 // A helper, such as the proxy of a database, often sleeps in its preStop hook so that it ends after the application.
 // The shutdown guard would delay only the application, and so reverse that order.
-import { asObject, type JsonObject, nameOf, objectsAt } from '../../../std/json.ts';
+import { asObject, type JsonObject, nameOf, objectsAt, valueAt } from '../../../std/json.ts';
 import { hasUncountedSleep, limitName, preStopSeconds } from '../../../workload/index.ts';
 import type { Verdict } from '../mutator.ts';
 import { type containersOf, isProxy, isUnguarded } from './guarded-containers.ts';
@@ -10,22 +10,26 @@ const marginSeconds = 5;
 /** Limits the time for a hostile pod. */
 const mostContainers = 20;
 
+/** In seconds: the guard's sleep, and the longest one that an earlier run has added. */
+type Sleeps = Readonly<Record<'seconds' | 'added', number>>;
+
 /** A container without a port counts as a helper if an unguarded container has one. */
-export function skipsStopOrder(containers: ReturnType<typeof containersOf>, guardSeconds: number): Verdict | undefined {
-  const isServerUnguarded = containers.filter(isUnguarded).map(asObject).some(hasPort);
-  const endsEarly = (each: JsonObject): boolean => {
-    const seconds = preStopSeconds(each);
-    return seconds > 0 && seconds < guardSeconds + marginSeconds && !hasUncountedSleep(each) && !hasPort(each);
-  };
-  const helper = containers
-    .slice(0, mostContainers)
-    .filter((each) => !isProxy(each))
-    .map(asObject)
-    .find(endsEarly);
-  if (helper === undefined || !isServerUnguarded) return undefined;
-  const message = `no shutdown guard, because ${limitName(nameOf(helper))} could then end before the application`;
-  const hint = `let its preStop hook sleep for at least ${guardSeconds + marginSeconds} s, or make it a native sidecar`;
+export function skipsStopOrder(containers: ReturnType<typeof containersOf>, sleeps: Sleeps): Verdict | undefined {
+  const server = containers.filter(isUnguarded).map(asObject).find(hasPort);
+  if (server === undefined) return undefined;
+  const others = containers.slice(0, mostContainers).filter((each) => !isProxy(each));
+  const helper = others.map(asObject).find((each) => !hasPort(each) && endsEarly(each, sleeps));
+  if (helper === undefined) return undefined;
+  const [early, late] = [helper, server].map((each) => limitName(nameOf(each)));
+  const message = `no shutdown guard, because ${early} could then end before ${late}`;
+  const hint = `let ${early} sleep for at least ${sleeps.seconds + marginSeconds} s, or give ${late} its own preStop hook`;
   return { kind: 'skips', remark: { severity: 'warning', code: 'guard-helper', message, hint } };
+}
+
+function endsEarly(container: JsonObject, { seconds, added }: Sleeps): boolean {
+  const own = preStopSeconds(container);
+  const isGuard = own <= added && valueAt(container, ['lifecycle', 'preStop', 'sleep']) !== undefined;
+  return own > 0 && own < seconds + marginSeconds && !isGuard && !hasUncountedSleep(container);
 }
 
 function hasPort(container: JsonObject): boolean {
