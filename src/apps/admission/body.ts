@@ -51,8 +51,7 @@ function collect(request: IncomingMessage, memory: MemoryBudget): Promise<Body> 
   const finish = (): void => end(bodyOf(pieces));
   const abort = (): void => end({ kind: 'aborted' });
   const share = memory.open(() => {
-    // Frees the pieces at once, because the socket emits `close` only after other connections were read.
-    abort();
+    abort(); // Frees the pieces now, because the socket emits `close` only after other connections were read.
     request.socket.destroy();
   });
   request.on('data', take).on('end', finish).on('close', abort);
