@@ -16,7 +16,7 @@ test('a body with too many fields is rejected before it is parsed, because parsi
   assert.equal(parseBody(withLabels(60_000), false).kind, 'rejected');
 });
 
-test('a request does not keep its body, because it exists until the client has read the answer', async () => {
+test('a body is freed after it is read, even if its request stays open', async () => {
   const request = Object.assign(new PassThrough().end('{}'), { headers: { 'content-type': 'application/json' } });
   const memory = { open: () => {}, add: () => {}, release: () => {} } as unknown as MemoryBudget;
   const body = await readBody(request as unknown as IncomingMessage, memory).then((read) => new WeakRef(read));

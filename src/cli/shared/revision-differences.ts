@@ -70,6 +70,6 @@ function settingsWarning({ from, to }: Change, paths: readonly string[]): readon
 
 function discoveryWarning({ from, to }: Change, namespaces: readonly string[]): readonly Problem[] {
   if (namespaces.length === 0) return [];
-  const message = `${from} discovers ${listNames(namespaces, 100)}, but ${to} does not, so calls of pods that move to Services there may fail`;
+  const message = `${from} discovers ${listNames(namespaces, 100)}, but ${to} does not, so moved pods may not reach the Services there`;
   return [{ ...warning, message, hint: `let the discoverySelectors of ${to} select every namespace that pods call` }];
 }

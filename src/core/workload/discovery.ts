@@ -30,10 +30,7 @@ export function undiscovered(
 ): readonly Selecting[] {
   const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
   const ignored = namespaces.flatMap((each) => {
-    const by = limited.filter(({ namespace, revision, selectors }) => {
-      const labels = labelsWith(selectableLabels(each), revision);
-      return namespace !== each.name && !selectors.some((one) => selects(one, labels));
-    });
+    const by = limited.filter((mesh) => ignores(mesh, each.name, labelsWith(selectableLabels(each), mesh.revision)));
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });
   const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));
@@ -55,13 +52,15 @@ export function hiddenNamespaces(
   const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
   return namespaces.flatMap((each) => {
     const ignoring = limited
-      .filter(
-        ({ namespace, selectors }) =>
-          namespace !== each.name && !selectors.some((one) => selects(one, selectableLabels(each))),
-      )
+      .filter((mesh) => ignores(mesh, each.name, selectableLabels(each)))
       .map(({ revision }) => revision);
     return ignoring.includes(to) && !ignoring.includes(from) ? [each.name] : [];
   });
+}
+
+/** istiod always discovers its own namespace. */
+function ignores({ namespace, selectors }: ReturnType<typeof meshOf>, name: string, labels: Labels): boolean {
+  return namespace !== name && !selectors.some((one) => selects(one, labels));
 }
 
 /** If the label of a namespace decides, its pods get another revision only with another label. */

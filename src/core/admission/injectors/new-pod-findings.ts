@@ -87,7 +87,7 @@ function ofKind(
   return found.slice(0, 1);
 }
 
-/** Krispr knows only the versions. So it keeps a native sidecar that the pods never had if a setting or an old node made theirs classic. */
+/** Krispr guesses the old kind of sidecar from the version. If a setting or an old node made it classic, Krispr wrongly asks for a native one. */
 function ofWrongGuess(
   { namespace, revision = '', kindDependences = [], mayDependOnKind }: WorkloadFacts,
   { rules }: Injection,

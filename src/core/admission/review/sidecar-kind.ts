@@ -35,8 +35,9 @@ interface Context {
 /** The patch, and a warning if the pod may have had the other kind. For a pod whose label changes to `revision`. */
 export function keepSidecarKind(pod: Subject, revision: string, context: Context) {
   const reasons = sidecarKindDependences((at) => pod.at('template', at));
+  if (reasons.length === 0) return { patch: [], warnings: [] };
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey])) ?? '';
-  const hasInitContainer = reasons.length > 0 && mayDependOnSidecarKind((at) => pod.at('template', at));
+  const hasInitContainer = mayDependOnSidecarKind((at) => pod.at('template', at));
   const assignment = context.rules.assignmentOf(pod.namespace ?? '');
   const assigned = assignment.kind === 'assigned' ? assignment.revision : revision;
   const relabelled = { reasons, hasInitContainer, label, revision, assigned };
@@ -82,7 +83,7 @@ function mustKeep(
   const before = served !== undefined && (label === '' || served.tags.has(label)) ? [...served.revisions] : [label];
   if (reason === 'hook') return before.some((old) => !changeFrom(old).wasNative || (isOwn(old) && !isOwn(revision)));
   const wasClassic = (old: string): boolean => !changeFrom(old).wasNative && !isOwn(old);
-  // A pod that may also need a native sidecar stays classic only if it is known to have been.
+  // A pod that may also need a native sidecar stays classic only if all its possible old revisions are classic.
   if (reason === 'files') return reasons.some(needsNativeSidecar) ? before.every(wasClassic) : before.some(wasClassic);
   if (reason === 'native' || reason === 'injected') return true;
   // Fairway's injector decides by the nodes, whatever the version of its revision.
