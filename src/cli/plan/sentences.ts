@@ -4,6 +4,7 @@ import { compareRevisions, percentText } from '../../core/rollout/spec/index.ts'
 import { dayMs, formatDuration } from '../../core/std/duration.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { formatRfc3339 } from '../../core/std/rfc3339.ts';
+import { changedSettingsText } from '../../core/workload/index.ts';
 
 export function podsText(pods: number, machines = 0): string {
   return `${pluralize(pods, 'pod')}${machines === 0 ? '' : `, ${pluralize(machines, 'VM')}`}`;
@@ -140,9 +141,9 @@ export function sidecarSentences(...plans: readonly Plan[]): readonly string[] {
     ...(plans.some(({ nativeSidecars }) => nativeSidecars) ? toNative : []),
     ...(plans.some(({ classicSidecars }) => classicSidecars) ? toClassic : []),
   ];
-  return sentences.length === 0
-    ? []
-    : [...sentences, 'See docs/explanation/pod-lifecycle.md#classic-and-native-sidecars'];
+  const link = sentences.length === 0 ? [] : ['See docs/explanation/pod-lifecycle.md#classic-and-native-sidecars'];
+  const differences = plans.flatMap(({ otherSettings = [] }) => otherSettings);
+  return [...new Set(differences.map((each) => changedSettingsText(each, each.settings))), ...sentences, ...link];
 }
 
 const toNative = [

@@ -372,3 +372,20 @@ test('a namespace keeps its sidecars if its label is a tag with the name of a re
   const { stderr } = await capture('plan --from rollouts.yml --snapshot -'.split(' '), { cwd: folder, stdin });
   assert.match(stderr, /istio.io\/rev=default overrides the labels/);
 });
+
+test('plan names the settings in which the next revision differs, and --strict accepts them', async () => {
+  const meshes = Object.entries({ '1-25-2': 'trustDomain: secret', '1-26-0': '{}' }).map(([revision, mesh]) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { namespace: 'istio-system', name: `istio-${revision}`, labels: { 'istio.io/rev': revision } },
+    data: { mesh },
+  }));
+  const one = await snapshotOf(injectorOf('1-26-0'), namespace('shop'), ...meshes);
+  assert.doesNotMatch(one, /secret/);
+  for (const snapshot of [one, fleetOf(one)])
+    for (const format of ['table', 'markdown']) {
+      const { stdout, code } = await run(`${plan} --strict --snapshot - -o ${format}`, snapshot);
+      assert.deepEqual([/1-26-0 has other settings than 1-25-2.*trustDomain/s.test(stdout), code], [true, 1]);
+    }
+  assert.doesNotMatch((await run(`${plan} --to old.yml --snapshot -`, one)).stdout, /other settings/);
+});

@@ -1,9 +1,11 @@
 // Warns if the next revision of some pods was installed with other settings than their present one.
+import type { ClusterInventory } from '../../core/rollout/inventory/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { type JsonObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import {
   changedSettings,
+  changedSettingsText,
   discoverySelectorsOf,
   hiddenNamespaces,
   type RevisionSettings,
@@ -25,7 +27,7 @@ export async function readRevisionDifferences(cluster: ApiServer, all: readonly 
   const changes = new Map(all.filter(({ from, to }) => from !== to).map((each) => [keyOf(each), each]));
   if (changes.size === 0) return [];
   const configMaps = await readMeshConfigMaps(cluster);
-  const settings = settingsByRevision(configMaps, istiodVariables(await readIstiods(cluster).catch(noneIfForbidden)));
+  const settings = await readSettings(cluster, configMaps);
   const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
   const namespaces = isLimited ? await namespacesOf(cluster).catch(noneIfForbidden) : [];
   return [...changes.values()].flatMap((change) => {
@@ -36,6 +38,23 @@ export async function readRevisionDifferences(cluster: ApiServer, all: readonly 
       ...discoveryWarning(change, hiddenNamespaces(configMaps, change, namespaces)),
     ];
   });
+}
+
+/** Compares each revision with all others, for a snapshot. */
+export async function withDifferences(
+  cluster: ApiServer,
+  revisions: ClusterInventory['revisions'],
+): Promise<ClusterInventory['revisions']> {
+  const settings = await readSettings(cluster, await readMeshConfigMaps(cluster));
+  const compared = Array.from(revisions, ([name, facts]) => {
+    const changedFrom = (old: string) =>
+      changedSettings({ from: settings.get(old) ?? {}, to: settings.get(name) ?? {} });
+    const found = [...revisions.keys()]
+      .map((old) => [old, changedFrom(old)] as const)
+      .filter(([, paths]) => paths.length > 0);
+    return [name, found.length === 0 ? facts : { ...facts, differsFrom: Object.fromEntries(found) }] as const;
+  });
+  return new Map(compared);
 }
 
 /** The function compares each pair of revisions only once. */
@@ -50,7 +69,9 @@ export function newDifferenceReader(cluster: ApiServer): (changes: readonly Chan
 
 const keyOf = ({ from, to }: Change): string => `${from} ${to}`;
 
-function settingsByRevision(configMaps: readonly JsonObject[], variables: ReadonlyMap<string, JsonObject>) {
+/** By revision. */
+async function readSettings(cluster: ApiServer, configMaps: readonly JsonObject[]) {
+  const variables = istiodVariables(await readIstiods(cluster).catch(noneIfForbidden));
   const settings = new Map<unknown, RevisionSettings>(
     variables.entries().map(([revision, env]) => [revision, { env }]),
   );
@@ -63,7 +84,7 @@ function settingsByRevision(configMaps: readonly JsonObject[], variables: Readon
 
 function settingsWarning({ from, to }: Change, paths: readonly string[]): readonly Problem[] {
   if (paths.length === 0) return [];
-  const message = `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}`;
+  const message = changedSettingsText({ from, to }, paths);
   const hint = `if each difference is intended, move one namespace first; otherwise correct the installation of ${to}`;
   return [{ ...warning, message, hint }];
 }

@@ -4,6 +4,7 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
+import { withDifferences } from '../shared/revision-differences.ts';
 import { loadLocalFleet } from '../shared/rollout-files.ts';
 import { readInventory } from './read-cluster.ts';
 import { readLostFinder } from './selecting.ts';
@@ -19,7 +20,7 @@ export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
     const findLost = await readLostFinder(cluster, fleet, warn);
     const inventory = await readInventory(cluster, { ...fleet, findLost });
     writeLine(io.stderr, sizeOf(inventory, name));
-    return inventory;
+    return { ...inventory, revisions: await withDifferences(cluster, inventory.revisions) };
   });
   io.stdout.write(formatSnapshot(clusters));
 }

@@ -141,7 +141,7 @@ export {
   startsRejecting,
   withoutMetricsPort,
 } from './rejected-annotations.ts';
-export { changedSettings, type RevisionSettings, settingsIn } from './revision-settings.ts';
+export { changedSettings, changedSettingsText, type RevisionSettings, settingsIn } from './revision-settings.ts';
 export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
 export {
   configuringTypes,
@@ -152,6 +152,7 @@ export {
   selectingTypes,
 } from './selecting-objects.ts';
 export { keysOf, type PodSelector, type Selector, selects, workloadSelector } from './selector.ts';
+export { hasKeptKind, wasSent } from './sent-fields.ts';
 export { leastDrain, shortDrain } from './short-drain.ts';
 export {
   breaksPods,

@@ -10,6 +10,7 @@ import {
   sameJson,
   textAt,
 } from '../std/json.ts';
+import { listNames } from '../std/list-names.ts';
 import { hasFairwayAgent } from './agent-version.ts';
 import { defaultRevision, revisionKey, textMap } from './labels.ts';
 import { meshConfigOf } from './mesh-config.ts';
@@ -69,6 +70,13 @@ export function changedSettings({ from, to }: Readonly<Record<'from' | 'to', Rev
   const paths = new Set([...before.keys(), ...after.keys().filter((path) => !path.startsWith(providers))]);
   const differs = (path: string) => !sameJson(before.get(path) ?? defaults[path], after.get(path) ?? defaults[path]);
   return [...paths].filter((path) => isCompared(path) && differs(path)).sort();
+}
+
+export function changedSettingsText(
+  { from, to }: Readonly<Record<'from' | 'to', string>>,
+  paths: readonly string[],
+): string {
+  return `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}`;
 }
 
 const providers = 'meshConfig.extensionProviders';

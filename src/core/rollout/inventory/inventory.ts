@@ -87,6 +87,8 @@ export interface InstalledRevision {
   readonly skips?: readonly string[];
   /** Only its tags are left: no injector serves its own name. */
   readonly onlyTags?: true;
+  /** By another revision: the settings that change for pods that come from it. */
+  readonly differsFrom?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Whether an injector serves the revision by its own name. */

@@ -10,22 +10,19 @@ import { type ClusterInventory, type Inventory, joinInventories } from './invent
 
 const name = z.string().min(1);
 
-const clusterShape = {
-  revisions: z
-    .record(
-      name,
-      z.strictObject({
-        tags: z.array(name).optional().describe('Revision tags that stand for it.'),
-        discoveryAddress: name.optional().describe('host:port of its control plane.'),
-        skips: z
-          .array(name)
-          .optional()
-          .describe('Namespaces that its injector does not select, although another one does.'),
-        onlyTags: z.literal(true).optional().describe('Only its tags are left: no injector serves its own name.'),
-      }),
-    )
+const revisionShape = z.strictObject({
+  tags: z.array(name).optional().describe('Revision tags that stand for it.'),
+  discoveryAddress: name.optional().describe('host:port of its control plane.'),
+  skips: z.array(name).optional().describe('Namespaces that its injector does not select, although another one does.'),
+  onlyTags: z.literal(true).optional().describe('Only its tags are left: no injector serves its own name.'),
+  differsFrom: z
+    .record(name, z.array(name))
     .optional()
-    .describe('The revisions whose injectors are installed.'),
+    .describe('By another revision: the settings that change for pods that come from it.'),
+});
+
+const clusterShape = {
+  revisions: z.record(name, revisionShape).optional().describe('The revisions whose injectors are installed.'),
   oldestNode: name.optional().describe('When the oldest node was created, in RFC 3339.'),
   namespaces: z
     .array(

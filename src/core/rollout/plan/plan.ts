@@ -12,7 +12,6 @@ import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, latePods } from './late.ts';
 import { type Move, movesOf, revisionOf } from './moves.ts';
 import { movingSettings } from './moving-settings.ts';
-import { changesToSidecars } from './native.ts';
 import {
   hasSidecars,
   movementOf,
@@ -30,6 +29,7 @@ import { removedVersions, withFormerRevisions } from './removed-version.ts';
 import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import { resolverOf, type Side } from './side.ts';
+import { type OtherSettings, sidecarChanges } from './sidecar-changes.ts';
 import { unlabelledWarnings } from './unlabelled-pods.ts';
 import { warningsOf } from './warnings.ts';
 import { wayBackWarnings } from './way-back.ts';
@@ -74,6 +74,8 @@ export interface Plan {
   readonly nativeSidecars: boolean;
   /** The same for the way back. */
   readonly classicSidecars: boolean;
+  /** These are not warnings, because an intended difference would fail `--strict`, even in a rollback. */
+  readonly otherSettings?: readonly OtherSettings[];
   readonly problems: readonly Problem[];
   /** Whether a namespace of the inventory moves. Without an inventory: whether any may move. */
   readonly somethingMoves: boolean;
@@ -123,8 +125,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
     ...withoutUndefined({ movingSettings: movingSettings(from?.fleet, to.fleet) }),
     bound,
     doneByMs: Math.min(nowMs + bound.totalMs, latestDateMs),
-    nativeSidecars: changesToSidecars('native', changes, versions),
-    classicSidecars: changesToSidecars('classic', changes, versions),
+    ...sidecarChanges(changes, versions, inventory),
     problems: warningsOf({
       to,
       resolved,
