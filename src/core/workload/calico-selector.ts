@@ -1,5 +1,6 @@
 // Calico's selectors, which are texts such as `app == 'web' && has(tier)` (docs.tigera.io, "Network policy", "Selectors").
-import { revisionKey } from './labels.ts';
+import { namespaceNameKey, revisionKey } from './labels.ts';
+import { overridingKeys } from './namespace-label.ts';
 import type { Selector } from './selector.ts';
 
 type Expression = NonNullable<Selector['matchExpressions']>[number];
@@ -13,6 +14,18 @@ export function calicoSelector(text: string): Selector {
   if (terms.every((term) => term !== undefined)) return { matchExpressions: terms };
   if (!text.includes(revisionKey)) return {};
   return { matchExpressions: [{ key: revisionKey, operator: 'In', values: quotedIn(text) }] };
+}
+
+/** For a `namespaceSelector`: one selector for each side of `||`. Any other text counts as a selector of the labels of injection that it names. */
+export function calicoAlternatives(text: string): readonly Selector[] {
+  const named = text.replaceAll('projectcalico.org/name', namespaceNameKey);
+  const sides = named.split('||').map((side) => side.split('&&').map((term) => expressionOf(term.trim())));
+  if (sides.every((terms) => terms.every((term) => term !== undefined)))
+    return sides.map((matchExpressions) => ({ matchExpressions }));
+  const values = quotedIn(text);
+  return overridingKeys
+    .filter((key) => text.includes(key))
+    .map((key) => ({ matchExpressions: [{ key, operator: text.includes(`has(${key}`) ? 'Exists' : 'In', values }] }));
 }
 
 /** A selector that changes its result in the same way as `notSelector` when the revision of a pod changes. */

@@ -3,7 +3,7 @@
 import { asList, isObject, type JsonObject, textAt } from '../std/json.ts';
 import { calicoNotSelector, calicoSelector } from './calico-selector.ts';
 import { labelText, namespaceNameKey } from './labels.ts';
-import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
+import { keysOf, maxSelectorDepth, type PodSelector, renameKeys, type Selector, workloadSelector } from './selector.ts';
 
 const selecting: ReadonlySet<string> = new Set([
   'selector',
@@ -31,7 +31,11 @@ export function* selectorsIn(object: JsonObject): Iterable<PodSelector> {
   const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
   const isGlobal = isGlobalPolicy(object) || clusterKinds.test(textAt(object, 'kind') ?? '');
   for (const found of selectorsBelow(object, [], isCalico))
-    yield { ...found, selector: withPodKeys(found.selector), crossesNamespaces: found.crossesNamespaces || isGlobal };
+    yield {
+      ...found,
+      selector: renameKeys(found.selector, podKey),
+      crossesNamespaces: found.crossesNamespaces || isGlobal,
+    };
 }
 
 const clusterKinds = /^Cluster[A-Z]|WebhookConfiguration$/;
@@ -45,20 +49,13 @@ const source = /^(?:k8s|any):/;
 /** Cilium and Calico derive these labels from a pod's namespace and account. The pod does not have them, so they are assumed to match. */
 const derived = /^(?:io\.kubernetes\.pod\.namespace$|io\.cilium\.k8s\.|projectcalico\.org\/)/;
 
-function withPodKeys({ matchLabels = {}, matchExpressions = [] }: Selector): Selector {
-  const labels = Object.entries(matchLabels).map(([key, value]) => [key.replace(source, ''), value] as const);
-  const expressions = matchExpressions.map((each) => ({ ...each, key: each.key.replace(source, '') }));
-  return {
-    matchLabels: Object.fromEntries(labels.filter(([key]) => !derived.test(key))),
-    matchExpressions: expressions.filter(({ key }) => !derived.test(key)),
-  };
+function podKey(key: string): string | undefined {
+  const plain = key.replace(source, '');
+  return derived.test(plain) ? undefined : plain;
 }
 
-/** API servers accept thousands of levels in custom resources, which would overflow the stack. */
-const maxDepth = 50;
-
 function* selectorsBelow(value: unknown, path: readonly string[], isCalico: boolean): Iterable<PodSelector> {
-  if (path.length > maxDepth) return;
+  if (path.length > maxSelectorDepth) return;
   if (Array.isArray(value))
     for (const [index, item] of value.entries()) yield* selectorsBelow(item, [...path, String(index)], isCalico);
   if (!isObject(value) || isMeshWebhook(value)) return;
@@ -87,7 +84,7 @@ function namedNamespaces({ namespaceSelector, namespaces }: JsonObject): readonl
 }
 
 function* peerSelectors(value: unknown, path: readonly string[]): Iterable<PodSelector> {
-  if (path.length > maxDepth) return;
+  if (path.length > maxSelectorDepth) return;
   if (!Array.isArray(value)) yield { path, selector: workloadSelector(value), crossesNamespaces: true };
   else for (const [index, item] of value.entries()) yield* peerSelectors(item, [...path, String(index)]);
 }

@@ -47,6 +47,25 @@ export function keysOf(selector: Selector | undefined): readonly string[] {
   return [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
 }
 
+/** Leaves out the terms for which `rename` returns undefined. */
+export function renameKeys(
+  { matchLabels = {}, matchExpressions = [] }: Selector,
+  rename: (key: string) => string | undefined,
+): Selector {
+  const renamed = <T extends { readonly key: string }>(term: T): readonly T[] => {
+    const key = rename(term.key);
+    return key === undefined ? [] : [{ ...term, key }];
+  };
+  const labels = Object.entries(matchLabels).flatMap(([key, value]) => renamed({ key, value }));
+  return {
+    matchLabels: Object.fromEntries(labels.map(({ key, value }) => [key, value])),
+    matchExpressions: matchExpressions.flatMap(renamed),
+  };
+}
+
+/** Limits the search for selectors. API servers accept thousands of levels in custom resources, which would overflow the stack. */
+export const maxSelectorDepth = 50;
+
 /** The value of a workload's `spec.selector`: a LabelSelector, or a plain map of labels as ReplicationControllers have it. */
 export function workloadSelector(value: unknown): Selector {
   const selector = asObject(value);
