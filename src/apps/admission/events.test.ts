@@ -24,3 +24,13 @@ test('invented names cannot make the server write Events without a limit', async
   await new Promise((resolve) => setImmediate(resolve));
   assert.equal(written.length, 31);
 });
+
+test('a warning with another message is written too', async () => {
+  let count = 0;
+  const send = () => Promise.resolve({ status: 201, body: { count: ++count } });
+  const events = startEvents({ cluster: { send }, nowMs: () => 0, instance: 'a', log: quiet });
+  for (const message of ['a', 'a', 'b'])
+    events.warn({ namespace: 'shop', kind: 'Job', name: 'x', reason: 'Age', message });
+  await new Promise((resolve) => setImmediate(resolve));
+  assert.equal(count, 2);
+});

@@ -1,5 +1,6 @@
 // Writes warnings as Kubernetes Events, after the review is answered and one at a time. The same warning is written at
 // most every ten minutes, and all warnings together have a budget, because every client can send reviews with invented names.
+import { crc32 } from 'node:zlib';
 import { type EventSource, sendEvent } from '../shared/send-event.ts';
 
 export interface WorkloadWarning {
@@ -37,7 +38,7 @@ export function startEvents(options: EventSource): Events {
   };
   return {
     warn: (warning) => {
-      const key = [warning.namespace, warning.kind, warning.name, warning.reason].join('/');
+      const key = [warning.namespace, warning.kind, warning.name, warning.reason, crc32(warning.message)].join('/');
       if (key.length > maxKeyLength) return;
       const nowMs = options.nowMs();
       const isRepeated = Math.abs(nowMs - (lastMs.get(key) ?? Number.NEGATIVE_INFINITY)) < repeatAfterMs;

@@ -1,7 +1,8 @@
 // Tries by dry run whether the proxies of each revision outlast the shutdown guard. `validate` knows only what fairway.yml says of them.
 import { injectorsOf, revisionBehind, type Snapshot } from '../../core/admission/injectors/index.ts';
 import { type ReadRules, workingPods } from '../../core/admission/review/index.ts';
-import { longestGuard } from '../../core/rollout/mutate/index.ts';
+import { longestGuard, shutdownGuard } from '../../core/rollout/mutate/index.ts';
+import type { JsonObject } from '../../core/std/json.ts';
 import {
   guardAnnotation,
   hasNativeSidecar,
@@ -10,14 +11,14 @@ import {
   proxyRevision,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import type { Guard, GuardedProxy } from '../shared/dry-run-pod.ts';
+import type { GuardedProxy } from '../shared/dry-run-pod.ts';
 import { readGuardedProxyProblems } from '../shared/guarded-proxy.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import type { Named } from '../shared/list-objects.ts';
 import { podsPath, readPods } from '../shared/pods.ts';
 import { firstNamespaces, freeNamespaces } from '../shared/template-rejections.ts';
 import { readWorkloadProblems } from '../shared/workload-problems.ts';
-import { webhookHookProblems } from './webhook-hooks.ts';
+import { guardedPodProblems } from './guarded-pod.ts';
 
 type Known = Pick<Snapshot, 'namespaces' | 'configurations'> & Partial<Pick<Snapshot, 'rules' | 'workloads'>>;
 
@@ -33,7 +34,12 @@ export async function readGuardProblems(cluster: ApiServer, known: Known, read: 
     }
     return [];
   });
-  const all = [...found.flat(), ...(await readWebhookProblems(cluster, unguardedProxies(servers, read), guard))];
+  const unguarded = unguardedProxies(servers, read);
+  const tried = await inBatches(
+    unguarded,
+    async (each) => (await readGuardedProxyProblems(cluster, each, guard)) ?? [],
+  );
+  const all = [...found, ...tried, await readPodProblems(cluster, unguarded, read)].flat();
   return [...new Map(all.map((each) => [each.path ?? each.message, each])).values()];
 }
 
@@ -46,13 +52,12 @@ function unguardedProxies(servers: readonly Named[], read: ReadRules): readonly 
   return [...byNamespace.values()].filter(({ namespace }) => guardedRevision(namespace, read) !== undefined);
 }
 
-async function readWebhookProblems(cluster: ApiServer, proxies: readonly GuardedProxy[], guard: Guard) {
-  const tried = await inBatches(proxies, async (each) => (await readGuardedProxyProblems(cluster, each, guard)) ?? []);
-  const searches = proxies.map(({ namespace }) => ({
-    path: podsPath(workingPods.running, namespace),
-    problemsOf: webhookHookProblems,
-  }));
-  return [...tried.flat(), ...(await readWorkloadProblems(cluster, searches))];
+async function readPodProblems(cluster: ApiServer, proxies: readonly GuardedProxy[], { rules, fleet }: ReadRules) {
+  const seconds = fleet.shutdownGuard?.seconds ?? 'auto';
+  const guard = shutdownGuard({ seconds, revisionOf: (namespace = '') => rules.assignmentOf(namespace) });
+  const problemsOf = (pod: JsonObject) => guardedPodProblems(pod, guard);
+  const searches = proxies.map(({ namespace }) => ({ path: podsPath(workingPods.running, namespace), problemsOf }));
+  return await readWorkloadProblems(cluster, searches);
 }
 
 /** The namespace's revision in rollouts.yml; undefined if the namespace gets no guard. */

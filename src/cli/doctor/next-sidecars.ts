@@ -5,7 +5,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { readSidecarKinds } from '../shared/istiods.ts';
 import { readRevisionDifferences } from '../shared/revision-differences.ts';
 import { readRunningKindProblems } from '../shared/running-kinds.ts';
-import { readSidecarRejections } from '../shared/sidecar-rejections.ts';
+import { readLaterGrowth, readSidecarRejections } from '../shared/sidecar-rejections.ts';
 import { nextRevisionFinder } from './next-revision.ts';
 
 export async function readNextSidecarProblems(
@@ -13,18 +13,29 @@ export async function readNextSidecarProblems(
   snapshot: Snapshot,
   diagnosed: readonly Problem[],
 ): Promise<readonly Problem[]> {
-  const nextRevisionOf = nextRevisionFinder(snapshot);
-  const changes = snapshot.proxies.flatMap(({ workload, revision: from }) => {
-    const [namespace = ''] = workload.split('/');
-    const to = nextRevisionOf(namespace);
-    return to === undefined || to === from ? [] : { namespace, from, to };
-  });
-  if (changes.length === 0) return [];
-  const kinds = await readSidecarKinds(cluster, snapshot.rules?.versionOf);
   const reported = new Set(diagnosed.filter(({ code }) => code === 'sidecar-kind').map(({ path }) => path));
+  const { changes, kept } = changesOf(snapshot, reported);
+  const later = await readLaterGrowth(cluster, kept, snapshot.namespaces);
+  if (changes.length === 0) return later;
+  const kinds = await readSidecarKinds(cluster, snapshot.rules?.versionOf);
   return [
     ...(await readRunningKindProblems(cluster, changes, { kinds, reported })),
     ...(await readSidecarRejections(cluster, changes, snapshot.namespaces)).problems,
+    ...later,
     ...(await readRevisionDifferences(cluster, changes)),
   ];
+}
+
+/** `kept` has one entry for each namespace in which only the kind of sidecar is still to change. */
+function changesOf(snapshot: Snapshot, reported: ReadonlySet<string | undefined>) {
+  const nextRevisionOf = nextRevisionFinder(snapshot);
+  const all = snapshot.proxies.flatMap(({ workload, revision: from }) => {
+    const [namespace = ''] = workload.split('/');
+    const to = nextRevisionOf(namespace);
+    return to === undefined ? [] : { workload, namespace, from, to };
+  });
+  const changes = all.filter(({ from, to }) => from !== to);
+  const kept = new Map(all.filter(({ workload }) => reported.has(workload)).map((each) => [each.namespace, each]));
+  for (const { namespace } of changes) kept.delete(namespace);
+  return { changes, kept: [...kept.values()] };
 }

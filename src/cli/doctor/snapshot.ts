@@ -34,6 +34,7 @@ import type { Workload } from '../shared/lean-workload.ts';
 import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
 import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
+import { readLastJobProxies } from './last-jobs.ts';
 import { readPolicy } from './policy.ts';
 import { probesOf } from './probe-namespaces.ts';
 import { readLost } from './selecting.ts';
@@ -68,12 +69,20 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     readPolicy(cluster, { read, facts, hasWebhook: krisprsOf(configurations).length > 0 }),
     readStuck(cluster, workloads),
     readLost(cluster, { workloads, pods, rules, injectors: facts.injectors, versions: versionsOf(read, istiods) }),
-    factsOf(cluster, workloads),
+    describe(cluster, workloads),
     probesOf(options, configurations, namespaces, rules),
   ]);
   const looked = { configurations, namespaces, nodes, ...services, policy, stuck, ...lost, probes };
   const [ofPods, ofIstiods] = [podFacts({ pods, replicaSets, kinds, workloads }), istiodFacts(istiods, looked, rules)];
-  return { ...looked, ...ofPods, ...ofIstiods, workloads: described, rules, held, bundleExpiry, nowMs };
+  return { ...looked, ...ofPods, ...ofIstiods, ...described, rules, held, bundleExpiry, nowMs };
+}
+
+async function describe(
+  cluster: Cluster,
+  all: readonly Workload[],
+): Promise<Pick<Snapshot, 'workloads' | 'lastJobProxies'>> {
+  const workloads = await factsOf(cluster, all);
+  return { workloads, lastJobProxies: await readLastJobProxies(cluster, workloads) };
 }
 
 async function withHolds(

@@ -9,7 +9,6 @@ const sentHook = { 'f:lifecycle': { 'f:preStop': {} } };
 for (const [name, containers, sent, expected] of [
   ['only the proxy', [app, proxy], {}, undefined],
   ['a hook', [hooked, proxy], {}, 'a webhook adds the preStop hook of app'],
-  ['a hook outside of the mesh', [hooked], {}, undefined],
   ['a container', [app, sql, proxy], {}, 'a webhook adds the container sql'],
   ['a container to a pod with its own hook', [hooked, sql, proxy], sentHook, undefined],
 ] as const)

@@ -1,25 +1,20 @@
 // Finds the hooks and containers that webhooks have added to a running pod. The shutdown guard runs before most webhooks, so it does not see them.
 import type { Problem } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, valueAt } from '../../core/std/json.ts';
-import { guardAnnotation, limitName, proxyName } from '../../core/workload/index.ts';
+import { limitName, proxyName, wasSent } from '../../core/workload/index.ts';
 
-/** At most one warning, for a pod with a proxy that has no guard yet. managedFields contain only what its creator sent. */
+/** At most one warning, for a pod with a proxy that has no guard yet. */
 export function webhookHookProblems(pod: JsonObject): readonly Problem[] {
-  if (valueAt(pod, ['metadata', 'annotations', guardAnnotation]) !== undefined) return [];
-  const spec = objectAt(pod, 'spec');
-  const all = [...objectsAt(spec, 'initContainers'), ...objectsAt(spec, 'containers')];
-  if (!all.some((each) => nameOf(each) === proxyName)) return [];
-  const containers = objectsAt(spec, 'containers').filter((each) => nameOf(each) !== proxyName);
-  const guarded = containers.filter((each) => wasSent(pod, each) && !wasSent(pod, each, 'f:lifecycle', 'f:preStop'));
+  const containers = objectsAt(objectAt(pod, 'spec'), 'containers').filter((each) => nameOf(each) !== proxyName);
+  const guarded = containers.filter((each) => hasSent(pod, each) && !hasSent(pod, each, 'f:lifecycle', 'f:preStop'));
   const hooked = guarded.find(hasHook);
   if (hooked !== undefined) return [hookProblem(limitName(nameOf(hooked)))];
-  const added = containers.find((each) => !wasSent(pod, each) && !hasHook(each));
+  const added = containers.find((each) => !hasSent(pod, each) && !hasHook(each));
   return guarded.length === 0 || added === undefined ? [] : [containerProblem(limitName(nameOf(added)))];
 }
 
-function wasSent(pod: JsonObject, container: JsonObject, ...below: readonly string[]): boolean {
-  const path = ['fieldsV1', 'f:spec', 'f:containers', `k:{"name":"${nameOf(container)}"}`, ...below];
-  return objectsAt(objectAt(pod, 'metadata'), 'managedFields').some((entry) => valueAt(entry, path) !== undefined);
+function hasSent(pod: JsonObject, container: JsonObject, ...below: readonly string[]): boolean {
+  return wasSent(pod, ['f:spec', 'f:containers', `k:{"name":"${nameOf(container)}"}`, ...below]);
 }
 
 function hasHook(container: JsonObject): boolean {

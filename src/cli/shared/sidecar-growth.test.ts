@@ -42,3 +42,13 @@ test('a missing right is reported', async () => {
   const [problem] = await readGrowth({ send }, [{ namespace: 'shop', to: 'b', sidecar: native }]);
   assert.match(problem?.message ?? '', /not known whether/);
 });
+
+test('a pod whose kind of sidecar Krispr has kept grows with its next deploy', async () => {
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"b"}', 'sidecar.istio.io/nativeSidecar': 'false' };
+  const counts = [{}, { 'f:sidecar.istio.io/nativeSidecar': {} }].map(async (sent) => {
+    const managedFields = [{ fieldsV1: { 'f:spec': {}, 'f:metadata': { 'f:annotations': sent } } }];
+    const cluster = listServer({ ...range, pods: [{ metadata: { ...metadata, annotations, managedFields }, spec }] });
+    return (await readGrowth(cluster, [{ namespace: 'shop', to: 'b', sidecar: native }])).length;
+  });
+  assert.deepEqual(await Promise.all(counts), [1, 0]);
+});

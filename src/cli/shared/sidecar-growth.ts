@@ -14,6 +14,7 @@ import {
 import { pick } from '../../core/std/pick.ts';
 import { resourceAnnotationPattern } from '../../core/std/proxy-resources.ts';
 import {
+  hasKeptKind,
   injectedRevision,
   namesGatewayTemplate,
   nativeSidecarKey,
@@ -72,14 +73,15 @@ function changeOf(pod: JsonObject, { to, sidecar }: NextSidecar): readonly Proxy
   const annotations = textsAt(objectAt(pod, 'metadata'), 'annotations');
   const spec = leanSpec(objectAt(pod, 'spec'));
   const [old, next] = [proxyOf(spec), proxyOf(sidecar)];
-  if (old === undefined || next === undefined || revisionName(injectedRevision({ annotations }) ?? to) === to)
-    return [];
+  const isKept = hasKeptKind(pod);
+  const stays = revisionName(injectedRevision({ annotations }) ?? to) === to && !isKept;
+  if (old === undefined || next === undefined || stays) return [];
   if (namesGatewayTemplate((path) => valueAt(pod, path))) return [];
   const hasOwnSize =
     Object.keys(annotations).some((key) => resourceAnnotationPattern.test(key)) ||
     /"(?:limits|requests)"/.test(annotations[overridesKey] ?? '');
   const resources = objectAt(hasOwnSize ? old : next, 'resources');
-  return [{ spec, proxy: { ...(nativeSidecarKey in annotations ? old : next), resources } }];
+  return [{ spec, proxy: { ...(nativeSidecarKey in annotations && !isKept ? old : next), resources } }];
 }
 
 function proxyOf({ initContainers, containers }: Sidecar): JsonObject | undefined {

@@ -50,6 +50,13 @@ export async function readSidecarRejections(
   return { namespaces: rejecting.map(({ namespace }) => namespace), problems: await problemsOf(cluster, results, all) };
 }
 
+/** Checks only quotas and LimitRanges, for namespaces that already have the revision `to`. */
+export async function readLaterGrowth(cluster: ApiServer, changes: readonly RevisionChange[], all: Namespaces) {
+  const sidecarOf = sidecarReader(cluster, all);
+  const tried = changes.map(async (each) => ({ ...each, sidecar: await sidecarOf(each.to) }));
+  return await problemsOf(cluster, await Promise.all(tried), all);
+}
+
 type Tried = RevisionChange & Result & { readonly sidecar: Awaited<ReturnType<ReadSidecar>> };
 
 async function problemsOf(cluster: ApiServer, results: readonly Tried[], all: Namespaces): Promise<readonly Problem[]> {

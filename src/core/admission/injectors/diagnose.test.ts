@@ -686,3 +686,17 @@ test('a Job with an init container is reported if Krispr takes its classic sidec
   };
   assert.deepEqual(['1.28.0', '1.26.1'].map(isReported), [true, false]);
 });
+
+test('a CronJob that has kept its native sidecar is reported after all native revisions are gone', () => {
+  const key = 'shop/CronJob/sum';
+  const classic: Snapshot = {
+    ...healthy,
+    nativeSettings: [{ injector: 'istiod', revision: 'a-1', mode: 'auto' }],
+    nodes: [{ name: 'n-1', minor: 32 }],
+    workloads: [{ key, namespace: 'shop', revision: 'a-1', selectsRevision: false, kindDependences: ['job'] }],
+  };
+  const reported = [[], [{ workload: key, revision: 'a-1', isNative: true }]].map((lastJobProxies) =>
+    diagnose({ ...classic, lastJobProxies }).some(({ code }) => code === 'sidecar-kind'),
+  );
+  assert.deepEqual(reported, [false, true]);
+});

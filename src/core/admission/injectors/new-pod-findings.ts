@@ -17,15 +17,17 @@ import { type Injection, injectorsFor, isLabelledByKrispr } from './template-fin
 interface Facts {
   readonly workloads: readonly WorkloadFacts[];
   readonly proxies: readonly RunningProxies[];
+  readonly lastJobProxies?: readonly RunningProxies[];
   readonly nodes: readonly NodeFacts[];
 }
 
 type Revisions = Readonly<Record<'before' | 'next', readonly string[]>>;
 
-export function newPodFindings({ workloads, proxies, nodes }: Facts, injection: Injection, ofIstiods: SidecarKinds) {
+export function newPodFindings(facts: Facts, injection: Injection, ofIstiods: SidecarKinds) {
+  const { workloads, proxies, lastJobProxies = [], nodes } = facts;
   const own = injectedByFairway(injection.injectors);
   const present = withOwnInjectors(ofIstiods, own, nodes);
-  const byWorkload = Map.groupBy(proxies, ({ workload }) => workload);
+  const byWorkload = Map.groupBy([...proxies, ...lastJobProxies], ({ workload }) => workload);
   return workloads.flatMap((workload): readonly Problem[] => {
     const { key, namespace, kindDependences, mayDependOnKind, isOutside, hasRejectedPods = false } = workload;
     if (isOutside === true || ((kindDependences ?? mayDependOnKind) === undefined && !hasRejectedPods)) return [];
@@ -55,8 +57,9 @@ function findingsOf(
   kinds: SidecarKinds,
 ): readonly Problem[] {
   const { kindDependences, mayDependOnKind, hasRejectedPods = false } = workload;
-  const isBecauseOfKind = ofKind(workload, { ...revisions, next: current }, kinds).length > 0;
-  const ofDependence = ofKind(workload, revisions, kinds);
+  const had = [...revisions.before.map((revision) => kinds.get(revision)), ...running.map(({ isNative }) => isNative)];
+  const isBecauseOfKind = ofKind(workload, had, current, kinds).length > 0;
+  const ofDependence = ofKind(workload, had, revisions.next, kinds);
   const found = [...(hasRejectedPods ? [rejected(isBecauseOfKind)] : []), ...ofDependence];
   const isPossible = mayDependOnKind === true && ofDependence.length === 0 && !kindDependences?.some(hasClassicProxy);
   const known = [
@@ -72,13 +75,14 @@ function hasClassicProxy(dependence: KindDependence): boolean {
 }
 
 /**
- * `before` are the revisions that its pods may have had so far. They matter only for Jobs, many of which end a classic proxy in a script,
+ * `had` are the kinds that its pods may have had so far (true: native). They matter only for Jobs, many of which end a classic proxy in a script,
  * for limits, because a mesh can give its proxies lower ones, and for files, which the proxy may not need at its start.
  * Other pods that run prove nothing, because the setting of their istiod may have changed since.
  */
 function ofKind(
   { kindDependences = [] }: WorkloadFacts,
-  { before, next }: Revisions,
+  had: readonly (boolean | undefined)[],
+  next: readonly string[],
   kinds: SidecarKinds,
 ): readonly Problem[] {
   const found = kindDependences.flatMap((dependence) => {
@@ -88,7 +92,7 @@ function ofKind(
     const isOpposed = kindDependences.some((each) => needsNativeSidecar(each) !== needed);
     if (revision === undefined || (isOpposed && revision !== next[0])) return [];
     const mayWorkWithBoth = ['job', 'limits', 'files'].includes(dependence);
-    if (mayWorkWithBoth && !before.some((each) => kinds.get(each) === needed)) return [];
+    if (mayWorkWithBoth && !had.includes(needed)) return [];
     return sidecarKindProblems([dependence], { wasNative: needed, isNative: !needed }, revision);
   });
   return found.slice(0, 1);

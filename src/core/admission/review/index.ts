@@ -6,7 +6,8 @@ export { type Answer, readReview, writeReview } from './envelope.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
 export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
 export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';
-export { type KnownOwners, ProvenKinds, workingPods } from './proven-kinds.ts';
+export { podSubject } from './pod-subject.ts';
+export { cronJobByName, type KnownOwners, ProvenKinds, workingPods } from './proven-kinds.ts';
 export { failedCreations, mayRejectGuard, Rejections } from './rejections.ts';
 export { noRules, type ReadRules, type RuleFiles, readRules, rulesFrom } from './rules.ts';
 export {

@@ -119,6 +119,6 @@ function cronJobOf({ controller }: OwnerRecord): OwnerReference | undefined {
 }
 
 /** For a Job that is not in the cache yet. A CronJob appends the scheduled minute to its own name. */
-function cronJobByName({ kind, name }: OwnerReference): string | undefined {
+export function cronJobByName({ kind, name }: Pick<OwnerReference, 'kind' | 'name'>): string | undefined {
   return kind === 'Job' ? /^(.+)-\d{8}$/.exec(name)?.[1] : undefined;
 }
