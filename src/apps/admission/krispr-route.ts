@@ -53,14 +53,14 @@ export function krisprRoute(options: Options): Route {
 type Decided = Extract<Outcome, { kind: 'decided' }>;
 
 function rememberChanges(
-  { verdict, summary, origin, keepsKind }: Decided,
+  { verdict, summary, origin, keepsKindWith }: Decided,
   { caches: { rejections }, nowMs }: Options,
 ): void {
   if (origin === undefined || summary.dryRun) return;
   if (verdict.kind === 'label' && verdict.because !== 'rejected')
     rejections?.labelled(origin, verdict.revision, nowMs());
   if (summary.guarded) rejections?.guarded(origin, nowMs());
-  if (verdict.kind === 'label' && keepsKind) rejections?.keptKind(origin, verdict.revision, nowMs());
+  if (keepsKindWith !== undefined) rejections?.keptKind(origin, keepsKindWith, nowMs());
 }
 
 /** The current input of a review besides its body. */

@@ -3,8 +3,6 @@ import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/jso
 import { listNames } from '../std/list-names.ts';
 import { discoverySelectorsOf } from './discovery.ts';
 import type { Labels } from './labels.ts';
-import { pluginNamespaceSelectors } from './plugin-namespaces.ts';
-import type { ObjectType } from './selecting-objects.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
 
 export interface NamespaceSelection {
@@ -14,18 +12,21 @@ export interface NamespaceSelection {
   readonly selectors: readonly Selector[];
 }
 
-const readers: Readonly<Record<string, (object: JsonObject) => readonly (readonly unknown[])[]>> = {
-  'v1 ConfigMap': (configMap) => [discoverySelectorsOf(configMap)],
-  'networking.k8s.io/v1 NetworkPolicy': peerSelectors,
-  'gateway.networking.k8s.io/v1 Gateway': routeSelectors,
+const readers = {
+  ConfigMap: (configMap: JsonObject) => [discoverySelectorsOf(configMap)],
+  NetworkPolicy: peerSelectors,
+  Gateway: routeSelectors,
 };
 
-/** Every type but ConfigMap, NetworkPolicy and Gateway counts as the policy of a network plugin. */
-export function namespaceSelections([apiVersion, kind]: ObjectType, object: JsonObject): readonly NamespaceSelection[] {
-  const metadata = objectAt(object, 'metadata');
-  const by = [textAt(metadata, 'namespace'), kind, nameOf(metadata)].filter(Boolean).join('/');
-  const read = readers[`${apiVersion} ${kind}`] ?? pluginNamespaceSelectors;
-  return read(object).map((some) => ({ by, selectors: some.map(workloadSelector) }));
+export function namespaceSelections(
+  kind: keyof typeof readers,
+  objects: readonly JsonObject[],
+): readonly NamespaceSelection[] {
+  return objects.flatMap((object) => {
+    const metadata = objectAt(object, 'metadata');
+    const by = `${textAt(metadata, 'namespace')}/${kind}/${nameOf(metadata)}`;
+    return readers[kind](object).map((some) => ({ by, selectors: some.map(workloadSelector) }));
+  });
 }
 
 /** The objects that select a namespace only before its labels change. */

@@ -46,7 +46,11 @@ export function guardPod(
     ...(kubernetesMinor === undefined ? {} : { kubernetesMinor }),
   });
   const verdict = mutator.applies(subject);
-  if (verdict.kind === 'applies') return unlessObstructed(patchOf(mutator, subject), obstacles);
+  if (verdict.kind === 'applies')
+    return unlessObstructed(
+      { patch: patchOf(mutator, subject), warnings: verdict.remarks.map(({ message }) => message) },
+      obstacles,
+    );
   const isWarning = verdict.kind === 'skips' && verdict.remark.severity === 'warning';
   return isWarning ? { patch: [], warnings: [verdict.remark.message] } : nothing;
 }
@@ -55,8 +59,8 @@ const nothing: Guarded = { patch: [], warnings: [] };
 
 type Obstacles = Readonly<Record<'wasRejected' | 'staysUnguarded', boolean>>;
 
-function unlessObstructed(patch: Guarded['patch'], { wasRejected, staysUnguarded }: Obstacles): Guarded {
-  if (patch.length === 0 || !(wasRejected || staysUnguarded)) return { patch, warnings: [] };
+function unlessObstructed(guarded: Guarded, { wasRejected, staysUnguarded }: Obstacles): Guarded {
+  if (guarded.patch.length === 0 || !(wasRejected || staysUnguarded)) return guarded;
   const cause = wasRejected ? 'a pod with it was rejected' : 'its classic sidecar could end before the guard';
   return { patch: [], warnings: [`no shutdown guard, because ${cause}`] };
 }

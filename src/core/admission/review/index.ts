@@ -7,7 +7,7 @@ export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
 export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
 export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';
 export { podSubject } from './pod-subject.ts';
-export { cronJobByName, type KnownOwners, ProvenKinds, workingPods } from './proven-kinds.ts';
+export { type KnownOwners, ProvenKinds, workingPods } from './proven-kinds.ts';
 export { failedCreations, mayRejectGuard, Rejections } from './rejections.ts';
 export { noRules, type ReadRules, type RuleFiles, readRules, rulesFrom } from './rules.ts';
 export {

@@ -1,14 +1,7 @@
 // Krispr's answer to an admission review, and the facts to log and count. Every review that can be answered is allowed.
 
 import { type Holds } from '../../rollout/hold/index.ts';
-import {
-  outsideMesh,
-  type PatchOperation,
-  patchOf,
-  type Remark,
-  revisionLabel,
-  type Subject,
-} from '../../rollout/mutate/index.ts';
+import { outsideMesh, type PatchOperation, type Subject } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { brokenAgentReason, limitName, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide } from './decide.ts';
@@ -17,12 +10,12 @@ import { type Answer, type PassReason, type PodRequest, readReview } from './env
 import { type GuardContext, guardPod } from './guard.ts';
 import { type HarmContext, harmTest } from './harm.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
+import { changeOf } from './pod-change.ts';
 import { podSubject } from './pod-subject.ts';
-import type { ProvenKind, ProvenKinds } from './proven-kinds.ts';
+import type { ProvenKinds } from './proven-kinds.ts';
 import { type Origin, type Rejections, templateHashOf } from './rejections.ts';
 import type { Selectors } from './selection.ts';
 import type { Served } from './served.ts';
-import { keepSidecarKind } from './sidecar-kind.ts';
 import type { Verdict } from './verdict.ts';
 
 /** What the server has read before the review. All lookups are in memory. */
@@ -48,8 +41,8 @@ export type Outcome =
       readonly answer: Answer;
       readonly summary: ReviewSummary;
       readonly origin: Origin | undefined;
-      /** The pod gets the kind of sidecar of its predecessors. */
-      readonly keepsKind: boolean;
+      /** The pod's label, if it gets the kind of sidecar of its predecessors. */
+      readonly keepsKindWith: string | undefined;
     };
 
 /** For logs and Events. */
@@ -101,23 +94,20 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     { rules, served, holds, selectors, nowMs },
   );
   const revision = verdict.kind === 'label' ? verdict.revision : undefined;
-  const { patch, remarks, kind } =
-    revision === undefined
-      ? unchanged
-      : labelPod(subject, revision, context, lastKind(origin, revision, context, nowMs));
+  const change = changeOf({ subject, origin, label }, verdict, context, nowMs);
   const wasRejected = origin !== undefined && context.rejections?.hasGuarded(origin, nowMs) === true;
-  const guard = guardPod(subject, revision, context, { wasRejected, staysUnguarded: kind?.staysUnguarded === true });
-  const notes = [...(verdict.note === undefined ? [] : [verdict.note]), ...remarks, ...guard.warnings];
+  const guard = guardPod(subject, revision, context, { wasRejected, staysUnguarded: change.staysUnguarded === true });
+  const notes = [...(verdict.note === undefined ? [] : [verdict.note]), ...change.warnings, ...guard.warnings];
   const guarded = guard.patch.length > 0;
   const warnings = notes.map((text) => `krispr: ${text}`);
-  const answer = { uid, patch: joinPatches(patch, guard.patch), warnings, audit: audit(verdict, guarded) };
+  const answer = { uid, patch: joinPatches(change.patch, guard.patch), warnings, audit: audit(verdict, guarded) };
   const workload = workloadName(metadata, controller, owners);
   return {
     kind: 'decided',
     verdict,
     answer,
     origin,
-    keepsKind: kind?.isProven === true,
+    keepsKindWith: change.isProven === true ? (revision ?? label) : undefined,
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
 }
@@ -125,39 +115,6 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
 function breakTest(pod: Subject, label: string, { versionOf = versionOfRevision }: ReviewContext['rules']) {
   const at = (path: readonly string[]) => pod.at('template', path);
   return (revision: string) => brokenAgentReason(at, { from: versionOf(label), to: versionOf(revision) });
-}
-
-function lastKind(
-  origin: (OwnerReference & Origin) | undefined,
-  revision: string,
-  context: ReviewContext,
-  nowMs: number,
-) {
-  if (origin === undefined) return undefined;
-  return context.rejections?.hasKeptKind(origin, revision, nowMs) === true
-    ? 'rejected'
-    : context.provenKinds?.of(origin);
-}
-
-const unchanged = { patch: [], remarks: [], kind: undefined };
-
-/** The patch that sets the pod's label, by the same mutator as in CI, with its warnings. */
-function labelPod(subject: Subject, revision: string, context: ReviewContext, last?: ProvenKind | 'rejected') {
-  const { namespaceLabels, rules } = context;
-  const mutator = revisionLabel({
-    revisionOf: () => ({ kind: 'assigned', revision }),
-    labelsOf: namespaceLabels,
-    unlabelled: rules.unlabelled,
-  });
-  const verdict = mutator.applies(subject);
-  const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
-  const kind = keepSidecarKind(subject, revision, context, last);
-  const warnings = [...remarks.filter(isForOwners).map(({ message }) => message), ...kind.warnings];
-  return {
-    patch: [...patchOf(mutator, subject), ...kind.patch],
-    remarks: warnings,
-    kind,
-  };
 }
 
 /** Each part is computed for the original pod, so two can add the same map. The second would replace the first. */
@@ -168,11 +125,6 @@ function joinPatches(first: readonly PatchOperation[], second: readonly PatchOpe
     return { ...each, value: { ...earlier.value, ...each.value } };
   });
   return [...first, ...joined];
-}
-
-/** Every object of an API server has managedFields, so the warning about exported objects is left out. Krispr keeps the kind of sidecar itself. */
-function isForOwners({ severity, code }: Remark): boolean {
-  return severity === 'warning' && code !== 'exported-object' && code !== 'sidecar-kind';
 }
 
 function audit(verdict: Verdict, guarded: boolean): Record<string, string> {

@@ -54,7 +54,7 @@ test('a deleted Job proves the kind for the next Job of its CronJob, even before
   kinds.put(podOf(firstRun, 'initContainers'));
   owners.delete(firstRun.uid);
   const next = record('Job', 'night-29978640');
-  assert.deepEqual(of(next), { isNative: true, isGuarded: false, isOutdated: false });
+  assert.deepEqual(of(next), { isNative: true, isGuarded: false, isOutdated: false, chosenBy: 'default' });
   owners.set(night.uid, { ...night, specWrittenMs: 2000 });
   assert.deepEqual(of(next), { isNative: true, isGuarded: false, isOutdated: true });
 });

@@ -2,7 +2,14 @@
 // StatefulSet or CronJob has none when it creates the next one.
 import { asObject, objectAt, textAt } from '../../std/json.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { guardAnnotation, hasNativeSidecar, textMap } from '../../workload/index.ts';
+import {
+  guardAnnotation,
+  hasNativeSidecar,
+  injectedRevision,
+  nativeSidecarKey,
+  textMap,
+  validRevisionName,
+} from '../../workload/index.ts';
 import { controllerOf, type OwnerRecord, type OwnerReference } from './owner.ts';
 import { type Origin, templateHashOf } from './rejections.ts';
 
@@ -15,6 +22,8 @@ export const workingPods = {
 export interface ProvenKind {
   readonly isNative: boolean;
   readonly isGuarded: boolean;
+  /** The revision whose injector chose this kind; undefined if an annotation did. */
+  readonly chosenBy?: string | undefined;
   /** The CronJob has changed since, so its template may differ. */
   readonly isOutdated: boolean;
 }
@@ -62,7 +71,7 @@ export class ProvenKinds {
     const owner = proof && this.#owners.get(proof.uid);
     if (owner === undefined || proof?.templateHash !== controller.templateHash) return undefined;
     const isOutdated = cronJob !== undefined && (owner.specWrittenMs ?? 0) > proof.createdMs;
-    return { isNative: proof.isNative, isGuarded: proof.isGuarded, isOutdated };
+    return { isNative: proof.isNative, isGuarded: proof.isGuarded, chosenBy: proof.chosenBy, isOutdated };
   }
 
   get size(): number {
@@ -107,6 +116,7 @@ function proofOf(pod: unknown): Proof | undefined {
     createdMs: parseTimestamp(metadata['creationTimestamp']) ?? 0,
     isNative,
     isGuarded: guardAnnotation in annotations,
+    chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
   };
 }
 
@@ -119,6 +129,6 @@ function cronJobOf({ controller }: OwnerRecord): OwnerReference | undefined {
 }
 
 /** For a Job that is not in the cache yet. A CronJob appends the scheduled minute to its own name. */
-export function cronJobByName({ kind, name }: Pick<OwnerReference, 'kind' | 'name'>): string | undefined {
+function cronJobByName({ kind, name }: OwnerReference): string | undefined {
   return kind === 'Job' ? /^(.+)-\d{8}$/.exec(name)?.[1] : undefined;
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
+import { changeOf } from './pod-change.ts';
 import { podSubject } from './pod-subject.ts';
 import { noRules } from './rules.ts';
 import { keepSidecarKind } from './sidecar-kind.ts';
@@ -36,4 +37,24 @@ for (const [name, before, revision, annotation, warnings] of [
     const found = keepSidecarKind(pod, revision, { rules, served, namespaceLabels: () => ({}) }, proven);
     const [value] = found.patch.map((each) => 'value' in each && each.value);
     assert.deepEqual([value, found.warnings.length], [annotation, warnings]);
+  });
+
+for (const [what, because, last, namespaceLabels, isKept] of [
+  ['a hold', 'current', { chosenBy: '1-26-0' }, {}, true],
+  ['a pod that kept its kind', 'young', {}, {}, true],
+  ['a pod of the same revision', 'current', { chosenBy: '1-27-0' }, {}, false],
+  ['a change of its CronJob', 'current', { isOutdated: true }, {}, false],
+  ['a rejection', 'rejected', {}, {}, false],
+  ['a pod of its labelled namespace', 'current', { chosenBy: '1-26-0' }, { 'istio.io/rev': '1-26-0' }, false],
+] as const)
+  test(`after ${what}, a pod whose label stays keeps its classic sidecar: ${isKept}`, () => {
+    const subject = podSubject('shop', { metadata: { annotations: {} }, spec: { initContainers } });
+    const origin = { group: 'apps', kind: 'ReplicaSet', name: 'web', namespace: 'shop', uid: 'u', templateHash: '' };
+    const provenKinds = { of: () => ({ isNative: false, isGuarded: false, isOutdated: false, ...last }) };
+    const context = { ...noRules({}), served, namespaceLabels: () => namespaceLabels, provenKinds };
+    const { patch } = changeOf({ subject, origin, label: '1-27-0' }, { kind: 'leave', because }, context, 0);
+    assert.deepEqual(
+      patch.map((each) => 'value' in each && each.value),
+      isKept ? ['false'] : [],
+    );
   });

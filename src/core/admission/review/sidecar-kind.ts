@@ -26,10 +26,11 @@ const classicCauses: Partial<Record<KindDependence, string>> = {
   files: 'files of an init container',
 };
 
-interface Context {
+export interface KindContext {
   readonly rules: Rules;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly served: Served | undefined;
+  readonly revisionBehind?: ((label: string) => string) | undefined;
   readonly kubernetesMinor?: number | undefined;
 }
 
@@ -43,24 +44,42 @@ const uncertain: readonly KindDependence[] = ['job', 'early', 'limits', 'files']
 export function keepSidecarKind(
   pod: Subject,
   revision: string,
-  context: Context,
+  context: KindContext,
   proven?: ProvenKind | 'rejected',
 ): KeptKind {
   const relabelled = relabelledPod(pod, revision, context);
   const reason = relabelled.reasons.find((each) => mustKeep(each, relabelled, context));
   if (reason !== undefined && !uncertain.includes(reason)) return keepFor(pod, reason);
   if (!mayGuess(pod, relabelled.label, context)) return unchanged;
-  if (proven === 'rejected')
-    return { patch: [], warnings: ['the kind of sidecar is not kept, because a pod with it was rejected'] };
+  if (proven === 'rejected') return notKept;
   if (proven === undefined || !stillHolds(proven, relabelled)) return reason ? keepFor(pod, reason) : unchanged;
+  return keepProven(pod, proven, relabelled, context);
+}
+
+/** For a pod that keeps its label. Earlier pods with its template can have had another revision, by a hold or a label of the namespace. */
+export function keepEarlierKind(
+  pod: Subject,
+  label: string,
+  context: KindContext,
+  proven?: ProvenKind | 'rejected',
+): KeptKind {
+  if (proven === undefined || !mayGuess(pod, '', context)) return unchanged;
+  if (proven === 'rejected') return notKept;
+  if (proven.isOutdated || proven.chosenBy === (context.revisionBehind?.(label) ?? label)) return unchanged;
+  const facts = relabelledPod(pod, label, context);
+  return stillHolds(proven, facts) ? keepProven(pod, proven, facts, context) : unchanged;
+}
+
+function keepProven(pod: Subject, proven: ProvenKind, relabelled: Relabelled, context: KindContext): KeptKind {
   if (!mayDependOn(proven, relabelled)) return unchanged;
   const { isNative, isGuarded } = proven;
-  if (!isUnusual(proven, revision, context)) return { ...annotate(pod, isNative, undefined), isProven: true };
+  if (!isUnusual(proven, relabelled.revision, context))
+    return { ...annotate(pod, isNative, undefined), isProven: true };
   const warning = `the sidecar stays ${isNative ? 'native' : 'classic'}, but a deploy can change that`;
   return { ...annotate(pod, isNative, warning), isProven: true, staysUnguarded: !isNative && !isGuarded };
 }
 
-interface KeptKind {
+export interface KeptKind {
   readonly patch: readonly PatchOperation[];
   readonly warnings: readonly string[];
   readonly isProven?: boolean;
@@ -74,13 +93,14 @@ function keepFor(pod: Subject, reason: KindDependence): KeptKind {
 }
 
 const unchanged = { patch: [], warnings: [] };
+const notKept = { patch: [], warnings: ['the kind of sidecar is not kept, because a pod with it was rejected'] };
 
 function annotate(pod: Subject, isNative: boolean, warning: string | undefined) {
   const warnings = warning === undefined ? [] : [`${warning}; choose with ${nativeSidecarKey}`];
   return { patch: setMember(pod, 'template', path, String(isNative)), warnings };
 }
 
-function relabelledPod(pod: Subject, revision: string, { rules }: Context): Relabelled {
+function relabelledPod(pod: Subject, revision: string, { rules }: KindContext): Relabelled {
   const at = (below: readonly string[]) => pod.at('template', below);
   const assignment = rules.assignmentOf(pod.namespace ?? '');
   return {
@@ -106,7 +126,7 @@ function mayDependOn({ isNative }: ProvenKind, { reasons, hasInitContainer }: Re
 }
 
 /** Whether the revision is known to inject the other kind by default. */
-function isUnusual({ isNative }: ProvenKind, revision: string, { rules, served, kubernetesMinor }: Context) {
+function isUnusual({ isNative }: ProvenKind, revision: string, { rules, served, kubernetesMinor }: KindContext) {
   const version = (rules.versionOf ?? versionOfRevision)(revision);
   const isOwn = served?.own?.includes(revision) === true;
   return (
@@ -118,7 +138,7 @@ function isUnusual({ isNative }: ProvenKind, revision: string, { rules, served, 
  * False for a pod that names other templates, because these may work with only one kind of sidecar.
  * Also false for an unlabelled pod in a labelled namespace, because Krispr does not change its revision.
  */
-function mayGuess(pod: Subject, label: string, { namespaceLabels }: Context): boolean {
+function mayGuess(pod: Subject, label: string, { namespaceLabels }: KindContext): boolean {
   const templates = textOf(pod.at('template', ['metadata', 'annotations', templatesKey])) ?? 'sidecar';
   const isOverridden = label === '' && overridingLabel(namespaceLabels(pod.namespace ?? '') ?? {}) !== undefined;
   return templates === 'sidecar' && !isOverridden;
@@ -137,7 +157,7 @@ interface Relabelled {
 function mustKeep(
   reason: KindDependence,
   { reasons, hasInitContainer, label, revision, assigned }: Relabelled,
-  { rules: { versionOf = versionOfRevision }, served, kubernetesMinor }: Context,
+  { rules: { versionOf = versionOfRevision }, served, kubernetesMinor }: KindContext,
 ): boolean {
   const changeFrom = (old: string) =>
     defaultKindChange({ from: versionOf(old), to: versionOf(revision) }, kubernetesMinor);

@@ -29,16 +29,9 @@ export function delayHelpers(subject: Subject, sleeps: Sleeps): readonly PatchOp
 /** The helpers whose sleep the guard extends, with the new sleep. The first container is left out, because it is usually the application. */
 export function delaysOf(containers: readonly JsonObject[], sleeps: Sleeps) {
   if (sleeps.seconds <= sleeps.added) return [];
-  const [first, ...later] = applicationsOf(containers);
-  const helpers = helpersOf(containers, sleeps);
-  return later.filter(onlySleeps).flatMap((helper) => {
-    const own = preStopSeconds(helper);
-    const shifted = own + sleeps.seconds - sleeps.added;
-    if (helpers.includes(helper)) return { helper, seconds: shifted };
-    // A second server may be the application, whose classic proxy may not outlast a long sleep. So it gets only the margin.
-    const seconds = Math.min(shifted, sleeps.seconds + marginSeconds);
-    return isServer(first ?? {}) && hasOwnSleep(helper, sleeps.added) && seconds > own ? { helper, seconds } : [];
-  });
+  return helpersOf(containers, sleeps)
+    .filter((helper) => helper !== containers.find((each) => !isProxy(each)) && onlySleeps(helper))
+    .map((helper) => ({ helper, seconds: preStopSeconds(helper) + sleeps.seconds - sleeps.added }));
 }
 
 /** Skips a pod with a helper that would end too early, and whose sleep the guard does not extend. */
@@ -58,13 +51,9 @@ export function skipsStopOrder(containers: readonly JsonObject[], sleeps: Sleeps
 
 /** A container with its own sleep and without a port counts as a helper, if the guard delays the first container or one with a port. */
 function helpersOf(containers: readonly JsonObject[], { added }: Sleeps): readonly JsonObject[] {
-  const others = applicationsOf(containers);
+  const others = containers.slice(0, mostContainers).filter((each) => !isProxy(each));
   const delaysApplication = others.slice(0, 1).some(isUnguarded) || others.some(isServer);
   return delaysApplication ? others.filter((each) => !hasPort(each) && hasOwnSleep(each, added)) : [];
-}
-
-function applicationsOf(containers: readonly JsonObject[]): readonly JsonObject[] {
-  return containers.slice(0, mostContainers).filter((each) => !isProxy(each));
 }
 
 function hasOwnSleep(container: JsonObject, addedSeconds: number): boolean {
