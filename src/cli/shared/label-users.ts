@@ -1,19 +1,23 @@
 // Reads the objects that depend on the labels of namespaces, other than injectors.
 import type { AdoptionFacts } from '../../core/admission/adoption/index.ts';
-import type { JsonObject } from '../../core/std/json.ts';
+import { asObject, type JsonObject } from '../../core/std/json.ts';
 import {
   gatewayNameKey,
+  globalPolicyTypes,
   isIstioGateway,
+  listPath,
   type ManualGateway,
   managedGatewayKey,
   manualGatewayOf,
   namespaceSelections,
   overridingLabel,
+  pluginPolicyTypes,
+  pluginSelections,
   revisionKey,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { ofControlPlanes } from './control-planes.ts';
-import { listIfServed, type Named } from './list-objects.ts';
+import { listIfServed, type Named, noneIfForbidden } from './list-objects.ts';
 
 const gatewayApi = '/apis/gateway.networking.k8s.io/v1';
 const gatewaysPath = `${gatewayApi}/gateways`;
@@ -34,10 +38,20 @@ export async function readLabelUsers(cluster: ApiServer, namespaces: AdoptionFac
       ...namespaceSelections('ConfigMap', await ofControlPlanes(cluster, configMaps)),
       ...namespaceSelections('NetworkPolicy', policies),
       ...namespaceSelections('Gateway', gateways),
+      ...(isNeeded ? await readPluginSelections(cluster) : []),
     ],
     unlabelledGateways: unlabelledAmong(gateways, deployments),
     manualGateways: gateways.flatMap((each) => manualGatewayOf(each) ?? []),
   };
+}
+
+/** Skips the types that the account may not list. */
+async function readPluginSelections(cluster: ApiServer) {
+  const lists = [...pluginPolicyTypes, ...globalPolicyTypes].map(async (type) => {
+    const keep = (each: unknown) => pluginSelections(type, asObject(each));
+    return (await listIfServed(cluster, listPath(type), undefined, keep).catch(noneIfForbidden)) ?? [];
+  });
+  return (await Promise.all(lists)).flat(2);
 }
 
 /** Those of the whole cluster, or of one namespace. */

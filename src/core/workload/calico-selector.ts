@@ -1,7 +1,6 @@
 // Calico's selectors, which are texts such as `app == 'web' && has(tier)` (docs.tigera.io, "Network policy", "Selectors").
-import { namespaceNameKey, revisionKey } from './labels.ts';
-import { overridingKeys } from './namespace-label.ts';
-import type { Selector } from './selector.ts';
+import { revisionKey } from './labels.ts';
+import { type LabelTest, labelTest, maxSelectorDepth, negated, type Selector } from './selector.ts';
 
 type Expression = NonNullable<Selector['matchExpressions']>[number];
 
@@ -16,16 +15,33 @@ export function calicoSelector(text: string): Selector {
   return { matchExpressions: [{ key: revisionKey, operator: 'In', values: quotedIn(text) }] };
 }
 
-/** For a `namespaceSelector`: one selector for each side of `||`. Any other text counts as a selector of the labels of injection that it names. */
-export function calicoAlternatives(text: string): readonly Selector[] {
-  const named = text.replaceAll('projectcalico.org/name', namespaceNameKey);
-  const sides = named.split('||').map((side) => side.split('&&').map((term) => expressionOf(term.trim())));
-  if (sides.every((terms) => terms.every((term) => term !== undefined)))
-    return sides.map((matchExpressions) => ({ matchExpressions }));
-  const values = quotedIn(text);
-  return overridingKeys
-    .filter((key) => text.includes(key))
-    .map((key) => ({ matchExpressions: [{ key, operator: text.includes(`has(${key}`) ? 'Exists' : 'In', values }] }));
+const tokenPattern = /(?:has|all|global)\([^()]*\)|\w(?:'[^']*'|"[^"]*"|[^()&|'"])*|&&|\|\||[()!]/g;
+/** Limits the time and the stack for a hostile policy. */
+const maxLength = 2000;
+
+/** Evaluates a whole text, also with `||`, `!` and parentheses. Terms that are not known, such as `all()`, count as true. */
+export function calicoTest(text: string): LabelTest {
+  const tokens = [...(text.slice(0, maxLength).match(tokenPattern) ?? [])].reverse();
+  const take = (token: string): boolean => tokens.at(-1) === token && tokens.pop() !== undefined;
+  const joined = (operator: string, readPart: () => LabelTest): LabelTest => {
+    const parts = [readPart()];
+    while (take(operator)) parts.push(readPart());
+    return (labels) => parts[operator === '&&' ? 'every' : 'some']((part) => part(labels));
+  };
+  const readAll = (depth: number) => joined('||', () => joined('&&', () => readTerm(depth + 1)));
+  const readTerm = (depth: number): LabelTest => {
+    if (depth < maxSelectorDepth && take('!')) return negated(readTerm(depth + 1));
+    if (depth >= maxSelectorDepth || !take('(')) return termTest(tokens.pop()?.trim() ?? '');
+    const inner = readAll(depth);
+    take(')');
+    return inner;
+  };
+  return readAll(0);
+}
+
+function termTest(term: string): LabelTest {
+  const expression = expressionOf(term);
+  return labelTest(expression && { matchExpressions: [expression] });
 }
 
 /** A selector that changes its result in the same way as `notSelector` when the revision of a pod changes. */

@@ -90,7 +90,13 @@ export {
   switchesInjectionOff,
   withoutOverriding,
 } from './namespace-label.ts';
-export { losingNamespace, type NamespaceSelection, namespaceSelections, reselectHint } from './namespace-selectors.ts';
+export {
+  losingNamespace,
+  type NamespaceSelection,
+  namespaceSelections,
+  pluginSelections,
+  reselectHint,
+} from './namespace-selectors.ts';
 export {
   firstNativeSidecarMinor,
   isNativeByDefault,

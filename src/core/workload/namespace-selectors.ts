@@ -3,13 +3,15 @@ import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/jso
 import { listNames } from '../std/list-names.ts';
 import { discoverySelectorsOf } from './discovery.ts';
 import type { Labels } from './labels.ts';
-import { type Selector, selects, workloadSelector } from './selector.ts';
+import { pluginNamespaceTests } from './plugin-namespaces.ts';
+import type { ObjectType } from './selecting-objects.ts';
+import { type LabelTest, labelTest, workloadSelector } from './selector.ts';
 
 export interface NamespaceSelection {
   /** namespace/Kind/name */
   readonly by: string;
-  /** One of them has to match. */
-  readonly selectors: readonly Selector[];
+  /** Traffic can fail if this stops being true for a namespace. */
+  readonly test: LabelTest;
 }
 
 const readers = {
@@ -22,11 +24,23 @@ export function namespaceSelections(
   kind: keyof typeof readers,
   objects: readonly JsonObject[],
 ): readonly NamespaceSelection[] {
-  return objects.flatMap((object) => {
-    const metadata = objectAt(object, 'metadata');
-    const by = `${textAt(metadata, 'namespace')}/${kind}/${nameOf(metadata)}`;
-    return readers[kind](object).map((some) => ({ by, selectors: some.map(workloadSelector) }));
-  });
+  return objects.flatMap((object) =>
+    readers[kind](object).map((some) => {
+      const tests = some.map(workloadSelector).map(labelTest);
+      return { by: keyOf(kind, object), test: (labels: Labels) => tests.some((test) => test(labels)) };
+    }),
+  );
+}
+
+/** For `pluginPolicyTypes` and `globalPolicyTypes`. */
+export function pluginSelections([apiVersion, kind]: ObjectType, policy: JsonObject): readonly NamespaceSelection[] {
+  const by = keyOf(kind === 'NetworkPolicy' ? `${kind}.${apiVersion.split('/')[0]}` : kind, policy);
+  return pluginNamespaceTests(policy).map((test) => ({ by, test }));
+}
+
+function keyOf(kind: string, object: JsonObject): string {
+  const metadata = objectAt(object, 'metadata');
+  return [textAt(metadata, 'namespace'), kind, nameOf(metadata)].filter(Boolean).join('/');
 }
 
 /** The objects that select a namespace only before its labels change. */
@@ -34,10 +48,7 @@ export function losingNamespace(
   selections: readonly NamespaceSelection[],
   { before, after }: { readonly before: Labels; readonly after: Labels },
 ): readonly string[] {
-  const losing = selections.filter(
-    ({ selectors }) =>
-      selectors.some((each) => selects(each, before)) && !selectors.some((each) => selects(each, after)),
-  );
+  const losing = selections.filter(({ test }) => test(before) && !test(after));
   return [...new Set(losing.map(({ by }) => by))];
 }
 

@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { changedSettings } from './revision-settings.ts';
 
+const limits = (all: Record<string, string | number>) => ({ proxy: { resources: { limits: all } } });
 const image = (name: string) => ({ proxy: { image: name } });
 
 for (const [from, to, count] of [
   [image('mirror:5000/proxyv2:1.26.0'), image('mirror:5000/proxyv2:1.27.0@sha256:ab'), 0],
   [image('mirror/proxyv2:1.26.0'), image('proxyv2'), 1],
   [image('mirror/proxy:1.26.0-fairway'), image('mirror/proxy:1.27.0'), 1],
+  [limits({ cpu: 2, memory: '1Gi' }), limits({ cpu: '2000m', memory: '1G' }), 1],
   [{}, { nativeNftables: false, trustBundleName: '', proxy_init: { forceApplyIptables: false } }, 0],
   [{ nativeNftables: true, caName: 'x', sds: { token: { aud: 'x' } } }, {}, 3],
 ] as const)

@@ -11,6 +11,7 @@ import {
   textAt,
 } from '../std/json.ts';
 import { listNames } from '../std/list-names.ts';
+import { parseQuantity } from '../std/quantity.ts';
 import { hasFairwayAgent } from './agent-version.ts';
 import { defaultRevision, revisionKey, textMap } from './labels.ts';
 import { meshConfigOf } from './mesh-config.ts';
@@ -92,6 +93,8 @@ function leavesOf(value: JsonValue, path: string): readonly (readonly [string, J
   if (path === 'values.global.tag') return hasFairwayAgent(JSON.stringify(value)) ? [[path, true]] : [];
   if (/^values\.global\.proxy(?:_init)?\.image$/.test(path) && typeof value === 'string')
     return [[path, value.replace(/(?::[\w.-]+)?(?:@[\w:]+)?$/, hasFairwayAgent(value) ? ':fairway' : '')]];
+  if (path.includes('.resources.') && typeof value !== 'object')
+    return [[path, String(parseQuantity(String(value)) ?? value)]];
   // These have an effect without any field.
   if (/^meshConfig\.(?:defaultHttpRetryPolicy|tcpKeepalive)$/.test(path) && isObject(value)) return [[path, value]];
   if (isObject(value) && path.length < maxPathLength)

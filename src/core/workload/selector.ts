@@ -41,6 +41,16 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
   );
 }
 
+export type LabelTest = (labels: Labels) => boolean;
+
+export function labelTest(selector: Selector | undefined): LabelTest {
+  return (labels) => selects(selector, labels);
+}
+
+export function negated(test: LabelTest): LabelTest {
+  return (labels) => !test(labels);
+}
+
 /** Every key that a selector looks at. */
 export function keysOf(selector: Selector | undefined): readonly string[] {
   const { matchLabels = {}, matchExpressions = [] } = selector ?? {};

@@ -105,7 +105,7 @@ const rows: readonly (readonly [
   [
     'ambient with a selector of its label',
     { ...ambient, ...enabled },
-    { selections: [{ by: 'edge/Gateway/edge', selectors: [{ matchLabels: enabled }] }] },
+    { selections: [{ by: 'edge/Gateway/edge', test: (labels) => 'istio-injection' in labels }] },
     'select',
   ],
   ['ambient with injection off', { ...ambient, 'istio-injection': 'disabled' }, {}, undefined],

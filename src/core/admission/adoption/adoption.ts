@@ -19,6 +19,7 @@ export interface PodTemplate {
   readonly hasOutdatedAgent?: true | undefined;
   readonly forwardsHooks?: true | undefined;
   readonly kindDependences?: readonly KindDependence[] | undefined;
+  readonly mayDependOnKind?: true | undefined;
   readonly rejections?: readonly Rejection[] | undefined;
   readonly customInjection?: Labels | undefined;
 }
