@@ -9,10 +9,11 @@ const injected = { 'sidecar.istio.io/status': '{}' };
 for (const [drain, script, annotations, expected] of [
   ['10s', 'sleep 8', injected, ['proxy-stops-first']],
   ['20s', 'sleep 8', injected, []],
-  ['2s', 'true', injected, ['proxy-stops-first']],
+  ['2s', 'true', injected, []],
+  ['2s', 'true', { ...injected, 'proxy.istio.io/config': 'terminationDrainDuration: 2s' }, ['proxy-stops-first']],
   ['20s', 'sleep 3; kill 1', injected, ['guard-helper']],
   ['10s', 'sleep 8', {}, []],
-  ['2s', 'true', { ...injected, 'fairway.dev/shutdown-guard': '5' }, []],
+  ['10s', 'sleep 8', { ...injected, 'fairway.dev/shutdown-guard': '5' }, []],
 ] as const)
   test(`a pod with a drain of ${drain}, the hook "${script}" and [${Object.keys(annotations).join()}]`, () => {
     const containers = [

@@ -21,7 +21,7 @@ import { raiseDrainDeadline } from './raise-drain-deadline.ts';
 import type { RevisionOf } from './revision-label.ts';
 import { skipsPatch } from './skips-patch.ts';
 import { longestSeconds, shortestSeconds, sleepSeconds } from './sleep-seconds.ts';
-import { delayHelpers, delaysOf, skipsStopOrder } from './stop-order.ts';
+import { delayHelpers, delaysOf, earlyServerRemarks, skipsStopOrder } from './stop-order.ts';
 
 export interface ShutdownGuardOptions {
   /** Seconds of the sleep. `auto` is the time until the readiness probe fails, at least 5 and at most 15. */
@@ -73,10 +73,11 @@ function verdictOf(subject: Subject, options: ShutdownGuardOptions): Verdict {
   }
   const impossible = skipsGrace(subject) ?? skipsKubernetes(kubernetesMinor);
   if (impossible !== undefined) return impossible;
-  const remarks = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
-  const containers = containersOf(subject, 'containers');
+  const ofDrain = assignment.kind === 'assigned' ? drainRemarks(subject, assignment.revision, options) : [];
+  const containers = containersOf(subject, 'containers').map(asObject);
   const sleeps = { seconds: sleepSeconds(containers, options.seconds), added: addedSeconds(subject) };
-  return skipsPatch(subject) ?? skipsStopOrder(containers.map(asObject), sleeps) ?? { kind: 'applies', remarks };
+  const remarks = [...ofDrain, ...earlyServerRemarks(containers, sleeps)];
+  return skipsPatch(subject) ?? skipsStopOrder(containers, sleeps) ?? { kind: 'applies', remarks };
 }
 
 function skipsGrace(subject: Subject): Verdict | undefined {

@@ -10,12 +10,13 @@ import { delayHelpers, skipsStopOrder } from './stop-order.ts';
 const mutators = [shutdownGuard({ seconds: 5, revisionOf: () => ({ kind: 'assigned', revision: '1-27-0' }) })];
 const ports = [{ containerPort: 80 }];
 
-for (const [script, fields, isGuarded] of [
+for (const [script, fields, isGuarded, warns = !isGuarded] of [
   ['sleep 5', {}, true],
   ['sleep 5; kill 1', {}, false],
   ['sleep 10; kill 1', {}, true],
   ['while pgrep app; do sleep 1; done', {}, true],
-  ['sleep 5', { ports }, true],
+  ['sleep 5', { ports }, true, true],
+  ['sleep 10', { ports }, true],
 ] as const)
   test(`a server beside a container with ${script} and ${JSON.stringify(fields)} is guarded: ${isGuarded}`, () => {
     const lifecycle = { preStop: { exec: { command: ['sh', '-c', script] } } };
@@ -25,7 +26,7 @@ for (const [script, fields, isGuarded] of [
     ];
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', namespace: 'shop' }, spec: { containers } };
     const { edits, remarks } = mutateStream(byteText(JSON.stringify(pod)), { mutators });
-    assert.deepEqual([edits.length > 0, remarks.some(({ code }) => code === 'guard-helper')], [isGuarded, !isGuarded]);
+    assert.deepEqual([edits.length > 0, remarks.some(({ code }) => code === 'guard-helper')], [isGuarded, warns]);
   });
 
 const action = { lifecycle: { preStop: { sleep: { seconds: 5 } } } };

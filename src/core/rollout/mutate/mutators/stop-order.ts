@@ -3,7 +3,7 @@
 import type { Value } from '../../../formats/manifest/index.ts';
 import { asList, asObject, type JsonObject, nameOf, objectsAt, valueAt } from '../../../std/json.ts';
 import { hasUncountedSleep, limitName, preStopSeconds } from '../../../workload/index.ts';
-import { type PatchOperation, setMember, type Verdict } from '../mutator.ts';
+import { type PatchOperation, type Remark, setMember, type Verdict } from '../mutator.ts';
 import type { Subject } from '../subject.ts';
 import { containersOf, isProxy, isUnguarded } from './guarded-containers.ts';
 
@@ -43,15 +43,41 @@ export function skipsStopOrder(containers: readonly JsonObject[], sleeps: Sleeps
   );
   const server = containers.find(isServer);
   if (helper === undefined || server === undefined) return undefined;
+  return { kind: 'skips', remark: orderRemark('no shutdown guard, because', { helper, server }, sleeps.seconds) };
+}
+
+/** Warns of a later container with a port and a short sleep. It may be the application, and a longer sleep could outlast its classic proxy. */
+export function earlyServerRemarks(containers: readonly JsonObject[], { seconds, added }: Sleeps): readonly Remark[] {
+  const [first = {}, ...later] = applicationsOf(containers);
+  const endsEarly = (each: JsonObject) => hasOwnSleep(each, added) && preStopSeconds(each) < seconds + marginSeconds;
+  const helper = isUnguarded(first) ? later.filter(hasPort).find(endsEarly) : undefined;
+  return helper === undefined
+    ? []
+    : [orderRemark('the shutdown guard is added, but', { helper, server: first }, seconds)];
+}
+
+function orderRemark(
+  start: string,
+  { helper, server }: Readonly<Record<'helper' | 'server', JsonObject>>,
+  seconds: number,
+): Remark {
   const [early, late] = [helper, server].map((each) => limitName(nameOf(each)));
-  const message = `no shutdown guard, because ${early} could then end before ${late}`;
-  const hint = `let ${early} sleep for at least ${leastSeconds} s, or give ${late} its own preStop hook`;
-  return { kind: 'skips', remark: { severity: 'warning', code: 'guard-helper', message, hint } };
+  const hint = `let ${early} sleep for at least ${seconds + marginSeconds} s, or give ${late} its own preStop hook`;
+  return {
+    severity: 'warning',
+    code: 'guard-helper',
+    message: `${start} ${early} could then end before ${late}`,
+    hint,
+  };
+}
+
+function applicationsOf(containers: readonly JsonObject[]): readonly JsonObject[] {
+  return containers.slice(0, mostContainers).filter((each) => !isProxy(each));
 }
 
 /** A container with its own sleep and without a port counts as a helper, if the guard delays the first container or one with a port. */
 function helpersOf(containers: readonly JsonObject[], { added }: Sleeps): readonly JsonObject[] {
-  const others = containers.slice(0, mostContainers).filter((each) => !isProxy(each));
+  const others = applicationsOf(containers);
   const delaysApplication = others.slice(0, 1).some(isUnguarded) || others.some(isServer);
   return delaysApplication ? others.filter((each) => !hasPort(each) && hasOwnSleep(each, added)) : [];
 }
