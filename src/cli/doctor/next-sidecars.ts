@@ -6,6 +6,7 @@ import { readSidecarKinds } from '../shared/istiods.ts';
 import { readRevisionDifferences } from '../shared/revision-differences.ts';
 import { readRunningKindProblems } from '../shared/running-kinds.ts';
 import { readLaterGrowth, readSidecarRejections } from '../shared/sidecar-rejections.ts';
+import { idleChanges } from './idle-namespaces.ts';
 import { nextRevisionFinder } from './next-revision.ts';
 
 export async function readNextSidecarProblems(
@@ -16,13 +17,14 @@ export async function readNextSidecarProblems(
   const reported = new Set(diagnosed.filter(({ code }) => code === 'sidecar-kind').map(({ path }) => path));
   const { changes, kept } = changesOf(snapshot, reported);
   const later = await readLaterGrowth(cluster, kept, snapshot.namespaces);
-  if (changes.length === 0) return later;
+  const idle = idleChanges(snapshot);
+  if (changes.length + idle.length === 0) return later;
   const kinds = await readSidecarKinds(cluster, snapshot.rules?.versionOf);
   return [
     ...(await readRunningKindProblems(cluster, changes, { kinds, reported })),
-    ...(await readSidecarRejections(cluster, changes, snapshot.namespaces)).problems,
+    ...(await readSidecarRejections(cluster, [...changes, ...idle], snapshot.namespaces)).problems,
     ...later,
-    ...(await readRevisionDifferences(cluster, changes)),
+    ...(await readRevisionDifferences(cluster, [...changes, ...idle.filter(({ isAssumed }) => !isAssumed)])),
   ];
 }
 

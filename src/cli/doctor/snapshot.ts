@@ -30,11 +30,11 @@ import {
   readIstiods,
   readNodes,
 } from '../shared/istiods.ts';
+import { readLastJobProxies } from '../shared/last-jobs.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
 import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
-import { readLastJobProxies } from './last-jobs.ts';
 import { readPolicy } from './policy.ts';
 import { probesOf } from './probe-namespaces.ts';
 import { readLost } from './selecting.ts';
@@ -81,8 +81,8 @@ async function describe(
   cluster: Cluster,
   all: readonly Workload[],
 ): Promise<Pick<Snapshot, 'workloads' | 'lastJobProxies'>> {
-  const workloads = await factsOf(cluster, all);
-  return { workloads, lastJobProxies: await readLastJobProxies(cluster, workloads) };
+  const chosen = (await readLastJobProxies(cluster)).filter(({ isNative }) => isNative !== undefined);
+  return { workloads: await factsOf(cluster, all), lastJobProxies: chosen };
 }
 
 async function withHolds(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { listServer } from '../shared/testing/list-server.ts';
 import { readHoldProblems } from './hold-problems.ts';
 
 const policy = { metadata: { name: 'deny', namespace: 'shop', labels: { 'istio.io/rev': 'b-2' } } };
@@ -192,4 +193,21 @@ test('a hold warns if the proxy of its revision ends before the shutdown guard o
   const hold = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
   const problems = await readHoldProblems({ send: answer } as Cluster, hold);
   assert.ok(problems.some(({ code }) => code === 'proxy-stops-first'));
+});
+
+test('a hold reports that the running pods exceed their quota with its proxy', async () => {
+  const podOf = (revision: string, memory: string) => ({
+    metadata: injectedPod(revision).metadata,
+    spec: { containers: [{ name: 'app' }, { name: 'istio-proxy', resources: { limits: { memory } } }] },
+  });
+  const full = { 'limits.memory': '1Gi' };
+  const quota = { metadata: policy.metadata, spec: { hard: full }, status: { used: full } };
+  const lister = listServer({ resourcequotas: [quota], pods: [podOf('b-2', '1Gi')] });
+  const answer: Cluster['send'] = async (request) => {
+    if (request.method === 'POST') return { status: 201, body: podOf('a-1', '2Gi') };
+    return request.path.includes('/shop/') ? await lister.send(request) : { status: 403, body: {} };
+  };
+  const hold = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+  const problems = await readHoldProblems({ send: answer } as Cluster, hold);
+  assert.equal(problems.find(({ code }) => code === 'sidecar-rejected')?.severity, 'error');
 });

@@ -26,12 +26,13 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
-import { dryRunPod } from '../shared/dry-run-pod.ts';
+import { dryRunPod, dryRunSidecar } from '../shared/dry-run-pod.ts';
 import { readGuardedProxyProblems } from '../shared/guarded-proxy.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { customInjectionOfPod } from '../shared/pods.ts';
 import { readRevisionDifferences } from '../shared/revision-differences.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
+import { readGrowth } from '../shared/sidecar-growth.ts';
 import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
 import { readTemplate } from './read-template.ts';
@@ -53,6 +54,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...(await readKeptAgents(cluster, pods, hold)),
     ...(await readSidecarKindProblems(cluster, pods, hold)),
     ...(await readGuard(cluster, pods, hold)),
+    ...(await readQuotas(cluster, pods, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
     ...(await readTemplateRejections(cluster, users)).problems,
   ];
@@ -137,6 +139,13 @@ async function readGuard(cluster: Cluster, pods: readonly Pod[], { namespace, re
   return (
     (await readGuardedProxyProblems(cluster, { namespace, revision, isClassic: false }, defaultGuard(seconds))) ?? []
   );
+}
+
+async function readQuotas(cluster: Cluster, pods: readonly Pod[], { namespace, revision: to }: Hold) {
+  const sidecar = pods.length === 0 ? undefined : await dryRunSidecar(cluster, namespace, to);
+  const problems = typeof sidecar === 'object' ? await readGrowth(cluster, [{ namespace, to, sidecar }]) : [];
+  // A problem without a path is a missing right.
+  return problems.map((each): Problem => (each.path === undefined ? each : { ...each, severity: 'error' }));
 }
 
 function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {

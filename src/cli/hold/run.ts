@@ -61,7 +61,7 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
 }
 
 function stopsNewPods({ code, severity }: Problem): boolean {
-  const isRisk = ['template-rejected', 'gateway-revision', 'sidecar-kind'].includes(code);
+  const isRisk = ['template-rejected', 'gateway-revision', 'sidecar-kind', 'sidecar-rejected'].includes(code);
   return code === 'hold-ignored' || (isRisk && severity === 'error');
 }
 

@@ -8,6 +8,7 @@ import { defaultRevision, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, validatingConfigurationsOf } from '../shared/cluster-objects.ts';
 import type { Io } from '../shared/io.ts';
+import { readLastJobProxies } from '../shared/last-jobs.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { findRolloutFiles, type RolloutFiles, readerOf } from '../shared/rollout-files.ts';
@@ -115,7 +116,8 @@ export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStat
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
     const [releaseTags, gatewayObjects] = await Promise.all([readReleaseTags(cluster), readGatewayObjects(cluster)]);
-    return { ...(await readWebhooks(cluster)), releaseTags, gatewayObjects };
+    const lastJobs = new Map((await readLastJobProxies(cluster)).map(({ workload, revision }) => [workload, revision]));
+    return { ...(await readWebhooks(cluster)), releaseTags, gatewayObjects, lastJobs };
   };
   return await readClusterStates(flags, io, { readMore });
 }

@@ -1,24 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listServer } from '../shared/testing/list-server.ts';
 import { readLastJobProxies } from './last-jobs.ts';
+import { listServer } from './testing/list-server.ts';
 
-const kept = { 'sidecar.istio.io/nativeSidecar': 'true' };
-const workload = 'shop/CronJob/sum';
+const ownedBy = (kind: string) => ({
+  name: 'sum',
+  namespace: 'shop',
+  ownerReferences: [{ kind, name: 'sum', controller: true }],
+});
 
-test('only the last pod of a CronJob shows its kind of sidecar', async () => {
-  const found = [
-    [{}, kept],
-    [kept, {}],
-  ].map((runs) => {
-    const pods = runs.map((own, index) => {
-      const name = `sum-2990000${index}`;
-      const annotations = { 'sidecar.istio.io/status': '{"revision":"a"}', ...own };
-      return {
-        metadata: { name, namespace: 'shop', annotations, ownerReferences: [{ kind: 'Job', name, controller: true }] },
-      };
-    });
-    return readLastJobProxies(listServer({ pods }), [{ key: workload, kindDependences: ['job'] }]);
+test('only the newest pod of a CronJob shows its sidecar', async () => {
+  const pods = [2, 3, 1].map((day) => {
+    const annotations = {
+      'sidecar.istio.io/status': `{"revision":"r${day}"}`,
+      'sidecar.istio.io/nativeSidecar': 'true',
+    };
+    return { metadata: { ...ownedBy('Job'), annotations, creationTimestamp: `2027-01-0${day}T00:00:00Z` } };
   });
-  assert.deepEqual(await Promise.all(found), [[{ workload, revision: 'a', isNative: true }], []]);
+  const read = (kind: string) => readLastJobProxies(listServer({ pods, jobs: [{ metadata: ownedBy(kind) }] }));
+  assert.deepEqual(await read('CronJob'), [{ workload: 'shop/CronJob/sum', revision: 'r3', isNative: true }]);
+  assert.deepEqual(await read('ScaledJob'), []);
 });

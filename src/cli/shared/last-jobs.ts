@@ -1,31 +1,37 @@
-// Reads the kind of sidecar that Krispr has kept for each CronJob. Most of the time, only its completed pods show that.
-import type { RunningProxies, WorkloadFacts } from '../../core/admission/injectors/index.ts';
-import { cronJobByName, workingPods } from '../../core/admission/review/index.ts';
-import { directController, nativeSidecarKey, proxyRevision, revisionName } from '../../core/workload/index.ts';
+// Reads the proxy of each CronJob's last completed pod. Most of the time, nothing else shows which sidecar its pods get.
+import type { RunningProxies } from '../../core/admission/injectors/index.ts';
+import { workingPods } from '../../core/admission/review/index.ts';
+import { nativeSidecarKey, ownerOf, proxyRevision, validRevisionName } from '../../core/workload/index.ts';
 import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
-import { podsPath } from '../shared/pods.ts';
+import { list, metadataOnly, type Named } from './list-objects.ts';
+import { podsPath } from './pods.ts';
 
-type Dependent = Pick<WorkloadFacts, 'key' | 'kindDependences' | 'mayDependOnKind'>;
-
-/** The proxy of each CronJob's last completed pod, if an annotation has chosen its kind. */
-export async function readLastJobProxies(
-  cluster: ApiServer,
-  workloads: readonly Dependent[],
-): Promise<readonly RunningProxies[]> {
-  const dependent = workloads.filter((each) => (each.kindDependences ?? each.mayDependOnKind) !== undefined);
-  if (!dependent.some(({ key }) => key.includes('/CronJob/'))) return [];
-  const all = await list(cluster, podsPath(workingPods.completed), metadataOnly, (pod) => proxyOf(pod as Named));
-  // The list is sorted by name, which contains the scheduled minute.
-  const last = new Map(all.flat().map((each) => [each.workload, each]));
-  return [...last.values()].filter(({ isNative }) => isNative !== undefined);
+export async function readLastJobProxies(cluster: ApiServer): Promise<readonly RunningProxies[]> {
+  const jobs = await list(cluster, '/apis/batch/v1/jobs', metadataOnly, (job) => cronJobOf(job as Named));
+  const cronJobs = new Map(jobs.flat());
+  if (cronJobs.size === 0) return [];
+  const runs = await list(cluster, podsPath(workingPods.completed), metadataOnly, (pod) =>
+    runOf(pod as Named, cronJobs),
+  );
+  const sorted = runs.flat().sort((a, b) => a.createdMs - b.createdMs);
+  return [...new Map(sorted.map(({ proxy }) => [proxy.workload, proxy])).values()];
 }
 
-function proxyOf({ metadata }: Named): readonly RunningProxies[] {
-  const name = cronJobByName({ name: '', ...directController({ metadata }) });
-  const [revision, native] = [proxyRevision(metadata), metadata.annotations?.[nativeSidecarKey]];
-  if (name === undefined || revision === undefined) return [];
-  const workload = workloadKey({ namespace: metadata.namespace, kind: 'CronJob', name });
-  return [{ workload, revision: revisionName(revision), ...(native && { isNative: native === 'true' }) }];
+/** The keys of a Job and of its CronJob. */
+function cronJobOf(job: Named): readonly (readonly [string, string])[] {
+  const { namespace, name } = job.metadata;
+  return ownerOf(job)?.kind === 'CronJob' ? [[workloadKey({ namespace, kind: 'Job', name }), ownerKey(job)]] : [];
+}
+
+function runOf(pod: Named, cronJobs: ReadonlyMap<string, string>) {
+  const [workload, revision] = [cronJobs.get(ownerKey(pod)), proxyRevision(pod.metadata)];
+  if (workload === undefined || revision === undefined) return [];
+  const native = pod.metadata.annotations?.[nativeSidecarKey];
+  const proxy = { workload, revision: validRevisionName(revision), ...(native && { isNative: native === 'true' }) };
+  return [{ proxy, createdMs: Date.parse(pod.metadata.creationTimestamp ?? '') }];
+}
+
+function ownerKey(object: Named): string {
+  return workloadKey({ kind: '', name: '', ...ownerOf(object), namespace: object.metadata.namespace });
 }

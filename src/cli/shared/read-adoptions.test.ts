@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AdoptionFacts } from '../../core/admission/adoption/index.ts';
+import type { Configuration } from '../../core/admission/injectors/index.ts';
 import type { JsonObject } from '../../core/std/json.ts';
+import { versionOfRevision } from '../../core/workload/index.ts';
+import { injectorOf } from '../testing/mesh-objects.ts';
 import { leanWorkload } from './lean-workload.ts';
-import { adoptionFacts, templateUsers } from './read-adoptions.ts';
+import { adoptionFacts, readAdoptions, templateUsers } from './read-adoptions.ts';
+import { listServer } from './testing/list-server.ts';
 import { workloadFacts } from './workloads.ts';
 
 const owned = { ownerReferences: [{ kind: 'Prometheus', name: 'p', controller: true }] };
@@ -31,4 +35,29 @@ test("the templates of an operator's pod are tried with its label and with the r
     users.map(({ to }) => to),
     ['old', 'new'],
   );
+});
+
+test('adoption warns of init containers that get the other kind of sidecar', async () => {
+  const configurations = [injectorOf('1-26-0'), injectorOf('1-27-0')] as Configuration[];
+  const template = {
+    metadata: { labels: { 'istio.io/rev': '1-27-0' } },
+    spec: { initContainers: [{ name: 'fetch' }] },
+  };
+  const object = { metadata: { name: 'web', namespace: 'shop' }, spec: { template } };
+  const workloads = [workloadFacts(leanWorkload(object, { group: 'apps', kind: 'Deployment' }, ['spec', 'template']))];
+  const namespaces = [{ name: 'shop', labels: { 'istio.io/rev': '1-26-0' } }];
+  const rules = {
+    revisionOf: () => '1-27-0',
+    labelsUnlabelled: () => true,
+    isRetired: () => false,
+    versionOf: versionOfRevision,
+  } as never;
+  const nodes = [{ metadata: { name: 'n' }, status: { nodeInfo: { kubeletVersion: 'v1.35.0' } } }];
+  const lister = listServer({ nodes, mutatingwebhookconfigurations: configurations });
+  const send: typeof lister.send = async (request) =>
+    request.method === 'POST' ? { status: 201, body: template } : await lister.send(request);
+  const codes: string[] = [];
+  const facts = adoptionFacts({ configurations, namespaces, workloads, rules }, true);
+  await readAdoptions({ send }, facts, (found) => codes.push(...found.map(({ code }) => code)));
+  assert.deepEqual(codes, ['sidecar-kind']);
 });

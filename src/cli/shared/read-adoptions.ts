@@ -16,12 +16,13 @@ import {
   type Snapshot,
 } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { dataplaneModeKey, isConfiguration, revisionKey } from '../../core/workload/index.ts';
+import { dataplaneModeKey, initContainerProblem, isConfiguration, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { namespacesOf } from './cluster-objects.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
 import { readRevisionDifferences } from './revision-differences.ts';
+import { changesKind, readRunningKindProblems } from './running-kinds.ts';
 import { readSelecting } from './selecting-objects.ts';
 import { readSidecarRejections } from './sidecar-rejections.ts';
 import { readSilentRevisions } from './silent-revisions.ts';
@@ -45,7 +46,7 @@ export async function readAdoptions(
     readSidecarKinds(cluster, facts.rules?.versionOf),
     readRejections(cluster, tried.filter(needsConfiguration), facts),
   ]);
-  report?.(problems);
+  report?.([...problems, ...(await readKindChanges(cluster, tried.filter(needsConfiguration), facts, sidecarKinds))]);
   const [ownInjectors, configuration] = [injectedByFairway(facts.injectors), selecting.filter(isConfiguration)];
   return adopt({ ...facts, ...rejected, dryRuns, silent, sidecarKinds, ownInjectors, configuration });
 }
@@ -60,14 +61,34 @@ async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<Re
 
 /** @param adoptions those whose next step changes a revision */
 async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
-  const changes = adoptions.flatMap(({ namespace, now: [from = ''], after }) =>
-    after.map((to) => ({ namespace, from, to })),
-  );
+  const changes = changesOf(adoptions);
   const all = await namespacesOf(cluster);
   const templates = await readTemplateRejections(cluster, templateUsers(adoptions, facts), freeNamespaces(all));
   const sidecars = await readSidecarRejections(cluster, changes, all);
   const problems = [...templates.problems, ...sidecars.problems, ...(await readRevisionDifferences(cluster, changes))];
   return { rejectedTemplates: templates.workloads, rejectingNamespaces: sidecars.namespaces, problems };
+}
+
+/** Warns of init containers that get the other kind of sidecar. Only running pods show those of webhooks and operators. */
+async function readKindChanges(
+  cluster: ApiServer,
+  adoptions: readonly Adoption[],
+  facts: AdoptionFacts,
+  kinds: ReadonlyMap<string, boolean>,
+) {
+  const known = templateUsers(adoptions, facts).filter((each) => each.mayDependOnKind ?? each.kindDependences);
+  const ofTemplates = known
+    .filter(({ mayDependOnKind, from = '', to }) => mayDependOnKind && changesKind({ from, to }, kinds))
+    .map(({ workload, to }) => [workload, { ...initContainerProblem(to, kinds.get(to)), path: workload }] as const);
+  const reported = new Set(known.map(({ workload }) => workload));
+  return [
+    ...new Map(ofTemplates).values(),
+    ...(await readRunningKindProblems(cluster, changesOf(adoptions), { kinds, reported })),
+  ];
+}
+
+function changesOf(adoptions: readonly Adoption[]) {
+  return adoptions.flatMap(({ namespace, now: [from = ''], after }) => after.map((to) => ({ namespace, from, to })));
 }
 
 /** The workloads of these namespaces, with each revision that their new pods may get. */

@@ -21,11 +21,15 @@ export async function readRunningKindProblems(
   changes: readonly RevisionChange[],
   { kinds, reported }: Known,
 ): Promise<readonly Problem[]> {
-  const changing = changes.filter(({ from, to }) => kinds.has(to) && kinds.get(from) === !kinds.get(to));
+  const changing = changes.filter((each) => changesKind(each, kinds));
   const next = new Map(changing.map(({ namespace, to }) => [namespace, to]));
   const searches = Array.from(next, ([namespace, revision]) => ({
     path: podsPath(notEnded, namespace),
     problemsOf: (pod: JsonObject) => injectedPodProblems(pod, { revision, isNative: kinds.get(revision) === true }),
   }));
   return (await readWorkloadProblems(cluster, searches)).filter(({ path }) => !reported.has(path));
+}
+
+export function changesKind({ from, to }: Omit<RevisionChange, 'namespace'>, kinds: Known['kinds']): boolean {
+  return kinds.has(to) && kinds.get(from) === !kinds.get(to);
 }

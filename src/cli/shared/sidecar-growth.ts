@@ -43,12 +43,15 @@ export async function readGrowth(cluster: ApiServer, next: readonly NextSidecar[
   return await findGrowth(cluster, next).catch((error: unknown) => {
     if (!isForbidden(error)) throw error;
     const message = `it is not known whether the next sidecars fit the quotas and LimitRanges: ${error.message}`;
-    return [{ ...warning, message, hint: 'the account needs the right to list both in all namespaces' }];
+    return [{ ...warning, message, hint: 'the account needs the right to list both' }];
   });
 }
 
 async function findGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Promise<readonly Problem[]> {
-  const [quotas, ranges] = await Promise.all([readRules(cluster, 'resourcequotas'), readRules(cluster, 'limitranges')]);
+  // The owner of a namespace may list only its own.
+  const scope = next.length === 1 ? `/namespaces/${next[0]?.namespace}` : '';
+  const read = (plural: string) => readRules(cluster, `/api/v1${scope}/${plural}`);
+  const [quotas, ranges] = await Promise.all([read('resourcequotas'), read('limitranges')]);
   const limited = next.filter(({ namespace }) => quotas.has(namespace) || ranges.has(namespace));
   const found = await inBatches(limited, async (each): Promise<readonly Problem[]> => {
     const { namespace, to } = each;
@@ -63,8 +66,8 @@ async function findGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Pro
 }
 
 /** By namespace. */
-async function readRules(cluster: ApiServer, plural: string) {
-  const all = await listIfServed(cluster, `/api/v1/${plural}`, undefined, asObject);
+async function readRules(cluster: ApiServer, path: string) {
+  const all = await listIfServed(cluster, path, undefined, asObject);
   return Map.groupBy(all ?? [], (each) => textAt(objectAt(each, 'metadata'), 'namespace'));
 }
 

@@ -39,6 +39,8 @@ export interface ClusterState extends InjectedKinds {
   readonly automatic?: string | undefined;
   /** The revisions that Krispr gives to new pods, by the rules or the policy's tables in the cluster. */
   readonly deployedRevisions?: readonly string[];
+  /** By the key of a CronJob: the revision of its last completed pod. */
+  readonly lastJobs?: ReadonlyMap<string, string>;
   /** The value `revisionTags` of each Helm release of istiod that records its values. */
   readonly releaseTags?: readonly Readonly<Record<'namespace' | 'name' | 'tag', string>>[];
   /** Services and other objects of gateways (namespace/Kind/name), and the revision with which `istioctl uninstall` deletes them. Absent: unknown. */

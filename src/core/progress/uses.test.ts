@@ -6,6 +6,7 @@ import { parseRollouts } from '../rollout/spec/index.ts';
 import { type ClusterState, usesOf } from './index.ts';
 
 const [older, newer] = ['1-25-2', '1-26-0'];
+const lastJobs = new Map([['shop/CronJob/sum', older]]);
 
 function remedy(given: Partial<InventoryWorkload>, holds: ClusterState['holds'] = new Map()): string {
   const rollouts = parseRollouts(`production: {${newer}: 100}`, { fleet });
@@ -15,7 +16,9 @@ function remedy(given: Partial<InventoryWorkload>, holds: ClusterState['holds'] 
     namespaces: [],
     workloads: [{ namespace: 'shop', kind: 'Deployment', name: 'a', pods: 1, outsideMesh: false, ...given }],
   };
-  return usesOf(older, [{ name: '', inventory, rollouts: rollouts.value, fleet, holds }], 0).at(-1)?.remedy ?? '';
+  return (
+    usesOf(older, [{ name: '', inventory, rollouts: rollouts.value, fleet, holds, lastJobs }], 0).at(-1)?.remedy ?? ''
+  );
 }
 
 for (const [workload, expected] of [
@@ -41,4 +44,9 @@ test('the remedy for held pods is the end of the hold', () => {
 test('the remedy is `fairway mutate` only in namespaces that it changes', () => {
   assert.match(remedy({ revision: older }), /fairway mutate/);
   assert.match(remedy({ revision: older, namespace: 'istio-system' }), /^change the label istio.io\/rev .* yourself/);
+});
+
+test('a CronJob uses the revision of its last Job if Krispr chooses its revision', () => {
+  assert.match(remedy({ kind: 'CronJob', name: 'sum' }), /next Job/);
+  assert.equal(remedy({ kind: 'CronJob', name: 'sum', revision: newer, injected: newer }), '');
 });

@@ -28,7 +28,7 @@ export function workloadUses(revision: string, cluster: ClusterState): readonly 
   return cluster.inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
     const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
-    const use = workloadUse(workload, { revision, isHeld, isSkipped });
+    const use = workloadUse(workload, { revision, isHeld, isSkipped }) ?? lastJobUse(workload, revision, cluster);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
 }
@@ -70,6 +70,15 @@ function templateUse(workload: InventoryWorkload, situation: Situation): Reason 
   return workload.injected === revision
     ? { how: 'new pods get it from a namespace label or a tag', remedy: adoptHint }
     : undefined;
+}
+
+/** Without a label that an injector serves, Krispr chooses the revision. For rejected pods, it falls back to an older revision. */
+function lastJobUse(workload: InventoryWorkload, revision: string, { lastJobs }: ClusterState): Reason | undefined {
+  const { injected, outsideMesh } = workload;
+  if (injected !== undefined || outsideMesh || lastJobs?.get(workloadKey(workload)) !== revision) return undefined;
+  const remedy =
+    'wait for its next Job; if that gets this revision too, read its Events. To skip this check, delete its old Jobs';
+  return { how: 'its last completed Job ran with it', remedy };
 }
 
 function installationUse(revision: string, workload: InventoryWorkload): Reason | undefined {
