@@ -56,7 +56,7 @@ test('a deleted Job proves the kind for the next Job of its CronJob, even before
   const next = record('Job', 'night-29978640');
   assert.deepEqual(of(next), { isNative: true, isGuarded: false, isOutdated: false, chosenBy: 'default' });
   owners.set(night.uid, { ...night, specWrittenMs: 2000 });
-  assert.deepEqual(of(next), { isNative: true, isGuarded: false, isOutdated: true });
+  assert.deepEqual(of(next), { isNative: true, isGuarded: false, isOutdated: true, chosenBy: 'default' });
 });
 
 test('deleted and invented owners need limited memory, and displace no others', () => {
