@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changedSettings } from './revision-settings.ts';
+import { changedSettings, settingsIn } from './revision-settings.ts';
 
 const limits = (all: Record<string, string | number>) => ({ proxy: { resources: { limits: all } } });
 const image = (name: string) => ({ proxy: { image: name } });
@@ -16,3 +16,10 @@ for (const [from, to, count] of [
   test(`${JSON.stringify(from)} and ${JSON.stringify(to)} differ in ${count} settings`, () => {
     assert.equal(changedSettings({ from: { values: { global: from } }, to: { values: { global: to } } }).length, count);
   });
+
+test('unknown variables of istiod and its root certificate for JWKS are compared', () => {
+  const root = settingsIn({ metadata: { name: 'pilot-jwks-extra-cacerts' }, data: { 'extra.pem': 'x' } });
+  const from = { ...root, meshConfig: {}, env: { HTTPS_PROXY: 'p', REVISION: 'a', GOMEMLIMIT: '1' } };
+  const changed = changedSettings({ from, to: { meshConfig: {}, env: { REVISION: 'b' } } });
+  assert.deepEqual(changed, ['env.HTTPS_PROXY', 'values.pilot.jwksResolverExtraRootCA']);
+});

@@ -20,13 +20,16 @@ import { meshConfigOf } from './mesh-config.ts';
 const ignoredOfMesh =
   /^meshConfig\.(?:accessLog|enableTracing|enablePrometheusMerge|discoverySelectors|serviceScopeConfigs|defaultProviders|defaultConfig\.(?:discoveryAddress|image|tracing|proxyStatsMatcher|concurrency))/;
 
-/** Most other values and variables differ between the charts of two versions, or do not affect requests. */
+/** Names of the revision itself, telemetry, tuning, and what the charts of only some versions set. */
+const ignoredVariables =
+  /^env\.(?:REVISION$|POD_|SERVICE_ACCOUNT$|KUBECONFIG$|GO(?:MAXPROCS|MEMLIMIT|GC)$|PLATFORM$|JWT_POLICY$|CA_TRUSTED_NODE_ACCOUNTS$|ISTIOD_(?:ADDR|CUSTOM_HOST)$|\w+_WEBHOOK_CONFIG_NAME$|OTEL_|ENABLE_NATIVE_SIDECARS|PILOT_(?:TRACE|PUSH|DEBOUNCE|ENABLE_ANALYSIS))/;
+
+/** Most other values differ between the charts of two versions, or do not affect requests. */
 const compared = [
   /^values\.global\.(?:hub|tag|variant|network|meshID|meshNetworks|multiCluster\.clusterName|caAddress|pilotCertProvider|mountMtlsCerts|imagePullSecrets|caName|nativeNftables|sds|trustBundleName|proxy_init|platform|remotePilotAddress)(?:\.|$)/,
   /^values\.global\.proxy\.(?:image$|resources|include|exclude|clusterDomain|autoInject|holdApplication|lifecycle|privileged|seccompProfile|statusPort|startupProbe\.enabled)/,
   /^values\.sidecarInjectorWebhook\.(?:neverInject|alwaysInject|injectedAnnotations|defaultTemplates|rewriteApp)/,
   /^values\.pilot\.cni\.(?:enabled|provider)$/,
-  /^env\.(?!ENABLE_NATIVE_SIDECARS|PILOT_(?:TRACE|PUSH|DEBOUNCE|ENABLE_ANALYSIS))(?:PILOT|ENABLE|ISTIO|EXTERNAL|VERIFY|CLUSTER|COMPLIANCE|TOKEN)_/,
 ];
 
 /** Settings that people often write with their default. */
@@ -48,6 +51,8 @@ const defaults: Readonly<Record<string, JsonValue>> = {
 export interface RevisionSettings {
   readonly meshConfig?: JsonObject | undefined;
   readonly values?: JsonObject | undefined;
+  /** The further root certificate with which istiod fetches the keys of JWTs. */
+  readonly jwksRoot?: string | undefined;
   /** The variables of istiod. */
   readonly env?: JsonObject | undefined;
 }
@@ -59,6 +64,7 @@ export function settingsIn(configMap: JsonObject): RevisionSettings {
   const revision = textMap(labels)[revisionKey] ?? defaultRevision;
   const isNamed = (base: string): boolean => name === base || name === `${base}-${revision}`;
   if (isNamed('istio-sidecar-injector')) return { values: parseObject(textAt(data, 'values') ?? '') };
+  if (isNamed('pilot-jwks-extra-cacerts')) return { jwksRoot: textAt(data, 'extra.pem')?.trim() };
   return isNamed('istio') ? { meshConfig: meshConfigOf(configMap) } : {};
 }
 
@@ -70,7 +76,9 @@ export function changedSettings({ from, to }: Readonly<Record<'from' | 'to', Rev
   // A further provider changes nothing for the present policies.
   const paths = new Set([...before.keys(), ...after.keys().filter((path) => !path.startsWith(providers))]);
   const differs = (path: string) => !sameJson(before.get(path) ?? defaults[path], after.get(path) ?? defaults[path]);
-  return [...paths].filter((path) => isCompared(path) && differs(path)).sort();
+  const changed = [...paths].filter((path) => isCompared(path) && differs(path));
+  const losesRoot = parts.includes('meshConfig') && from.jwksRoot !== undefined && from.jwksRoot !== to.jwksRoot;
+  return [...changed, ...(losesRoot ? ['values.pilot.jwksResolverExtraRootCA'] : [])].sort();
 }
 
 export function changedSettingsText(
@@ -103,5 +111,6 @@ function leavesOf(value: JsonValue, path: string): readonly (readonly [string, J
 }
 
 function isCompared(path: string): boolean {
+  if (path.startsWith('env.')) return !ignoredVariables.test(path);
   return path.startsWith('meshConfig.') ? !ignoredOfMesh.test(path) : compared.some((pattern) => pattern.test(path));
 }
