@@ -81,8 +81,7 @@ async function describe(
   cluster: Cluster,
   all: readonly Workload[],
 ): Promise<Pick<Snapshot, 'workloads' | 'lastJobProxies'>> {
-  const chosen = (await readLastJobProxies(cluster)).filter(({ isNative }) => isNative !== undefined);
-  return { workloads: await factsOf(cluster, all), lastJobProxies: chosen };
+  return { workloads: await factsOf(cluster, all), lastJobProxies: await readLastJobProxies(cluster) };
 }
 
 async function withHolds(

@@ -4,6 +4,7 @@ import { spanMs } from '../../core/rollout/fleet-file/index.ts';
 import {
   activeHolds,
   describeHold,
+  type Hold,
   maxHoldDays,
   maxReasonLength,
   parseHold,
@@ -18,6 +19,7 @@ import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
+import { LabelRisks } from '../shared/label-risks.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
@@ -45,8 +47,7 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
   const revision = await revisionOf(flags, io);
   await inNamespace(flags, io, async (cluster, namespace) => {
     const hold = { namespace, revision, untilMs, because };
-    const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep });
-    const problems = await readHoldProblems(cluster, hold).catch(unchecked);
+    const { warning, problems } = await placeAndCheck(cluster, hold, io);
     const isFollowed = warning === undefined && !problems.some(stopsNewPods);
     writeLine(io.stdout, `The ${describeHold(hold)}.`);
     if (isFollowed) writeLine(io.stdout, `New pods get ${revision} from now on.`);
@@ -58,6 +59,18 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
     writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
+}
+
+/** In a namespace with a label, the hold fails with a label command, so the risks of that command are printed first. */
+async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
+  const risks = new LabelRisks(cluster);
+  const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep }).catch(async (error: unknown) => {
+    if (error instanceof UsageError) writeProblems(await risks.of(hold), io);
+    throw error;
+  });
+  const ofRunning = await readHoldProblems(cluster, hold).catch(unchecked);
+  const ofCronJobs = (await risks.of(hold)).filter(({ path }) => path?.includes('/CronJob/'));
+  return { warning, problems: [...ofRunning, ...ofCronJobs] };
 }
 
 function stopsNewPods({ code, severity }: Problem): boolean {

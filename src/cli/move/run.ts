@@ -5,7 +5,7 @@ import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
 import type { MoveContext } from '../../apps/mover/move-context.ts';
 import { movePods, type PodResult } from '../../apps/mover/move-pods.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
-import { type Prepared, preparePod } from '../../apps/mover/prepare.ts';
+import { preparePod } from '../../apps/mover/prepare.ts';
 import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
@@ -14,7 +14,7 @@ import { remoteFindings } from '../../core/admission/injectors/index.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { describeHold } from '../../core/rollout/hold/index.ts';
-import { type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
+import { usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
@@ -25,19 +25,14 @@ import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
-import { newDifferenceReader } from '../shared/revision-differences.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import type { MoveFlags } from './flags.ts';
 import { readHoldObstacle, readWanted } from './holds.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
 import { Report } from './report.ts';
+import { type Candidate, RevisionWarnings } from './revision-warnings.ts';
 import { type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
 import { unreadRootWarner } from './unread-root.ts';
-
-interface Candidate {
-  readonly pod: Pod;
-  readonly prepared: Prepared;
-}
 
 export async function run(workloads: readonly string[], flags: MoveFlags, io: Io): Promise<void> {
   if (flags.allNamespaces === true && workloads.length > 0)
@@ -48,7 +43,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   try {
     writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
     const readSelectors = revisionSelectors(connection, io.nowMs, undefined, unreadRootWarner(io));
-    const shared = { proven: new ProvenProxies(), readSelectors, readDifferences: newDifferenceReader(connection) };
+    const shared = { proven: new ProvenProxies(), readSelectors, warnings: new RevisionWarnings(connection) };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);
   } finally {
     done();
@@ -102,7 +97,7 @@ interface Call extends Omit<Interruptions, 'done'> {
   /** One for all namespaces, so that only the first pod of the call waits for the proof. */
   readonly proven: ProvenProxies;
   readonly readSelectors: ReadSelectors;
-  readonly readDifferences: ReturnType<typeof newDifferenceReader>;
+  readonly warnings: RevisionWarnings;
 }
 
 /** Returns the number of pods that have begun. */
@@ -125,13 +120,10 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   }));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
-  if (!isBack) writeProblems(await call.readDifferences(candidates.flatMap(changeOf)), io);
+  if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), call);
+  if (!call.signal.aborted) writeProblems(await call.warnings.ofNewPods(candidates, wanted), io);
   return moving.slice(0, flags.atMost).length;
-}
-
-function changeOf({ prepared }: Candidate) {
-  return prepared.kind === 'moves' ? [{ from: prepared.from, to: prepared.move.destination.revision }] : [];
 }
 
 /** After failures in several namespaces, the same would probably happen in the others. */

@@ -5,7 +5,7 @@ import { policyName, tableResource } from '../../core/admission/install/index.ts
 import type { PolicyTable } from '../../core/admission/policy-table/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
-import { ownerOf } from '../../core/workload/index.ts';
+import { listPath, ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanConditions, leanLabels, leanMetadata, smallFields } from './lean-metadata.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
@@ -50,10 +50,10 @@ export async function namespacesOf(cluster: ApiServer): Promise<readonly Labelle
   });
 }
 
-/** All of them, but only their names, ages and controllers. To save memory, the ReplicaSets of one Deployment share their owner. */
-export async function replicaSetsOf(cluster: ApiServer): Promise<readonly Named[]> {
+/** Those of all namespaces or of `scope`, but only their names, ages and controllers. To save memory, the ReplicaSets of one Deployment share their owner. */
+export async function replicaSetsOf(cluster: ApiServer, scope?: string): Promise<readonly Named[]> {
   const known = new Map<string, Pick<Named['metadata'], 'namespace' | 'ownerReferences'>>();
-  return await list(cluster, '/apis/apps/v1/replicasets', metadataOnly, (set) => {
+  return await list(cluster, listPath(['apps/v1', 'ReplicaSet', 'replicasets'], scope), metadataOnly, (set) => {
     const { name, namespace = '', creationTimestamp = '' } = (set as Named).metadata;
     const owner = ownerOf(set as Named);
     const key = `${namespace}/${owner?.kind}/${owner?.name}`;

@@ -50,6 +50,8 @@ for (const [resource, spec, isLost] of [
   ['ciliumnetworkpolicies', { ingress: [{ fromEndpoints: [endpoint('b')] }] }, false],
   ['ciliumnetworkpolicies', { ingressDeny: [{ fromEndpoints: [endpoint('b')] }] }, true],
   ['adminnetworkpolicies', { ingress: [{ action: 'Deny', from: [{ namespaces: next }] }] }, true],
+  [calico, source("global() || istio.io/rev == 'a'"), true],
+  ['adminnetworkpolicies', { ingress: [{ action: 'Pass', from: [{ namespaces: next }] }] }, true],
   ['globalnetworkpolicies', { namespaceSelector: "istio.io/rev in {'a'}" }, true],
   ['adminnetworkpolicies', { subject: { namespaces: old } }, true],
   ['adminnetworkpolicies', { egress: [{ to: [{ pods: { namespaceSelector: old } }] }] }, true],

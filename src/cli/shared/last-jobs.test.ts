@@ -12,8 +12,7 @@ const ownedBy = (kind: string) => ({
 test('only the newest pod of a CronJob shows its sidecar', async () => {
   const pods = [2, 3, 1].map((day) => {
     const annotations = {
-      'sidecar.istio.io/status': `{"revision":"r${day}"}`,
-      'sidecar.istio.io/nativeSidecar': 'true',
+      'sidecar.istio.io/status': `{"revision":"r${day}","initContainers":["istio-proxy"]}`,
     };
     return { metadata: { ...ownedBy('Job'), annotations, creationTimestamp: `2027-01-0${day}T00:00:00Z` } };
   });

@@ -1,7 +1,7 @@
 // Reads the proxy of each CronJob's last completed pod. Most of the time, nothing else shows which sidecar its pods get.
 import type { RunningProxies } from '../../core/admission/injectors/index.ts';
 import { workingPods } from '../../core/admission/review/index.ts';
-import { nativeSidecarKey, ownerOf, proxyRevision, validRevisionName } from '../../core/workload/index.ts';
+import { hasNativeSidecar, ownerOf, proxyRevision, validRevisionName } from '../../core/workload/index.ts';
 import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
@@ -27,8 +27,8 @@ function cronJobOf(job: Named): readonly (readonly [string, string])[] {
 function runOf(pod: Named, cronJobs: ReadonlyMap<string, string>) {
   const [workload, revision] = [cronJobs.get(ownerKey(pod)), proxyRevision(pod.metadata)];
   if (workload === undefined || revision === undefined) return [];
-  const native = pod.metadata.annotations?.[nativeSidecarKey];
-  const proxy = { workload, revision: validRevisionName(revision), ...(native && { isNative: native === 'true' }) };
+  const isNative = hasNativeSidecar(pod.metadata);
+  const proxy = { workload, revision: validRevisionName(revision), ...(isNative !== undefined && { isNative }) };
   return [{ proxy, createdMs: Date.parse(pod.metadata.creationTimestamp ?? '') }];
 }
 

@@ -52,3 +52,13 @@ test('a pod whose kind of sidecar Krispr has kept grows with its next deploy', a
   });
   assert.deepEqual(await Promise.all(counts), [1, 0]);
 });
+
+test('a larger proxy also adds to init containers in a rollback, because the sidecar may stay native', async () => {
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"b"}' };
+  const own = {
+    initContainers: [...native.initContainers, sized('migrate', '1Gi')],
+    containers: [sized('app', '1Mi')],
+  };
+  const cluster = listServer({ ...range, pods: [{ metadata: { ...metadata, annotations }, spec: own }] });
+  assert.equal((await readGrowth(cluster, [{ namespace: 'shop', to: 'a', sidecar: classic('1500Mi') }])).length, 1);
+});

@@ -84,7 +84,9 @@ function changeOf(pod: JsonObject, { to, sidecar }: NextSidecar): readonly Proxy
     Object.keys(annotations).some((key) => resourceAnnotationPattern.test(key)) ||
     /"(?:limits|requests)"/.test(annotations[overridesKey] ?? '');
   const resources = objectAt(hasOwnSize ? old : next, 'resources');
-  return [{ spec, proxy: { ...(nativeSidecarKey in annotations && !isKept ? old : next), resources } }];
+  // Krispr may keep a native sidecar, which needs at least as much as a classic one.
+  const keepsKind = spec.initContainers.includes(old) || (nativeSidecarKey in annotations && !isKept);
+  return [{ spec, proxy: { ...(keepsKind ? old : next), resources } }];
 }
 
 function proxyOf({ initContainers, containers }: Sidecar): JsonObject | undefined {

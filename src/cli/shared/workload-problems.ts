@@ -14,13 +14,14 @@ interface PodSearch {
   readonly problemsOf: (pod: JsonObject) => readonly Problem[];
 }
 
-/** The path of each problem is the key of the workload. */
+/** The path of each problem is the key of the workload. `scope` is the namespace of all searches, if they have only one. */
 export async function readWorkloadProblems(
   cluster: ApiServer,
   searches: readonly PodSearch[],
+  scope?: string,
 ): Promise<readonly Problem[]> {
   const found = (await inBatches(searches, (search) => readOwnerProblems(cluster, search))).flat(2);
-  const topOf = controllersAbove(found.length === 0 ? [] : await replicaSetsOf(cluster));
+  const topOf = controllersAbove(found.length === 0 ? [] : await replicaSetsOf(cluster, scope));
   const problems = found.map(({ namespace, owner, problem }) => {
     const path = workloadKey({ name: '', ...topOf(namespace, owner), namespace });
     return [path, { ...problem, path }] as const;

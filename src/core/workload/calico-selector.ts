@@ -21,7 +21,7 @@ const maxLength = 2000;
 
 /** Evaluates a whole text, also with `||`, `!` and parentheses. Terms that are not known, such as `all()`, count as true. */
 export function calicoTest(text: string): LabelTest {
-  const tokens = [...(text.slice(0, maxLength).match(tokenPattern) ?? [])].reverse();
+  const tokens = (text.slice(0, maxLength).match(tokenPattern) ?? []).toReversed();
   const take = (token: string): boolean => tokens.at(-1) === token && tokens.pop() !== undefined;
   const joined = (operator: string, readPart: () => LabelTest): LabelTest => {
     const parts = [readPart()];
@@ -40,6 +40,8 @@ export function calicoTest(text: string): LabelTest {
 }
 
 function termTest(term: string): LabelTest {
+  // It selects only objects without a namespace.
+  if (term.startsWith('global(')) return () => false;
   const expression = expressionOf(term);
   return labelTest(expression && { matchExpressions: [expression] });
 }

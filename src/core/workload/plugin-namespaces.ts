@@ -34,14 +34,16 @@ function subjectTests({ subject, endpointSelector, namespaceSelector = null }: J
   );
 }
 
-/** A rule that denies must not gain a namespace either. */
+/** A rule that denies or passes must not gain a namespace either. */
 function ruleTests(spec: JsonObject): readonly LabelTest[] {
   return ['ingress', 'egress', 'ingressDeny', 'egressDeny'].flatMap((list) =>
     objectsAt(spec, list).flatMap((rule) => {
       const tests = Object.values(rule).flatMap((peers) =>
         peerTests((Array.isArray(peers) ? peers : [peers]).filter(isObject)),
       );
-      return list.endsWith('Deny') || rule['action'] === 'Deny' ? [...tests, ...tests.map(negated)] : tests;
+      return list.endsWith('Deny') || /Deny|Pass/.test(textAt(rule, 'action') ?? '')
+        ? [...tests, ...tests.map(negated)]
+        : tests;
     }),
   );
 }

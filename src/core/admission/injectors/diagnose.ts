@@ -41,7 +41,7 @@ export interface Snapshot extends AgingFacts {
   /** Revisions of the istiods that run in this cluster. */
   readonly istiods: readonly string[];
   readonly proxies: readonly RunningProxies[];
-  /** Those of the last completed pod of CronJobs, if an annotation has chosen their kind. */
+  /** Those of the last completed pod of CronJobs. `isNative` is set even without an annotation. */
   readonly lastJobProxies?: readonly RunningProxies[];
   readonly uninjected: readonly UninjectedPod[];
   /** One pod for each revision label of an owner that Krispr does not watch. */

@@ -1,0 +1,41 @@
+// Warnings about the revision to which the pods of a namespace move.
+import type { Prepared, Wanted } from '../../apps/mover/prepare.ts';
+import type { Pod } from '../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../core/std/errors.ts';
+import { revisionName } from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { LabelRisks } from '../shared/label-risks.ts';
+import { newDifferenceReader } from '../shared/revision-differences.ts';
+
+export interface Candidate {
+  readonly pod: Pod;
+  readonly prepared: Prepared;
+}
+
+/** One for all namespaces of a call. */
+export class RevisionWarnings {
+  readonly #readDifferences: ReturnType<typeof newDifferenceReader>;
+  readonly #risks: LabelRisks;
+
+  constructor(cluster: ApiServer) {
+    this.#readDifferences = newDifferenceReader(cluster);
+    this.#risks = new LabelRisks(cluster);
+  }
+
+  ofSettings(candidates: readonly Candidate[]): Promise<readonly Problem[]> {
+    return this.#readDifferences(candidates.flatMap(changeOf));
+  }
+
+  /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */
+  async ofNewPods(candidates: readonly Candidate[], { namespace, revision }: Pick<Wanted, 'namespace' | 'revision'>) {
+    const needsLabel = candidates.some(
+      ({ prepared }) => prepared.kind === 'refused' && prepared.refusal.cause === 'namespace-label',
+    );
+    const to = candidates.flatMap(changeOf)[0]?.to ?? (needsLabel ? revision : undefined);
+    return to === undefined ? [] : await this.#risks.of({ namespace, revision: revisionName(to) });
+  }
+}
+
+function changeOf({ prepared }: Candidate) {
+  return prepared.kind === 'moves' ? [{ from: prepared.from, to: prepared.move.destination.revision }] : [];
+}

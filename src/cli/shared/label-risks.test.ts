@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { LabelRisks } from './label-risks.ts';
+import { listServer } from './testing/list-server.ts';
+
+const [classic, native] = ['1-26-0', '1-27-0'];
+
+function podOf(revision: string) {
+  const list = revision === classic ? 'containers' : 'initContainers';
+  const spec = { initContainers: [{ name: 'fetch' }], containers: [{ name: 'app' }] };
+  spec[list].push({ name: 'istio-proxy' });
+  const annotations = { 'sidecar.istio.io/status': JSON.stringify({ revision, [list]: ['istio-proxy'] }) };
+  return { metadata: { name: 'web', namespace: 'shop', annotations }, spec };
+}
+
+const cronjobs = Object.entries({ sum: 'true', outside: 'false' }).map(([name, inject]) => {
+  const template = { metadata: { labels: { 'sidecar.istio.io/inject': inject } }, spec: { restartPolicy: 'Never' } };
+  return { metadata: { name }, spec: { jobTemplate: { spec: { template } } } };
+});
+
+for (const [label, running, revision, expected] of [
+  [classic, [classic], native, ['shop/Pod/web']],
+  [native, [classic], native, ['shop/Pod/web']],
+  [native, [], classic, ['shop/CronJob/sum']],
+  [classic, [native], classic, ['shop/Pod/web', 'shop/CronJob/sum']],
+  [native, [native], '1-28-0', []],
+  [undefined, [classic], native, []],
+] as const)
+  test(`the owner of a namespace with the label ${label} and pods of [${running.join()}] asks for ${revision}`, async () => {
+    const lister = listServer({ cronjobs, pods: running.map(podOf) });
+    const send: ApiServer['send'] = async (request) => {
+      if (request.method === 'POST') return { status: 201, body: podOf(label ?? revision) };
+      if (request.path.endsWith('/shop'))
+        return { status: 200, body: { metadata: { labels: { 'istio.io/rev': label } } } };
+      return request.path.includes('/shop/') ? await lister.send(request) : { status: 403, body: {} };
+    };
+    const risks = await new LabelRisks({ send }).of({ namespace: 'shop', revision });
+    assert.deepEqual(
+      risks.map(({ path }) => path),
+      expected,
+    );
+  });

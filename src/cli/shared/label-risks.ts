@@ -1,0 +1,111 @@
+// What another label of a namespace does to its new pods, for `move` and `hold`. Krispr does not protect these pods.
+import { ignoreRefusal, readNamespaceLabels } from '../../apps/mover/new-pod.ts';
+import type { Problem } from '../../core/std/errors.ts';
+import { asObject, type JsonObject, valueAt } from '../../core/std/json.ts';
+import {
+  hasNativeSidecar,
+  injectedPodProblems,
+  injectedRevision,
+  isNativeByDefault,
+  kindChangeProblems,
+  membershipOf,
+  nativeSidecarKey,
+  notEnded,
+  requestedByNamespace,
+  revisionName,
+  templatesKey,
+  versionOfRevision,
+} from '../../core/workload/index.ts';
+import { workloadKey } from '../../core/workload/manifests/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { namespacesOf } from './cluster-objects.ts';
+import { dryRunPod, pastKrispr } from './dry-run-pod.ts';
+import { readSidecarKinds } from './istiods.ts';
+import { list, metadataOnly, type Named, noneIfForbidden } from './list-objects.ts';
+import { podsPath } from './pods.ts';
+import { readSidecarRejections } from './sidecar-rejections.ts';
+import { readWorkloadProblems } from './workload-problems.ts';
+
+type Target = Readonly<Record<'namespace' | 'revision', string>>;
+
+interface Sidecar {
+  readonly revision: string;
+  readonly isNative: boolean | undefined;
+}
+
+/** Reads the lists of the whole cluster only once. */
+export class LabelRisks {
+  readonly #cluster: ApiServer;
+  #kinds: Promise<ReadonlyMap<string, boolean> | undefined> | undefined;
+  #namespaces: ReturnType<typeof namespacesOf> | undefined;
+
+  constructor(cluster: ApiServer) {
+    this.#cluster = cluster;
+  }
+
+  /** Warnings, before or after the label has changed. What cannot be read is skipped, because a rollback must go on. */
+  async of(target: Target): Promise<readonly Problem[]> {
+    const found = (await this.#read(target).catch(ignoreRefusal)) ?? [];
+    return found.filter(({ path }) => path !== undefined).map((each) => ({ ...each, severity: 'warning' }));
+  }
+
+  async #read({ namespace, revision }: Target): Promise<readonly Problem[]> {
+    const cluster = this.#cluster;
+    const labels = await readNamespaceLabels(cluster, namespace);
+    if (labels !== undefined && requestedByNamespace(labels) === undefined) return [];
+    const sidecars = await readSidecars(cluster, namespace);
+    const old = sidecars.filter((each) => each.revision !== revision);
+    if (old[0] === undefined) return [];
+    const isNative =
+      sidecars.find((each) => each.revision === revision)?.isNative ?? (await this.#guess(revision, old[0]));
+    const changesKind = isNative !== undefined && old.some((each) => each.isNative === !isNative);
+    const all = await (this.#namespaces ??= namespacesOf(cluster).catch(noneIfForbidden));
+    const known = all.length > 0 ? all : [{ name: namespace, labels: labels ?? {} }];
+    return [
+      ...(changesKind ? await readKindProblems(cluster, namespace, { revision, isNative }) : []),
+      ...(await readSidecarRejections(cluster, [{ namespace, from: old[0].revision, to: revision }], known)).problems,
+    ];
+  }
+
+  /** If the account may not read the control planes, the versions decide, unless they do not explain the old kind. */
+  async #guess(revision: string, old: Sidecar): Promise<boolean | undefined> {
+    const kinds = await (this.#kinds ??= readSidecarKinds(this.#cluster, undefined, true).catch(ignoreRefusal));
+    const version = versionOfRevision(revision);
+    const isUsual = version !== undefined && old.isNative === isNativeByDefault(versionOfRevision(old.revision));
+    return kinds?.get(revision) ?? (isUsual ? isNativeByDefault(version) : undefined);
+  }
+}
+
+/** That of a new pod, then those of the running and completed pods. */
+async function readSidecars(cluster: ApiServer, namespace: string): Promise<readonly Sidecar[]> {
+  const pod = await dryRunPod(cluster, namespace, {}, pastKrispr);
+  const present = await list(cluster, podsPath('status.phase!=Failed', namespace), metadataOnly, sidecarOf);
+  if (pod.kind !== 'created' || pod.injected === undefined) return present.flat();
+  return [{ revision: revisionName(pod.injected), isNative: pod.isClassic !== true }, ...present.flat()];
+}
+
+/** A gateway, or a pod that has chosen its kind, does not show the kind of its revision. */
+function sidecarOf(pod: unknown): readonly Sidecar[] {
+  const { annotations = {} } = (pod as Named).metadata;
+  const revision = injectedRevision({ annotations });
+  const isUsual = !(nativeSidecarKey in annotations || templatesKey in annotations);
+  return revision === undefined
+    ? []
+    : [{ revision: revisionName(revision), isNative: isUsual ? hasNativeSidecar({ annotations }) : undefined }];
+}
+
+async function readKindProblems(cluster: ApiServer, namespace: string, next: Sidecar & { readonly isNative: boolean }) {
+  const ofCronJob = (cronJob: unknown): readonly Problem[] => {
+    const at = (keys: readonly string[]) =>
+      valueAt(asObject(cronJob), ['spec', 'jobTemplate', 'spec', 'template', ...keys]);
+    if (membershipOf({ pod: asObject(at(['metadata'])) }).kind === 'out') return [];
+    const path = workloadKey({ namespace, kind: 'CronJob', name: (cronJob as Named).metadata.name });
+    return kindChangeProblems(at, next).map((each) => ({ ...each, path }));
+  };
+  const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
+  const problemsOf = (pod: JsonObject) => injectedPodProblems(pod, next);
+  return [
+    ...(await readWorkloadProblems(cluster, [{ path: podsPath(notEnded, namespace), problemsOf }], namespace)),
+    ...(await list(cluster, cronJobs, undefined, ofCronJob).catch(noneIfForbidden)).flat(),
+  ];
+}
