@@ -106,7 +106,7 @@ export async function isTag(
 }
 
 /** The revision that a tag stands for. Undefined if there is no such tag, or the user may not list webhook configurations. */
-export async function readTaggedRevision(cluster: Cluster, tag: string): Promise<string | undefined> {
+export async function readTaggedRevision(cluster: ApiServer, tag: string): Promise<string | undefined> {
   const selector = encodeURIComponent(`${revisionTagKey}=${tag}`);
   const path = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector=${selector}`;
   const { status, body } = await cluster.send({ method: 'GET', path });

@@ -118,7 +118,7 @@ for (const [namespaceLabels, change] of [
     assert.equal(prepared.refusal.cause, 'namespace-label');
     assert.deepEqual(prepared.refusal.hint?.split(' # '), [
       `check that b-2 is installed, then run: kubectl label namespace shop ${change} --overwrite`,
-      'unless discoverySelectors, policies, Gateways or objects of Istio use the old revision; fairway status checks that',
+      'unless discoverySelectors, policies, Gateways or objects of Istio use the old revision',
     ]);
   });
 

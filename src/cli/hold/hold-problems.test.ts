@@ -110,7 +110,10 @@ for (const [sidecar, count] of [
     const pod = injectedPod('b-2');
     const initContainers = [...(pod.spec.initContainers ?? []), { name: 'wait' }];
     const items = [{ ...pod, spec: { ...pod.spec, initContainers } }];
-    const created = { metadata: {}, spec: { containers: sidecar === 'classic' ? [{}, {}] : [{}] } };
+    const created = {
+      metadata: {},
+      spec: { containers: sidecar === 'classic' ? [{}, { name: 'istio-proxy' }] : [{}] },
+    };
     const answer: Cluster['send'] = ({ method, path }) =>
       Promise.resolve(
         method === 'POST'
@@ -146,7 +149,7 @@ for (const [what, spec, status, annotations, expected, labels = { 'istio.io/rev'
               message: status === 422 ? 'Pod is invalid: Duplicate value: "istio-proxy"' : 'exceeded quota',
             },
           }
-        : { status: 201, body: { metadata: {}, spec: { containers: [{}, {}] } } };
+        : { status: 201, body: { metadata: {}, spec: { containers: [{}, { name: 'istio-proxy' }] } } };
     const read = (path: string) =>
       path.endsWith('/own') ? { spec: { template: { spec } } } : { items: path.includes('/pods') ? items : [] };
     const answer: Cluster['send'] = ({ method, path, body }) =>

@@ -1,5 +1,6 @@
 // What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
+import { readNamespaceLabels } from '../../apps/mover/new-pod.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import { defaultGuard } from '../../core/rollout/mutate/index.ts';
 import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
@@ -143,7 +144,9 @@ async function readGuard(cluster: Cluster, pods: readonly Pod[], { namespace, re
 
 async function readQuotas(cluster: Cluster, pods: readonly Pod[], { namespace, revision: to }: Hold) {
   const sidecar = pods.length === 0 ? undefined : await dryRunSidecar(cluster, namespace, to);
-  const problems = typeof sidecar === 'object' ? await readGrowth(cluster, [{ namespace, to, sidecar }]) : [];
+  if (typeof sidecar !== 'object') return [];
+  const labels = await readNamespaceLabels(cluster, namespace);
+  const problems = await readGrowth(cluster, [{ namespace, to, sidecar, labels }]);
   // A problem without a path is a missing right.
   return problems.map((each): Problem => (each.path === undefined ? each : { ...each, severity: 'error' }));
 }

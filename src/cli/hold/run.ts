@@ -69,8 +69,9 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
     throw error;
   });
   const ofRunning = await readHoldProblems(cluster, hold).catch(unchecked);
-  const ofCronJobs = (await risks.of(hold)).filter(({ path }) => path?.includes('/CronJob/'));
-  return { warning, problems: [...ofRunning, ...ofCronJobs] };
+  const isNew = ({ path = '', message }: Problem): boolean =>
+    path.includes('/CronJob/') || !ofRunning.some((each) => each.message.endsWith(message));
+  return { warning, problems: [...ofRunning, ...(await risks.of(hold)).filter(isNew)] };
 }
 
 function stopsNewPods({ code, severity }: Problem): boolean {

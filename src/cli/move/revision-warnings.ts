@@ -4,7 +4,8 @@ import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { LabelRisks } from '../shared/label-risks.ts';
+import { inBatches } from '../shared/in-batches.ts';
+import { LabelRisks, type Target } from '../shared/label-risks.ts';
 import { newDifferenceReader } from '../shared/revision-differences.ts';
 
 export interface Candidate {
@@ -16,6 +17,7 @@ export interface Candidate {
 export class RevisionWarnings {
   readonly #readDifferences: ReturnType<typeof newDifferenceReader>;
   readonly #risks: LabelRisks;
+  readonly #targets: Target[] = [];
 
   constructor(cluster: ApiServer) {
     this.#readDifferences = newDifferenceReader(cluster);
@@ -27,12 +29,17 @@ export class RevisionWarnings {
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */
-  async ofNewPods(candidates: readonly Candidate[], { namespace, revision }: Pick<Wanted, 'namespace' | 'revision'>) {
+  ofNewPods(): Promise<readonly Problem[]> {
+    return inBatches(this.#targets, (target) => this.#risks.of(target)).then((found) => found.flat());
+  }
+
+  /** `ofNewPods` checks the namespace later, so that a slow injector does not delay a rollback. */
+  remember(candidates: readonly Candidate[], { namespace, revision }: Pick<Wanted, 'namespace' | 'revision'>) {
     const needsLabel = candidates.some(
       ({ prepared }) => prepared.kind === 'refused' && prepared.refusal.cause === 'namespace-label',
     );
     const to = candidates.flatMap(changeOf)[0]?.to ?? (needsLabel ? revision : undefined);
-    return to === undefined ? [] : await this.#risks.of({ namespace, revision: revisionName(to) });
+    if (to !== undefined) this.#targets.push({ namespace, revision: revisionName(to) });
   }
 }
 

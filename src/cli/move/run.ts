@@ -45,6 +45,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
     const readSelectors = revisionSelectors(connection, io.nowMs, undefined, unreadRootWarner(io));
     const shared = { proven: new ProvenProxies(), readSelectors, warnings: new RevisionWarnings(connection) };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);
+    if (!signal.aborted) writeProblems(await shared.warnings.ofNewPods(), io);
   } finally {
     done();
     connection.close();
@@ -122,7 +123,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), call);
-  if (!call.signal.aborted) writeProblems(await call.warnings.ofNewPods(candidates, wanted), io);
+  call.warnings.remember(candidates, wanted);
   return moving.slice(0, flags.atMost).length;
 }
 

@@ -169,7 +169,7 @@ function labelsOf(pod: unknown, path: string) {
   const { metadata, spec: created } = asObject(pod);
   if (!isObject(metadata)) throw new TransientError(`POST ${path}: the answer is not a pod`, { hint: notAnApiServer });
   const [labels, annotations] = [textsAt(metadata, 'labels'), textsAt(metadata, 'annotations')];
-  const isClassic = objectsAt(asObject(created), 'containers').length > 1;
+  const isClassic = objectsAt(asObject(created), 'containers').some(({ name }) => name === proxyName);
   return {
     label: labels[revisionKey],
     injected: proxyRevision({ labels, annotations }),

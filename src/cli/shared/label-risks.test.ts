@@ -8,7 +8,7 @@ const [classic, native] = ['1-26-0', '1-27-0'];
 
 function podOf(revision: string) {
   const list = revision === classic ? 'containers' : 'initContainers';
-  const spec = { initContainers: [{ name: 'fetch' }], containers: [{ name: 'app' }] };
+  const spec = { initContainers: [{ name: 'fetch' }], containers: [{ name: 'app' }, { name: 'logs' }] };
   spec[list].push({ name: 'istio-proxy' });
   const annotations = { 'sidecar.istio.io/status': JSON.stringify({ revision, [list]: ['istio-proxy'] }) };
   return { metadata: { name: 'web', namespace: 'shop', annotations }, spec };
@@ -16,19 +16,22 @@ function podOf(revision: string) {
 
 const cronjobs = Object.entries({ sum: 'true', outside: 'false' }).map(([name, inject]) => {
   const template = { metadata: { labels: { 'sidecar.istio.io/inject': inject } }, spec: { restartPolicy: 'Never' } };
-  return { metadata: { name }, spec: { jobTemplate: { spec: { template } } } };
+  return { metadata: { name, namespace: 'shop' }, spec: { jobTemplate: { spec: { template } } } };
 });
 
+const containers = [{ name: 'app' }, { name: 'istio-proxy', lifecycle: { preStop: { sleep: { seconds: 5 } } } }];
+const deployments = [{ metadata: { name: 'hook', namespace: 'shop' }, spec: { template: { spec: { containers } } } }];
+
 for (const [label, running, revision, expected] of [
-  [classic, [classic], native, ['shop/Pod/web']],
-  [native, [classic], native, ['shop/Pod/web']],
+  [classic, [classic], native, ['shop/Pod/web', 'shop/Deployment/hook']],
+  [native, [classic], native, ['shop/Pod/web', 'shop/Deployment/hook']],
   [native, [], classic, ['shop/CronJob/sum']],
   [classic, [native], classic, ['shop/Pod/web', 'shop/CronJob/sum']],
   [native, [native], '1-28-0', []],
   [undefined, [classic], native, []],
 ] as const)
   test(`the owner of a namespace with the label ${label} and pods of [${running.join()}] asks for ${revision}`, async () => {
-    const lister = listServer({ cronjobs, pods: running.map(podOf) });
+    const lister = listServer({ cronjobs, deployments, pods: running.map(podOf) });
     const send: ApiServer['send'] = async (request) => {
       if (request.method === 'POST') return { status: 201, body: podOf(label ?? revision) };
       if (request.path.endsWith('/shop'))

@@ -1,32 +1,26 @@
 // What another label of a namespace does to its new pods, for `move` and `hold`. Krispr does not protect these pods.
-import { ignoreRefusal, readNamespaceLabels } from '../../apps/mover/new-pod.ts';
+import { ignoreRefusal, readNamespaceLabels, readTaggedRevision } from '../../apps/mover/new-pod.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { asObject, type JsonObject, valueAt } from '../../core/std/json.ts';
 import {
   hasNativeSidecar,
-  injectedPodProblems,
   injectedRevision,
   isNativeByDefault,
-  kindChangeProblems,
-  membershipOf,
   nativeSidecarKey,
-  notEnded,
   requestedByNamespace,
   revisionName,
   templatesKey,
   versionOfRevision,
 } from '../../core/workload/index.ts';
-import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { namespacesOf } from './cluster-objects.ts';
 import { dryRunPod, pastKrispr } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
 import { list, metadataOnly, type Named, noneIfForbidden } from './list-objects.ts';
+import { readNamespaceKindProblems } from './namespace-kinds.ts';
 import { podsPath } from './pods.ts';
 import { readSidecarRejections } from './sidecar-rejections.ts';
-import { readWorkloadProblems } from './workload-problems.ts';
 
-type Target = Readonly<Record<'namespace' | 'revision', string>>;
+export type Target = Readonly<Record<'namespace' | 'revision', string>>;
 
 interface Sidecar {
   readonly revision: string;
@@ -49,39 +43,49 @@ export class LabelRisks {
     return found.filter(({ path }) => path !== undefined).map((each) => ({ ...each, severity: 'warning' }));
   }
 
-  async #read({ namespace, revision }: Target): Promise<readonly Problem[]> {
+  async #read({ namespace, revision: label }: Target): Promise<readonly Problem[]> {
     const cluster = this.#cluster;
     const labels = await readNamespaceLabels(cluster, namespace);
     if (labels !== undefined && requestedByNamespace(labels) === undefined) return [];
-    const sidecars = await readSidecars(cluster, namespace);
+    const revision = (await readTaggedRevision(cluster, label)) ?? label;
+    const sidecars = await readSidecars(cluster, { namespace, revision }, requestedByNamespace(labels ?? {}));
     const old = sidecars.filter((each) => each.revision !== revision);
     if (old[0] === undefined) return [];
     const isNative =
-      sidecars.find((each) => each.revision === revision)?.isNative ?? (await this.#guess(revision, old[0]));
+      sidecars.find((each) => each.revision === revision)?.isNative ?? (await this.#guess(revision, old));
     const changesKind = isNative !== undefined && old.some((each) => each.isNative === !isNative);
     const all = await (this.#namespaces ??= namespacesOf(cluster).catch(noneIfForbidden));
     const known = all.length > 0 ? all : [{ name: namespace, labels: labels ?? {} }];
     return [
-      ...(changesKind ? await readKindProblems(cluster, namespace, { revision, isNative }) : []),
+      ...(changesKind ? await readNamespaceKindProblems(cluster, namespace, { revision, isNative }) : []),
       ...(await readSidecarRejections(cluster, [{ namespace, from: old[0].revision, to: revision }], known)).problems,
     ];
   }
 
   /** If the account may not read the control planes, the versions decide, unless they do not explain the old kind. */
-  async #guess(revision: string, old: Sidecar): Promise<boolean | undefined> {
+  async #guess(revision: string, old: readonly Sidecar[]): Promise<boolean | undefined> {
     const kinds = await (this.#kinds ??= readSidecarKinds(this.#cluster, undefined, true).catch(ignoreRefusal));
     const version = versionOfRevision(revision);
-    const isUsual = version !== undefined && old.isNative === isNativeByDefault(versionOfRevision(old.revision));
+    const isUsual =
+      version !== undefined &&
+      old.some((each) => each.isNative === isNativeByDefault(versionOfRevision(each.revision)));
     return kinds?.get(revision) ?? (isUsual ? isNativeByDefault(version) : undefined);
   }
 }
 
 /** That of a new pod, then those of the running and completed pods. */
-async function readSidecars(cluster: ApiServer, namespace: string): Promise<readonly Sidecar[]> {
+async function readSidecars(
+  cluster: ApiServer,
+  { namespace, revision }: Target,
+  requested: string | undefined,
+): Promise<readonly Sidecar[]> {
+  const present = (await list(cluster, podsPath('status.phase!=Failed', namespace), metadataOnly, sidecarOf)).flat();
+  // In a rollback, the injector of the old label may hang.
+  if (requested !== revision && present.some((each) => each.revision === requested && each.isNative !== undefined))
+    return present;
   const pod = await dryRunPod(cluster, namespace, {}, pastKrispr);
-  const present = await list(cluster, podsPath('status.phase!=Failed', namespace), metadataOnly, sidecarOf);
-  if (pod.kind !== 'created' || pod.injected === undefined) return present.flat();
-  return [{ revision: revisionName(pod.injected), isNative: pod.isClassic !== true }, ...present.flat()];
+  if (pod.kind !== 'created' || pod.injected === undefined) return present;
+  return [{ revision: revisionName(pod.injected), isNative: pod.isClassic !== true }, ...present];
 }
 
 /** A gateway, or a pod that has chosen its kind, does not show the kind of its revision. */
@@ -92,20 +96,4 @@ function sidecarOf(pod: unknown): readonly Sidecar[] {
   return revision === undefined
     ? []
     : [{ revision: revisionName(revision), isNative: isUsual ? hasNativeSidecar({ annotations }) : undefined }];
-}
-
-async function readKindProblems(cluster: ApiServer, namespace: string, next: Sidecar & { readonly isNative: boolean }) {
-  const ofCronJob = (cronJob: unknown): readonly Problem[] => {
-    const at = (keys: readonly string[]) =>
-      valueAt(asObject(cronJob), ['spec', 'jobTemplate', 'spec', 'template', ...keys]);
-    if (membershipOf({ pod: asObject(at(['metadata'])) }).kind === 'out') return [];
-    const path = workloadKey({ namespace, kind: 'CronJob', name: (cronJob as Named).metadata.name });
-    return kindChangeProblems(at, next).map((each) => ({ ...each, path }));
-  };
-  const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
-  const problemsOf = (pod: JsonObject) => injectedPodProblems(pod, next);
-  return [
-    ...(await readWorkloadProblems(cluster, [{ path: podsPath(notEnded, namespace), problemsOf }], namespace)),
-    ...(await list(cluster, cronJobs, undefined, ofCronJob).catch(noneIfForbidden)).flat(),
-  ];
 }

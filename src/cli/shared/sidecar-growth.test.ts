@@ -60,5 +60,7 @@ test('a larger proxy also adds to init containers in a rollback, because the sid
     containers: [sized('app', '1Mi')],
   };
   const cluster = listServer({ ...range, pods: [{ metadata: { ...metadata, annotations }, spec: own }] });
-  assert.equal((await readGrowth(cluster, [{ namespace: 'shop', to: 'a', sidecar: classic('1500Mi') }])).length, 1);
+  const next = { namespace: 'shop', to: 'a', sidecar: classic('1500Mi') };
+  assert.equal((await readGrowth(cluster, [next])).length, 1);
+  assert.deepEqual(await readGrowth(cluster, [{ ...next, labels: { 'istio.io/rev': 'b' } }]), []);
 });

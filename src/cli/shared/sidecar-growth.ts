@@ -16,10 +16,12 @@ import { resourceAnnotationPattern } from '../../core/std/proxy-resources.ts';
 import {
   hasKeptKind,
   injectedRevision,
+  type Labels,
   namesGatewayTemplate,
   nativeSidecarKey,
   notEnded,
   overridesKey,
+  overridingLabel,
   proxyName,
   revisionName,
 } from '../../core/workload/index.ts';
@@ -33,6 +35,8 @@ interface NextSidecar {
   readonly namespace: string;
   readonly to: string;
   readonly sidecar: Sidecar;
+  /** Those of the namespace. */
+  readonly labels?: Labels | undefined;
 }
 
 const warning = { code: 'sidecar-rejected', severity: 'warning' } as const;
@@ -72,7 +76,7 @@ async function readRules(cluster: ApiServer, path: string) {
 }
 
 /** A pod keeps the size and the kind of sidecar that it has chosen itself. */
-function changeOf(pod: JsonObject, { to, sidecar }: NextSidecar): readonly ProxyChange[] {
+function changeOf(pod: JsonObject, { to, sidecar, labels = {} }: NextSidecar): readonly ProxyChange[] {
   const annotations = textsAt(objectAt(pod, 'metadata'), 'annotations');
   const spec = leanSpec(objectAt(pod, 'spec'));
   const [old, next] = [proxyOf(spec), proxyOf(sidecar)];
@@ -85,7 +89,8 @@ function changeOf(pod: JsonObject, { to, sidecar }: NextSidecar): readonly Proxy
     /"(?:limits|requests)"/.test(annotations[overridesKey] ?? '');
   const resources = objectAt(hasOwnSize ? old : next, 'resources');
   // Krispr may keep a native sidecar, which needs at least as much as a classic one.
-  const keepsKind = spec.initContainers.includes(old) || (nativeSidecarKey in annotations && !isKept);
+  const mayStayNative = spec.initContainers.includes(old) && overridingLabel(labels) === undefined;
+  const keepsKind = mayStayNative || (nativeSidecarKey in annotations && !isKept);
   return [{ spec, proxy: { ...(keepsKind ? old : next), resources } }];
 }
 

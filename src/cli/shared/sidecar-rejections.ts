@@ -63,8 +63,9 @@ async function problemsOf(cluster: ApiServer, results: readonly Tried[], all: Na
   const errors = results.flatMap(({ namespace, to, cause }) =>
     cause === undefined ? [] : rejection(namespace, to, cause),
   );
+  const labels = new Map(all.map((each) => [each.name, each.labels]));
   const others = results.flatMap(({ namespace, to, cause, sidecar }) =>
-    cause === undefined && typeof sidecar === 'object' ? { namespace, to, sidecar } : [],
+    cause === undefined && typeof sidecar === 'object' ? { namespace, to, sidecar, labels: labels.get(namespace) } : [],
   );
   return [...errors, ...warningsOf(results, all), ...(await readGrowth(cluster, others))];
 }

@@ -2,7 +2,7 @@
 import type { Problem } from '../std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, valueAt } from '../std/json.ts';
 import { initContainerProblem, mayDependOnSidecarKind } from './init-containers.ts';
-import { ownProxyPath, proxyName, type Reader } from './own-proxy.ts';
+import { ownProxyPath, proxyName } from './own-proxy.ts';
 import { sidecarKindDependences, sidecarKindProblems } from './sidecar-kind.ts';
 
 interface NextSidecar {
@@ -18,11 +18,7 @@ export function injectedPodProblems(pod: JsonObject, { revision, isNative }: Nex
   const others = { ...spec, [list]: objectsAt(spec, list).filter((each) => nameOf(each) !== proxyName) };
   // A gateway has only its proxy, which is never a native sidecar.
   if (objectsAt(others, 'containers').length === 0) return [];
-  return kindChangeProblems((path) => valueAt({ ...pod, spec: others }, path), { revision, isNative });
-}
-
-/** At most one warning, for a template whose pods had the other kind. */
-export function kindChangeProblems(at: Reader, { revision, isNative }: NextSidecar): readonly Problem[] {
+  const at = (path: readonly string[]) => valueAt({ ...pod, spec: others }, path);
   const problems = sidecarKindProblems(sidecarKindDependences(at), { wasNative: !isNative, isNative }, revision);
   return problems.length === 0 && mayDependOnSidecarKind(at) ? [initContainerProblem(revision, isNative)] : problems;
 }

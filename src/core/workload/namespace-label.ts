@@ -56,8 +56,7 @@ export function relabelCommand(namespace: string, revision: string, labels: Labe
  * That part is a comment, because users paste the rest of the line into a shell.
  */
 export function relabelHint(namespace: string, revision: string, labels: Labels | undefined): string {
-  const condition =
-    'unless discoverySelectors, policies, Gateways or objects of Istio use the old revision; fairway status checks that';
+  const condition = 'unless discoverySelectors, policies, Gateways or objects of Istio use the old revision';
   return `run: ${relabelCommand(namespace, revision, labels)} # ${condition}`;
 }
 
