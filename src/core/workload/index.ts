@@ -130,6 +130,7 @@ export {
   moverKey,
   proxyRevision,
   revisionName,
+  usesCniPlugin,
   validRevisionName,
 } from './proxy-revision.ts';
 export { componentKey, prunedWith } from './pruned.ts';

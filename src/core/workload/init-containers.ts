@@ -18,7 +18,7 @@ export function initContainerProblem(revision: string, isNative = false): Proble
     ? `its init containers run after the native sidecar of ${revision}; its pods may never start if the proxy needs their files, or if the mesh blocks their requests, as with REGISTRY_ONLY`
     : `its init containers run before a classic sidecar of ${revision}; if one of them calls the mesh, its pods may never start`;
   const hint = isNative
-    ? `add ServiceEntries for what they call, or annotate the template with ${nativeSidecarKey}: "false"`
+    ? `add ServiceEntries for what they call, or annotate the template with ${nativeSidecarKey}: "false" if ${revision} does not use Istio's CNI plugin`
     : `annotate the template with ${nativeSidecarKey}: "true", or with "false" if none does`;
   return { severity: 'warning', code: 'sidecar-kind', message, hint };
 }

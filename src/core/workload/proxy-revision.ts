@@ -43,10 +43,20 @@ export function injectedRevision({ annotations = {} }: PodMetadata): string | un
 }
 
 /** Reads the injector's annotation. Undefined if the pod has no sidecar. */
-export function hasNativeSidecar({ annotations = {} }: PodMetadata): boolean | undefined {
-  const status = parseObject(annotations[injectionStatusKey]?.slice(0, maxStatusLength) ?? '') ?? {};
+export function hasNativeSidecar(pod: PodMetadata): boolean | undefined {
+  const status = shortStatus(pod);
   const list = ['initContainers', 'containers'].find((key) => asList(status[key]).includes(proxyName));
   return list === undefined ? undefined : list === 'initContainers';
+}
+
+/** Whether Istio's CNI plugin has set the pod's traffic rules, rather than an init container. Undefined if the annotation shows neither. */
+export function usesCniPlugin(pod: PodMetadata): boolean | undefined {
+  const names = asList(shortStatus(pod)['initContainers']);
+  return names.includes('istio-init') ? false : names.includes('istio-validation') || undefined;
+}
+
+function shortStatus({ annotations = {} }: PodMetadata) {
+  return parseObject(annotations[injectionStatusKey]?.slice(0, maxStatusLength) ?? '') ?? {};
 }
 
 /** Limits the time for a hostile pod. Injectors write about 300 characters. */

@@ -85,7 +85,10 @@ export function changedSettingsText(
   { from, to }: Readonly<Record<'from' | 'to', string>>,
   paths: readonly string[],
 ): string {
-  return `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}`;
+  const cni = paths.includes('values.pilot.cni.enabled')
+    ? '. With the CNI plugin and a classic sidecar, init containers have no network'
+    : '';
+  return `${to} has other settings than ${from}, so requests of pods that move may fail: ${listNames(paths, 30)}${cni}`;
 }
 
 const providers = 'meshConfig.extensionProviders';

@@ -23,9 +23,12 @@ export function changeOf(
   context: Context,
   nowMs: number,
 ): KeptKind {
-  const { rejections, provenKinds } = context;
+  const { rejections, provenKinds, revisionBehind = (name) => name } = context;
   const lastKind = (revision: string) =>
-    origin && (rejections?.hasKeptKind(origin, revision, nowMs) === true ? 'rejected' : provenKinds?.of(origin));
+    origin &&
+    (rejections?.hasKeptKind(origin, revision, nowMs) === true
+      ? 'rejected'
+      : provenKinds?.of(origin, revisionBehind(revision)));
   if (verdict.kind === 'leave') {
     const isUsual = verdict.because === 'current' || verdict.because === 'young';
     return keepEarlierKind(subject, label, context, isUsual ? lastKind(label) : undefined);

@@ -8,8 +8,10 @@ import {
   injectedRevision,
   nativeSidecarKey,
   textMap,
+  usesCniPlugin,
   validRevisionName,
 } from '../../workload/index.ts';
+import { CniRevisions } from './cni-revisions.ts';
 import { controllerOf, type OwnerRecord, type OwnerReference } from './owner.ts';
 import { type Origin, templateHashOf } from './rejections.ts';
 
@@ -30,6 +32,8 @@ export interface ProvenKind {
 
 interface Proof extends Origin, Omit<ProvenKind, 'isOutdated'> {
   readonly createdMs: number;
+  /** Its init containers ran before the traffic rules. With the CNI plugin and a classic sidecar, they would have no network. */
+  readonly precededRules: boolean;
 }
 
 export interface KnownOwners {
@@ -49,6 +53,7 @@ export class ProvenKinds {
   readonly #proofs = new Map<string, Proof>();
   /** Pods can be listed before their owners. */
   readonly #waiting = new Map<string, Proof>();
+  readonly #cni = new CniRevisions();
   #limit = leastLimit;
 
   constructor(owners: KnownOwners) {
@@ -57,19 +62,21 @@ export class ProvenKinds {
 
   /** Takes the metadata of one of the `workingPods`. */
   put(pod: unknown): void {
+    this.#cni.put(objectAt(asObject(pod), 'metadata'));
     const proof = proofOf(pod);
     if (proof !== undefined) keepNewest(this.#waiting, `${proof.namespace}/${proof.uid}`, proof);
     this.#assign();
   }
 
-  /** The kind of the newest such pod with the controller's template; undefined if there was none. */
-  of(controller: OwnerReference & Origin): ProvenKind | undefined {
+  /** The kind of the newest such pod with the controller's template; undefined if there was none, or if it proves nothing for `revision`. */
+  of(controller: OwnerReference & Origin, revision = ''): ProvenKind | undefined {
     this.#assign();
     const known = this.#owners.get(controller.uid);
     const cronJob = known === undefined ? cronJobByName(controller) : cronJobOf(known)?.name;
     const proof = this.#proofs.get(`${controller.namespace}/${cronJob ?? controller.uid}`);
     const owner = proof && this.#owners.get(proof.uid);
     if (owner === undefined || proof?.templateHash !== controller.templateHash) return undefined;
+    if (proof.precededRules && this.#cni.usesCni({ namespace: proof.namespace, revision })) return undefined;
     const isOutdated = cronJob !== undefined && (owner.specWrittenMs ?? 0) > proof.createdMs;
     return { isNative: proof.isNative, isGuarded: proof.isGuarded, chosenBy: proof.chosenBy, isOutdated };
   }
@@ -115,6 +122,7 @@ function proofOf(pod: unknown): Proof | undefined {
     templateHash: templateHashOf(textMap(metadata['labels'])),
     createdMs: parseTimestamp(metadata['creationTimestamp']) ?? 0,
     isNative,
+    precededRules: !isNative && usesCniPlugin({ annotations }) === false,
     isGuarded: guardAnnotation in annotations,
     chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
   };
