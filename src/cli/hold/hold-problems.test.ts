@@ -182,35 +182,42 @@ for (const isInTemplate of [true, false])
     );
   });
 
-test('a hold warns if the proxy of its revision ends before the shutdown guard of the running pods', async () => {
-  const pod = injectedPod('b-2');
-  const annotations = { ...pod.metadata.annotations, 'fairway.dev/shutdown-guard': '10' };
-  const items = [{ ...pod, metadata: { ...pod.metadata, annotations } }];
-  const answer: Cluster['send'] = ({ path, body }) => {
-    if (body === undefined)
-      return Promise.resolve({ status: 200, body: { items: path.includes('/pods') ? items : [] } });
-    const { spec } = body as { spec: { containers: object[] } };
-    const containers = [...spec.containers, { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: '{}' }] }];
-    return Promise.resolve({ status: 201, body: { ...injectedPod('a-1'), spec: { ...spec, containers } } });
-  };
-  const hold = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
-  const problems = await readHoldProblems({ send: answer } as Cluster, hold);
-  assert.ok(problems.some(({ code }) => code === 'proxy-stops-first'));
-});
+const sleeper = { name: 'app', lifecycle: { preStop: { sleep: { seconds: 10 } } } };
 
-test('a hold reports that the running pods exceed their quota with its proxy', async () => {
-  const podOf = (revision: string, memory: string) => ({
-    metadata: injectedPod(revision).metadata,
-    spec: { containers: [{ name: 'app' }, { name: 'istio-proxy', resources: { limits: { memory } } }] },
+for (const [what, guard, own] of [
+  ['the shutdown guard', '10', {}],
+  ['a preStop sleep', '', { spec: { ...ownProxy, containers: [sleeper] } }],
+] as const)
+  test(`a hold warns if the proxy of its revision ends before ${what} of the running pods`, async () => {
+    const pod = injectedPod('b-2');
+    const annotations = { ...pod.metadata.annotations, 'fairway.dev/shutdown-guard': guard };
+    const items = [{ ...pod, ...own, metadata: { ...pod.metadata, annotations } }];
+    const answer: Cluster['send'] = ({ path, body }) => {
+      if (body === undefined)
+        return Promise.resolve({ status: 200, body: { items: path.includes('/pods') ? items : [] } });
+      const { spec } = body as { spec: { containers: object[] } };
+      const containers = [...spec.containers, { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: '{}' }] }];
+      return Promise.resolve({ status: 201, body: { ...injectedPod('a-1'), spec: { ...spec, containers } } });
+    };
+    const hold = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+    const problems = await readHoldProblems({ send: answer } as Cluster, hold);
+    assert.ok(problems.some(({ code }) => code === 'proxy-stops-first'));
   });
-  const full = { 'limits.memory': '1Gi' };
-  const quota = { metadata: policy.metadata, spec: { hard: full }, status: { used: full } };
-  const lister = listServer({ resourcequotas: [quota], pods: [podOf('b-2', '1Gi')] });
-  const answer: Cluster['send'] = async (request) => {
-    if (request.method === 'POST') return { status: 201, body: podOf('a-1', '2Gi') };
-    return request.path.includes('/shop/') ? await lister.send(request) : { status: 403, body: {} };
-  };
-  const hold = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
-  const problems = await readHoldProblems({ send: answer } as Cluster, hold);
-  assert.equal(problems.find(({ code }) => code === 'sidecar-rejected')?.severity, 'error');
-});
+
+for (const moved of [{}, { 'fairway.dev/moved-proxy': '{"revision":"a-1"}' }])
+  test(`a hold reports that pods with ${JSON.stringify(moved)} exceed their quota with its proxy`, async () => {
+    const podOf = (revision: string, memory: string) => ({
+      metadata: { name: 'web', annotations: { ...injectedPod(revision).metadata.annotations, ...moved } },
+      spec: { containers: [{ name: 'app' }, { name: 'istio-proxy', resources: { limits: { memory } } }] },
+    });
+    const full = { 'limits.memory': '1Gi' };
+    const quota = { metadata: policy.metadata, spec: { hard: full }, status: { used: full } };
+    const lister = listServer({ resourcequotas: [quota], pods: [podOf('b-2', '1Gi')] });
+    const answer: Cluster['send'] = async (request) => {
+      if (request.method === 'POST') return { status: 201, body: podOf('a-1', '2Gi') };
+      return request.path.includes('/shop/') ? await lister.send(request) : { status: 403, body: {} };
+    };
+    const hold = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+    const problems = await readHoldProblems({ send: answer } as Cluster, hold);
+    assert.equal(problems.find(({ code }) => code === 'sidecar-rejected')?.severity, 'error');
+  });

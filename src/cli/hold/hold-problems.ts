@@ -14,6 +14,7 @@ import {
   gatewayNameKey,
   guardAnnotation,
   guardSeconds,
+  injectedRevision,
   labelGatewaysArguments,
   managedGatewayKey,
   namesGatewayTemplate,
@@ -47,21 +48,27 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
   const gateways = pods.filter((pod) => namesGatewayTemplate(readerOf(pod)));
-  const users = pods.map((pod) => templateUserOf(pod, hold));
+  const replaced = all.filter((pod) => otherRevision(pod, hold) !== undefined);
+  const users = replaced.map((pod) => templateUserOf(pod, hold));
   const ignoring = [
     ...gatewayProblems(pods, hold),
-    ...operatorProblems(pods, hold),
+    ...operatorProblems(replaced, hold),
     ...(await readUnlabelled(cluster, all, hold)),
     ...(await readKeptAgents(cluster, pods, hold)),
-    ...(await readSidecarKindProblems(cluster, pods, hold)),
-    ...(await readGuard(cluster, pods, hold)),
-    ...(await readQuotas(cluster, pods, hold)),
+    ...(await readSidecarKindProblems(cluster, replaced, hold)),
+    ...(await readGuard(cluster, replaced, hold)),
+    ...(await readQuotas(cluster, replaced, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
     ...(await readTemplateRejections(cluster, users)).problems,
   ];
-  const changes = pods.map(({ metadata }) => ({ from: proxyRevision(metadata) ?? revision, to: revision }));
+  const changes = replaced.map((pod) => ({ from: otherRevision(pod, hold) ?? revision, to: revision }));
   const differences = await readRevisionDifferences(cluster, changes);
   return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring, ...differences];
+}
+
+/** A pod that has moved in place to the held revision does not show whether new pods work with it. */
+function otherRevision({ metadata }: Pod, { revision }: Pick<Hold, 'revision'>): string | undefined {
+  return [proxyRevision(metadata), injectedRevision(metadata)].find((each) => each !== revision);
 }
 
 /** istiod creates the pods of a Gateway, so only the Gateway's own label changes their revision. */
@@ -153,7 +160,13 @@ async function readQuotas(cluster: Cluster, pods: readonly Pod[], { namespace, r
 
 function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {
   const workload = controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`;
-  return { workload, namespace, customInjection: customInjectionOfPod(pod), from: proxyRevision(pod.metadata), to };
+  return {
+    workload,
+    namespace,
+    customInjection: customInjectionOfPod(pod),
+    from: otherRevision(pod, { revision: to }),
+    to,
+  };
 }
 
 function readerOf(pod: Pod) {

@@ -1,19 +1,24 @@
 // Finds the workloads that may not work with the held revision's kind of sidecar.
 import type { Hold } from '../../core/rollout/hold/index.ts';
+import { defaultGuard } from '../../core/rollout/mutate/index.ts';
+import { proxyOrderRisks } from '../../core/sidecar/classic/index.ts';
 import { type Pod, proxyListOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { asObject, valueAt } from '../../core/std/json.ts';
+import { asObject, objectsAt, valueAt } from '../../core/std/json.ts';
 import {
   controllerKey,
+  guardAnnotation,
+  guardSeconds,
   initContainerProblem,
   mayDependOnSidecarKind,
   nativeSidecarKey,
+  preStopSeconds,
   revisionKey,
   sidecarKindDependences,
   sidecarKindProblems,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunPod, dryRunTemplate } from '../shared/dry-run-pod.ts';
+import { dryRunGuarded, dryRunPod, dryRunTemplate } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { readTemplate } from './read-template.ts';
 
@@ -32,6 +37,30 @@ export async function readSidecarKindProblems(cluster: ApiServer, pods: readonly
     if (certain === 'kept') return [];
     const problems = certain.length === 0 && needsEarly ? [initProblem(revision)] : certain;
     return problems.map((each) => ({ ...each, path: `${namespace}/${owner}` }));
+  });
+  return [...found.flat(), ...(isNative ? [] : await readShortDrains(cluster, [...byOwner], hold))];
+}
+
+/** A native sidecar outlasts every hook of the application. The shutdown guard has its own check. */
+async function readShortDrains(
+  cluster: ApiServer,
+  owners: readonly (readonly [string, Pod])[],
+  { namespace, revision }: Hold,
+) {
+  const found = await inBatches(owners, async ([owner, pod]): Promise<readonly Problem[]> => {
+    const { annotations = {} } = pod.metadata;
+    const seconds = Math.ceil(Math.max(0, ...objectsAt(asObject(pod.spec), 'containers').map(preStopSeconds)));
+    const hasChosen = nativeSidecarKey in annotations || /drain/i.test(annotations['proxy.istio.io/config'] ?? '');
+    if (hasChosen || seconds <= guardSeconds(annotations[guardAnnotation] ?? '')) return [];
+    const spec = await dryRunGuarded(cluster, { namespace, revision, isClassic: false }, defaultGuard(seconds));
+    const risks = proxyOrderRisks(asObject(spec)).filter(({ code }) => code === 'proxy-stops-first');
+    const start = `with a classic sidecar of ${revision}`;
+    return risks.map((each) => ({
+      ...each,
+      severity: 'warning',
+      path: `${namespace}/${owner}`,
+      message: `${start}, ${each.message}`,
+    }));
   });
   return found.flat();
 }
