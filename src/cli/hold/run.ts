@@ -69,8 +69,8 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
     throw error;
   });
   const ofRunning = await readHoldProblems(cluster, hold).catch(unchecked);
-  const isNew = ({ path = '', message }: Problem): boolean =>
-    path.includes('/CronJob/') || !ofRunning.some((each) => each.message.endsWith(message));
+  const keyOf = ({ path = '', code }: Problem) => `${code} ${path.replace(/ReplicaSet(.*)-\w+$/, 'Deployment$1')}`;
+  const isNew = (risk: Problem): boolean => !ofRunning.some((each) => keyOf(each) === keyOf(risk));
   return { warning, problems: [...ofRunning, ...(await risks.of(hold)).filter(isNew)] };
 }
 

@@ -9,6 +9,7 @@ import {
   controllerKey,
   guardAnnotation,
   guardSeconds,
+  hasKeptKind,
   initContainerProblem,
   mayDependOnSidecarKind,
   nativeSidecarKey,
@@ -50,7 +51,9 @@ async function readShortDrains(
   const found = await inBatches(owners, async ([owner, pod]): Promise<readonly Problem[]> => {
     const { annotations = {} } = pod.metadata;
     const seconds = Math.ceil(Math.max(0, ...objectsAt(asObject(pod.spec), 'containers').map(preStopSeconds)));
-    const hasChosen = nativeSidecarKey in annotations || /drain/i.test(annotations['proxy.istio.io/config'] ?? '');
+    const hasChosen =
+      (nativeSidecarKey in annotations && !hasKeptKind(asObject(pod))) ||
+      /drain/i.test(annotations['proxy.istio.io/config'] ?? '');
     if (hasChosen || seconds <= guardSeconds(annotations[guardAnnotation] ?? '')) return [];
     const spec = await dryRunGuarded(cluster, { namespace, revision, isClassic: false }, defaultGuard(seconds));
     const risks = proxyOrderRisks(asObject(spec)).filter(({ code }) => code === 'proxy-stops-first');

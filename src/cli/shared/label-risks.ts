@@ -13,7 +13,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { namespacesOf } from './cluster-objects.ts';
-import { dryRunPod, pastKrispr } from './dry-run-pod.ts';
+import { dryRunPod, enforcesPodSecurity, pastKrispr } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
 import { list, metadataOnly, type Named, noneIfForbidden } from './list-objects.ts';
 import { readNamespaceKindProblems } from './namespace-kinds.ts';
@@ -40,7 +40,7 @@ export class LabelRisks {
   /** Warnings, before or after the label has changed. What cannot be read is skipped, because a rollback must go on. */
   async of(target: Target): Promise<readonly Problem[]> {
     const found = (await this.#read(target).catch(ignoreRefusal)) ?? [];
-    return found.filter(({ path }) => path !== undefined).map((each) => ({ ...each, severity: 'warning' }));
+    return found.map((each) => ({ ...each, severity: 'warning' }));
   }
 
   async #read({ namespace, revision: label }: Target): Promise<readonly Problem[]> {
@@ -56,9 +56,12 @@ export class LabelRisks {
     const changesKind = isNative !== undefined && old.some((each) => each.isNative === !isNative);
     const all = await (this.#namespaces ??= namespacesOf(cluster).catch(noneIfForbidden));
     const known = all.length > 0 ? all : [{ name: namespace, labels: labels ?? {} }];
+    const change = { namespace, from: old[0].revision, to: revision };
+    const { problems } = await readSidecarRejections(cluster, [change], known);
     return [
       ...(changesKind ? await readNamespaceKindProblems(cluster, namespace, { revision, isNative }) : []),
-      ...(await readSidecarRejections(cluster, [{ namespace, from: old[0].revision, to: revision }], known)).problems,
+      // A problem without a path is a check that was not possible, which is usual with few rights.
+      ...problems.filter(({ path }) => path !== undefined || enforcesPodSecurity(labels ?? {})),
     ];
   }
 

@@ -17,11 +17,13 @@ for (const [what, init, others, isKept] of [
   ['the plugin, which the new revision does not use', 'init', [plugin, podIn('a', 'init')], true],
   ['a new revision with the plugin', 'init', [podIn('a', 'validation')], false],
   ['the plugin in both revisions', 'validation', [plugin, podIn('a', 'validation')], true],
+  ['a later pod of the old revision', 'init', [plugin, podIn('a', 'init'), podIn('a', 'init', 'old')], true],
+  ['a forged plugin', 'init', [{ ...plugin, namespace: 'x' }], true],
   ['forged pods', 'init', [podIn('a', 'init'), podIn('x', 'validation'), podIn('x', 'validation')], true],
   ['a pod of its own namespace', 'init', [podIn('a', 'init'), podIn('shop', 'validation')], false],
 ] as const)
   test(`with ${what}, a classic sidecar is kept: ${isKept}`, () => {
     const kinds = new ProvenKinds({ get: () => owner, synced: () => true });
     for (const metadata of [{ ...podIn('shop', init, 'old'), ownerReferences }, ...others]) kinds.put({ metadata });
-    assert.equal(kinds.of({ ...owner, templateHash: '' }, 'new') !== undefined, isKept);
+    assert.equal(kinds.of({ ...owner, templateHash: '' }, 'new')?.losesNetwork !== true, isKept);
   });

@@ -26,13 +26,15 @@ export interface ProvenKind {
   readonly isGuarded: boolean;
   /** The revision whose injector chose this kind; undefined if an annotation did. */
   readonly chosenBy?: string | undefined;
+  /** Only the new revision uses Istio's CNI plugin, so init containers would have no network before a classic sidecar. */
+  readonly losesNetwork?: boolean;
   /** The CronJob has changed since, so its template may differ. */
   readonly isOutdated: boolean;
 }
 
 interface Proof extends Origin, Omit<ProvenKind, 'isOutdated'> {
   readonly createdMs: number;
-  /** Its init containers ran before the traffic rules. With the CNI plugin and a classic sidecar, they would have no network. */
+  /** Its init containers ran before the traffic rules. */
   readonly precededRules: boolean;
 }
 
@@ -68,7 +70,7 @@ export class ProvenKinds {
     this.#assign();
   }
 
-  /** The kind of the newest such pod with the controller's template; undefined if there was none, or if it proves nothing for `revision`. */
+  /** The kind of the newest such pod with the controller's template; undefined if there was none. `revision` is that of the new pod. */
   of(controller: OwnerReference & Origin, revision = ''): ProvenKind | undefined {
     this.#assign();
     const known = this.#owners.get(controller.uid);
@@ -76,9 +78,15 @@ export class ProvenKinds {
     const proof = this.#proofs.get(`${controller.namespace}/${cronJob ?? controller.uid}`);
     const owner = proof && this.#owners.get(proof.uid);
     if (owner === undefined || proof?.templateHash !== controller.templateHash) return undefined;
-    if (proof.precededRules && this.#cni.usesCni({ namespace: proof.namespace, revision })) return undefined;
+    const losesNetwork = proof.precededRules && this.#cni.usesCni({ namespace: proof.namespace, revision });
     const isOutdated = cronJob !== undefined && (owner.specWrittenMs ?? 0) > proof.createdMs;
-    return { isNative: proof.isNative, isGuarded: proof.isGuarded, chosenBy: proof.chosenBy, isOutdated };
+    return {
+      isNative: proof.isNative,
+      isGuarded: proof.isGuarded,
+      chosenBy: proof.chosenBy,
+      isOutdated,
+      ...(losesNetwork && { losesNetwork }),
+    };
   }
 
   get size(): number {

@@ -44,6 +44,7 @@ for (const [what, because, last, namespaceLabels, isKept] of [
   ['a pod that kept its kind', 'young', {}, {}, true],
   ['a pod of the same revision', 'current', { chosenBy: '1-27-0' }, {}, false],
   ['a change of its CronJob', 'current', { isOutdated: true }, {}, false],
+  ['a change to the CNI plugin', 'current', { losesNetwork: true }, {}, false],
   ['a rejection', 'rejected', {}, {}, false],
   ['a pod of its labelled namespace', 'current', { chosenBy: '1-26-0' }, { 'istio.io/rev': '1-26-0' }, false],
 ] as const)

@@ -116,8 +116,9 @@ function relabelledPod(pod: Subject, revision: string, { rules }: KindContext): 
  * Whether the proven kind also applies to the new pod. A changed Job still needs a native sidecar if it does not end its proxy.
  * With early probes or low limits, a classic sidecar works with only some injectors.
  */
-function stillHolds({ isNative, isOutdated }: ProvenKind, { reasons }: Relabelled): boolean {
+function stillHolds({ isNative, isOutdated, losesNetwork = false }: ProvenKind, { reasons }: Relabelled): boolean {
   if (isNative) return !isOutdated || reasons.includes('job');
+  if (losesNetwork && reasons.every(needsNativeSidecar)) return false;
   return !isOutdated && !reasons.includes('early') && !reasons.includes('limits');
 }
 
