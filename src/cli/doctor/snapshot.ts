@@ -69,7 +69,7 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
     readPolicy(cluster, { read, facts, hasWebhook: krisprsOf(configurations).length > 0 }),
     readStuck(cluster, workloads),
     readLost(cluster, { workloads, pods, rules, injectors: facts.injectors, versions: versionsOf(read, istiods) }),
-    describe(cluster, workloads),
+    readWorkloadFacts(cluster, workloads),
     probesOf(options, configurations, namespaces, rules),
   ]);
   const looked = { configurations, namespaces, nodes, ...services, policy, stuck, ...lost, probes };
@@ -77,7 +77,7 @@ export async function readSnapshot(options: DoctorOptions): Promise<Snapshot> {
   return { ...looked, ...ofPods, ...ofIstiods, ...described, rules, held, bundleExpiry, nowMs };
 }
 
-async function describe(
+async function readWorkloadFacts(
   cluster: Cluster,
   all: readonly Workload[],
 ): Promise<Pick<Snapshot, 'workloads' | 'lastJobProxies'>> {

@@ -6,14 +6,16 @@ import { limitName, proxyName, wasSent } from '../../core/workload/index.ts';
 /** At most one warning, for a pod with a proxy that has no guard yet. */
 export function webhookHookProblems(pod: JsonObject): readonly Problem[] {
   const containers = objectsAt(objectAt(pod, 'spec'), 'containers').filter((each) => nameOf(each) !== proxyName);
-  const guarded = containers.filter((each) => hasSent(pod, each) && !hasSent(pod, each, 'f:lifecycle', 'f:preStop'));
+  const guarded = containers.filter(
+    (each) => wasSentIn(pod, each) && !wasSentIn(pod, each, 'f:lifecycle', 'f:preStop'),
+  );
   const hooked = guarded.find(hasHook);
   if (hooked !== undefined) return [hookProblem(limitName(nameOf(hooked)))];
-  const added = containers.find((each) => !hasSent(pod, each) && !hasHook(each));
+  const added = containers.find((each) => !wasSentIn(pod, each) && !hasHook(each));
   return guarded.length === 0 || added === undefined ? [] : [containerProblem(limitName(nameOf(added)))];
 }
 
-function hasSent(pod: JsonObject, container: JsonObject, ...below: readonly string[]): boolean {
+function wasSentIn(pod: JsonObject, container: JsonObject, ...below: readonly string[]): boolean {
   return wasSent(pod, ['f:spec', 'f:containers', `k:{"name":"${nameOf(container)}"}`, ...below]);
 }
 

@@ -48,20 +48,20 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
   const gateways = pods.filter((pod) => namesGatewayTemplate(readerOf(pod)));
-  const replaced = all.filter((pod) => otherRevision(pod, hold) !== undefined);
-  const users = replaced.map((pod) => templateUserOf(pod, hold));
+  const unproven = all.filter((pod) => otherRevision(pod, hold) !== undefined);
+  const users = unproven.map((pod) => templateUserOf(pod, hold));
   const ignoring = [
     ...gatewayProblems(pods, hold),
-    ...operatorProblems(replaced, hold),
+    ...operatorProblems(unproven, hold),
     ...(await readUnlabelled(cluster, all, hold)),
     ...(await readKeptAgents(cluster, pods, hold)),
-    ...(await readSidecarKindProblems(cluster, replaced, hold)),
-    ...(await readGuard(cluster, replaced, hold)),
-    ...(await readQuotas(cluster, replaced, hold)),
+    ...(await readSidecarKindProblems(cluster, unproven, hold)),
+    ...(await readGuard(cluster, unproven, hold)),
+    ...(await readQuotas(cluster, unproven, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
     ...(await readTemplateRejections(cluster, users)).problems,
   ];
-  const changes = replaced.map((pod) => ({ from: otherRevision(pod, hold) ?? revision, to: revision }));
+  const changes = unproven.map((pod) => ({ from: otherRevision(pod, hold) ?? revision, to: revision }));
   const differences = await readRevisionDifferences(cluster, changes);
   return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring, ...differences];
 }

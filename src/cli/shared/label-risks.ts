@@ -65,7 +65,7 @@ export class LabelRisks {
     ];
   }
 
-  /** If the account may not read the control planes, the versions decide, unless they do not explain the old kind. */
+  /** Without the right to read the control planes, it assumes the version's default, but only if an old sidecar has its default too. */
   async #guess(revision: string, old: readonly Sidecar[]): Promise<boolean | undefined> {
     const kinds = await (this.#kinds ??= readSidecarKinds(this.#cluster, undefined, true).catch(ignoreRefusal));
     const version = versionOfRevision(revision);
@@ -76,7 +76,7 @@ export class LabelRisks {
   }
 }
 
-/** That of a new pod, then those of the running and completed pods. */
+/** The sidecar of a dry-run pod if that is needed, then those of the running and completed pods. */
 async function readSidecars(
   cluster: ApiServer,
   { namespace, revision }: Target,

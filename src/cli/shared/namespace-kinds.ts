@@ -1,8 +1,15 @@
 // Finds the workloads of one namespace that may not work with the other kind of sidecar. It needs only the rights of that namespace's owner.
 import type { WorkloadFacts } from '../../core/admission/injectors/index.ts';
+import { resourceOf } from '../../core/admission/install/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, type JsonObject } from '../../core/std/json.ts';
-import { initContainerProblem, injectedPodProblems, notEnded, sidecarKindProblems } from '../../core/workload/index.ts';
+import {
+  initContainerProblem,
+  injectedPodProblems,
+  listPath,
+  notEnded,
+  sidecarKindProblems,
+} from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanWorkload } from './lean-workload.ts';
 import { list, noneIfForbidden } from './list-objects.ts';
@@ -25,7 +32,7 @@ export async function readNamespaceKindProblems(cluster: ApiServer, namespace: s
   const lists = types.map(([group, kind, at]) => {
     const keep = (object: unknown) =>
       problemsOf(workloadFacts(leanWorkload(asObject(object), { group, kind }, at)), next);
-    const path = `/apis/${group}/v1/namespaces/${namespace}/${kind.toLowerCase()}s`;
+    const path = listPath([`${group}/v1`, kind, resourceOf(kind)], namespace);
     return list(cluster, path, undefined, keep).catch(noneIfForbidden);
   });
   const ofTemplates = (await Promise.all(lists)).flat(2);

@@ -17,6 +17,7 @@ import {
   hasKeptKind,
   injectedRevision,
   type Labels,
+  listPath,
   namesGatewayTemplate,
   nativeSidecarKey,
   notEnded,
@@ -53,9 +54,12 @@ export async function readGrowth(cluster: ApiServer, next: readonly NextSidecar[
 
 async function findGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Promise<readonly Problem[]> {
   // The owner of a namespace may list only its own.
-  const scope = next.length === 1 ? `/namespaces/${next[0]?.namespace}` : '';
-  const read = (plural: string) => readRules(cluster, `/api/v1${scope}/${plural}`);
-  const [quotas, ranges] = await Promise.all([read('resourcequotas'), read('limitranges')]);
+  const scope = next.length === 1 ? next[0]?.namespace : undefined;
+  const read = (kind: string, plural: string) => readRules(cluster, listPath(['v1', kind, plural], scope));
+  const [quotas, ranges] = await Promise.all([
+    read('ResourceQuota', 'resourcequotas'),
+    read('LimitRange', 'limitranges'),
+  ]);
   const limited = next.filter(({ namespace }) => quotas.has(namespace) || ranges.has(namespace));
   const found = await inBatches(limited, async (each): Promise<readonly Problem[]> => {
     const { namespace, to } = each;

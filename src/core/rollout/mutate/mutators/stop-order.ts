@@ -30,7 +30,7 @@ export function delayHelpers(subject: Subject, sleeps: Sleeps): readonly PatchOp
 export function delaysOf(containers: readonly JsonObject[], sleeps: Sleeps) {
   if (sleeps.seconds <= sleeps.added) return [];
   return helpersOf(containers, sleeps)
-    .filter((helper) => helper !== containers.find((each) => !isProxy(each)) && onlySleeps(helper))
+    .filter((helper) => helper !== applicationsOf(containers)[0] && onlySleeps(helper))
     .map((helper) => ({ helper, seconds: preStopSeconds(helper) + sleeps.seconds - sleeps.added }));
 }
 
