@@ -146,22 +146,28 @@ function killLeftEnvoy(folder: string): void {
 }
 
 /**
- * Above Istio's ports, and below those that the kernel assigns to outgoing connections, which could take a port before
- * it is used.
+ * Above Istio's ports, and below two other ranges. The rigs' ports begin at 23,000, and are free for a moment between two
+ * test files. Those that the kernel assigns to outgoing connections could be taken before they are used.
  */
-const portRange = { first: 16_000, count: 16_000 } as const;
-const usedPorts = new Set<number>();
+const portRange = { first: 16_000, count: 7_000 } as const;
 
 /** Returns free ports of loopback, each only once. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
     const port = portRange.first + Math.floor(Math.random() * portRange.count);
-    if (usedPorts.has(port) || !(await isFree(port))) continue;
-    usedPorts.add(port);
-    ports.push(port);
+    if ((await reserve(port)) && (await isFree(port))) ports.push(port);
   }
   return ports;
+}
+
+/** An abstract socket is the lock, so it also holds for other test processes, and ends with this one. */
+function reserve(port: number): Promise<boolean> {
+  const lock = createServer().unref();
+  return new Promise((resolve) => {
+    lock.once('error', () => resolve(false));
+    lock.listen(`\0fairway-test-port-${port}`, () => resolve(true));
+  });
 }
 
 function isFree(port: number): Promise<boolean> {

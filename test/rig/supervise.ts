@@ -79,13 +79,13 @@ function signal(pid: number, name: NodeJS.Signals): void {
 }
 
 /**
- * The start time of a process in clock ticks since boot (field 22 of its stat line); undefined if it has ended or is a
- * zombie.
+ * The start time of a process in clock ticks since boot (field 22 of its stat line); undefined if it has ended. A
+ * zombie keeps its ports until its other threads (field 20) have ended too.
  */
 function startTime(pid: number): string | undefined {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
-    return fields[0] === 'Z' ? undefined : fields[19];
+    return fields[0] === 'Z' && Number(fields[17]) <= 1 ? undefined : fields[19];
   } catch {
     return undefined;
   }
