@@ -5,6 +5,8 @@ import type { Problem } from '../../core/std/errors.ts';
 const codes: readonly string[] = [
   'config-loses-pods',
   'gateway-revision',
+  'init-without-network',
+  'proxy-stops-first',
   'selector-loses-pods',
   'sidecar-kind',
   'sidecar-rejected',

@@ -29,16 +29,10 @@ import { afterHolds } from './after-holds.ts';
 import { readGatewayProblems } from './gateways.ts';
 import { readGuardProblems } from './guard.ts';
 import { readNextSidecarProblems } from './next-sidecars.ts';
-import { readOwnTemplateProblems } from './own-templates.ts';
 import { readSnapshot } from './snapshot.ts';
 
 type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
-const furtherChecks: readonly Check[] = [
-  readTemplateProblems,
-  readOwnTemplateProblems,
-  readGatewayProblems,
-  readProxyImageProblems,
-];
+const furtherChecks: readonly Check[] = [readTemplateProblems, readGatewayProblems, readProxyImageProblems];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;
@@ -70,7 +64,7 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
 async function readFindings(cluster: ApiServer, snapshot: Snapshot, { namespace }: ExamineFlags) {
   const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
   const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot, namespace)));
-  return [diagnosed, ...further, await readNextSidecarProblems(cluster, snapshot, diagnosed)].flat();
+  return [diagnosed, ...further, await readNextSidecarProblems(cluster, snapshot, diagnosed, namespace)].flat();
 }
 
 /** What `fairway adopt` prints for the namespaces with a label. */

@@ -11,21 +11,20 @@ import {
   proxyRevision,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import type { GuardedProxy } from '../shared/dry-run-pod.ts';
-import { readGuardedProxyProblems } from '../shared/guarded-proxy.ts';
+import { spareNamespaces } from '../shared/change/trials.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import type { Named } from '../shared/list-objects.ts';
 import { podsPath, readPods } from '../shared/pods.ts';
-import { firstNamespaces, freeNamespaces } from '../shared/template-rejections.ts';
 import { readWorkloadProblems } from '../shared/workload-problems.ts';
 import { guardedPodProblems } from './guarded-pod.ts';
+import { type GuardedProxy, readGuardedProxyProblems } from './guarded-proxy.ts';
 
 type Known = Pick<Snapshot, 'namespaces' | 'configurations'> & Partial<Pick<Snapshot, 'rules' | 'workloads'>>;
 
 export async function readGuardProblems(cluster: ApiServer, known: Known, read: ReadRules | undefined) {
   const guard = read && longestGuard(read.fleet);
   if (read === undefined || guard === undefined) return [];
-  const spare = firstNamespaces(freeNamespaces(known.namespaces));
+  const spare = spareNamespaces(known.namespaces);
   const servers = (await readPods(cluster)).filter((pod) => ownerOf(pod)?.kind !== 'Job');
   const found = await inBatches(guardedProxies(known, servers, read), async (proxy) => {
     for (const namespace of [proxy.namespace, ...spare]) {

@@ -1,7 +1,7 @@
 // Finds the namespaces that have workloads in the mesh but no running proxy, such as those with only CronJobs.
 import { injectorsOf, matching, type Snapshot } from '../../core/admission/injectors/index.ts';
 import { membershipOf, selectableLabels } from '../../core/workload/index.ts';
-import type { RevisionChange } from '../shared/sidecar-rejections.ts';
+import type { RevisionChange } from '../shared/change/trials.ts';
 import { nextRevisionFinder } from './next-revision.ts';
 
 interface IdleChange extends RevisionChange {

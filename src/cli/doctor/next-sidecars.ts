@@ -2,30 +2,32 @@
 import type { Snapshot } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { readChangeRisks } from '../shared/change/risks.ts';
+import { readLaterGrowth } from '../shared/change/sidecar-rejections.ts';
+import { newTrials } from '../shared/change/trials.ts';
 import { readSidecarKinds } from '../shared/istiods.ts';
-import { readRevisionDifferences } from '../shared/revision-differences.ts';
-import { readRunningKindProblems } from '../shared/running-kinds.ts';
-import { readLaterGrowth, readSidecarRejections } from '../shared/sidecar-rejections.ts';
 import { idleChanges } from './idle-namespaces.ts';
 import { nextRevisionFinder } from './next-revision.ts';
 
+/** @param preferred the namespace for dry runs that the user has named */
 export async function readNextSidecarProblems(
   cluster: ApiServer,
   snapshot: Snapshot,
   diagnosed: readonly Problem[],
+  preferred?: string,
 ): Promise<readonly Problem[]> {
   const reported = new Set(diagnosed.filter(({ code }) => code === 'sidecar-kind').map(({ path }) => path));
-  const { changes, kept } = changesOf(snapshot, reported);
-  const later = await readLaterGrowth(cluster, kept, snapshot.namespaces);
+  const { changes: running, kept } = changesOf(snapshot, reported);
   const idle = idleChanges(snapshot);
-  if (changes.length + idle.length === 0) return later;
-  const kinds = await readSidecarKinds(cluster, snapshot.rules?.versionOf);
-  return [
-    ...(await readRunningKindProblems(cluster, changes, { kinds, reported })),
-    ...(await readSidecarRejections(cluster, [...changes, ...idle], snapshot.namespaces)).problems,
-    ...later,
-    ...(await readRevisionDifferences(cluster, [...changes, ...idle.filter(({ isAssumed }) => !isAssumed)])),
-  ];
+  const trials = newTrials(cluster, snapshot.namespaces, preferred);
+  const { problems } = await readChangeRisks(cluster, trials, {
+    changes: [...running, ...idle],
+    compared: [...running, ...idle.filter(({ isAssumed }) => !isAssumed)],
+    workloads: templateUsers(snapshot),
+    kinds: running.length === 0 ? new Map() : await readSidecarKinds(cluster, snapshot.rules?.versionOf),
+    reported,
+  });
+  return [...problems, ...(await readLaterGrowth(cluster, kept, trials))];
 }
 
 /** `kept` has one entry for each namespace in which only the kind of sidecar is still to change. */
@@ -40,4 +42,14 @@ function changesOf(snapshot: Snapshot, reported: ReadonlySet<string | undefined>
   const kept = new Map(all.filter(({ workload }) => reported.has(workload)).map((each) => [each.namespace, each]));
   for (const { namespace } of changes) kept.delete(namespace);
   return { changes, kept: [...kept.values()] };
+}
+
+function templateUsers(snapshot: Snapshot) {
+  const nextRevisionOf = nextRevisionFinder(snapshot);
+  const running = new Map(snapshot.proxies.map(({ workload, revision }) => [workload, revision]));
+  const ofPods = (snapshot.templatePods ?? []).map((each) => ({ ...each, key: each.workload, isOutside: false }));
+  return [...snapshot.workloads, ...ofPods].flatMap(({ key, namespace, customInjection, isOutside }) => {
+    const to = customInjection === undefined || isOutside === true ? undefined : nextRevisionOf(namespace);
+    return to === undefined ? [] : { workload: key, namespace, customInjection, from: running.get(key), to };
+  });
 }

@@ -1,8 +1,6 @@
 // What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
-import { readNamespaceLabels } from '../../apps/mover/new-pod.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { defaultGuard } from '../../core/rollout/mutate/index.ts';
 import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
 import { type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -12,8 +10,6 @@ import {
   brokenAgentReason,
   controllerKey,
   gatewayNameKey,
-  guardAnnotation,
-  guardSeconds,
   injectedRevision,
   labelGatewaysArguments,
   managedGatewayKey,
@@ -28,17 +24,11 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
-import { dryRunPod, dryRunSidecar } from '../shared/dry-run-pod.ts';
-import { readGuardedProxyProblems } from '../shared/guarded-proxy.ts';
+import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
-import { customInjectionOfPod } from '../shared/pods.ts';
-import { readRevisionDifferences } from '../shared/revision-differences.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
-import { readGrowth } from '../shared/sidecar-growth.ts';
-import { readTemplateRejections, type TemplateUser } from '../shared/template-rejections.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
 import { readTemplate } from './read-template.ts';
-import { readSidecarKindProblems } from './sidecar-kinds.ts';
 
 /** It sees only the objects that the account may list. */
 export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<readonly Problem[]> {
@@ -49,21 +39,14 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
   const gateways = pods.filter((pod) => namesGatewayTemplate(readerOf(pod)));
   const unproven = all.filter((pod) => otherRevision(pod, hold) !== undefined);
-  const users = unproven.map((pod) => templateUserOf(pod, hold));
   const ignoring = [
     ...gatewayProblems(pods, hold),
     ...operatorProblems(unproven, hold),
     ...(await readUnlabelled(cluster, all, hold)),
     ...(await readKeptAgents(cluster, pods, hold)),
-    ...(await readSidecarKindProblems(cluster, unproven, hold)),
-    ...(await readGuard(cluster, unproven, hold)),
-    ...(await readQuotas(cluster, unproven, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
-    ...(await readTemplateRejections(cluster, users)).problems,
   ];
-  const changes = unproven.map((pod) => ({ from: otherRevision(pod, hold) ?? revision, to: revision }));
-  const differences = await readRevisionDifferences(cluster, changes);
-  return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring, ...differences];
+  return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
 }
 
 /** A pod that has moved in place to the held revision does not show whether new pods work with it. */
@@ -130,43 +113,13 @@ async function readKeptAgents(cluster: Cluster, pods: readonly Pod[], { namespac
   const suspects = pods.filter((pod) => reasonOf(pod, readerOf(pod)) !== undefined);
   const byOwner = new Map(suspects.map((pod) => [controllerKey(pod.metadata), pod]));
   const found = await inBatches([...byOwner], async ([owner, pod]): Promise<readonly Problem[]> => {
-    const template = await readTemplate(cluster, pod, namespace);
+    const template = await readTemplate(cluster, ownerOf(pod), namespace);
     const reason = template && reasonOf(pod, template.at);
     const message = `new pods of ${owner} do not follow the hold: ${reason}`;
     const hint = `deploy it with a proxy that is made for ${revision}`;
     return reason === undefined ? [] : [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
   });
   return found.flat();
-}
-
-/** An owner cannot read fairway.yml, so the running pods show how long the shutdown guard lasts. */
-async function readGuard(cluster: Cluster, pods: readonly Pod[], { namespace, revision }: Hold) {
-  const all = pods.map(({ metadata }) => guardSeconds(metadata.annotations?.[guardAnnotation] ?? ''));
-  const seconds = Math.max(0, ...new Set(all));
-  if (seconds === 0) return [];
-  return (
-    (await readGuardedProxyProblems(cluster, { namespace, revision, isClassic: false }, defaultGuard(seconds))) ?? []
-  );
-}
-
-async function readQuotas(cluster: Cluster, pods: readonly Pod[], { namespace, revision: to }: Hold) {
-  const sidecar = pods.length === 0 ? undefined : await dryRunSidecar(cluster, namespace, to);
-  if (typeof sidecar !== 'object') return [];
-  const labels = await readNamespaceLabels(cluster, namespace);
-  const problems = await readGrowth(cluster, [{ namespace, to, sidecar, labels }]);
-  // A problem without a path is a missing right.
-  return problems.map((each): Problem => (each.path === undefined ? each : { ...each, severity: 'error' }));
-}
-
-function templateUserOf(pod: Pod, { namespace, revision: to }: Hold): TemplateUser {
-  const workload = controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`;
-  return {
-    workload,
-    namespace,
-    customInjection: customInjectionOfPod(pod),
-    from: otherRevision(pod, { revision: to }),
-    to,
-  };
 }
 
 function readerOf(pod: Pod) {

@@ -1,18 +1,18 @@
-// Reads the template of a pod's controller, because a running pod does not show what its template had.
+// Reads the pod template of a controller, because a running pod does not show what its template had.
 import { watchedTypes } from '../../core/rollout/reach/index.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
-import { ownerOf, type Reader } from '../../core/workload/index.ts';
+import { kindTable, listPath, type ownerOf, type Reader, templatePath } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 
-/** The controller, and a reader of its template. Undefined if the pod has no controller of a known kind. */
-export async function readTemplate(cluster: ApiServer, pod: Pod, namespace: string) {
-  const owner = ownerOf(pod);
+/** The controller, and a reader of its template. Undefined if it has an unknown kind, or cannot be read. */
+export async function readTemplate(cluster: ApiServer, owner: ReturnType<typeof ownerOf>, namespace: string) {
   const type = watchedTypes.find(({ kind }) => kind === owner?.kind);
   if (type === undefined) return undefined;
-  const root = type.group === '' ? '/api' : `/apis/${type.group}`;
-  const path = `${root}/${type.version}/namespaces/${namespace}/${type.plural}/${encodeURIComponent(owner?.name ?? '')}`;
-  const controller = asObject((await cluster.send({ method: 'GET', path })).body);
-  const at: Reader = (keys) => valueAt(controller, ['spec', 'template', ...keys]);
-  return { controller, at };
+  const { group, version, kind, plural } = type;
+  const apiVersion = group === '' ? version : `${group}/${version}`;
+  const path = `${listPath([apiVersion, kind, plural], namespace)}/${encodeURIComponent(owner?.name ?? '')}`;
+  const { status, body } = await cluster.send({ method: 'GET', path });
+  const [controller, template] = [asObject(body), templatePath(kindTable([]), { apiVersion, kind }) ?? []];
+  const at: Reader = (keys) => valueAt(controller, [...template, ...keys]);
+  return status === 200 ? { controller, at } : undefined;
 }

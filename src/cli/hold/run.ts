@@ -15,16 +15,17 @@ import { dayMs } from '../../core/std/duration.ts';
 import { type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
 import { revisionNameProblem } from '../../core/std/revision-name.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
-import { LabelRisks } from '../shared/label-risks.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readHoldProblems } from './hold-problems.ts';
-import { deleteHold, placeHold } from './place-hold.ts';
+import { readNewPodProblems } from './new-pods.ts';
+import { deleteHold, placeHold, revisionAfterRelease } from './place-hold.ts';
 
 export interface HoldFlags extends ClusterAccess {
   readonly namespace?: string;
@@ -63,15 +64,12 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
 
 /** In a namespace with a label, the hold fails with a label command, so the risks of that command are printed first. */
 async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
-  const risks = new LabelRisks(cluster);
   const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep }).catch(async (error: unknown) => {
-    if (error instanceof UsageError) writeProblems(await risks.of(hold), io);
+    if (error instanceof UsageError) writeProblems(await new NamespaceRisks(cluster).ofLabel(hold), io);
     throw error;
   });
   const ofRunning = await readHoldProblems(cluster, hold).catch(unchecked);
-  const keyOf = ({ path = '', code }: Problem) => `${code} ${path.replace(/ReplicaSet(.*)-\w+$/, 'Deployment$1')}`;
-  const isNew = (risk: Problem): boolean => !ofRunning.some((each) => keyOf(each) === keyOf(risk));
-  return { warning, problems: [...ofRunning, ...(await risks.of(hold)).filter(isNew)] };
+  return { warning, problems: [...ofRunning, ...(await readNewPodProblems(cluster, hold).catch(unchecked))] };
 }
 
 function stopsNewPods({ code, severity }: Problem): boolean {
@@ -142,11 +140,19 @@ export async function runList(flags: ListFlags, io: Io): Promise<void> {
 
 export async function runRelease(flags: HoldFlags, io: Io): Promise<void> {
   await inNamespace(flags, io, async (cluster, namespace) => {
-    if ((await holdConfigMapsOf(cluster, namespace)).length === 0)
-      return writeLine(io.stdout, `The namespace ${namespace} has no hold.`);
+    const stored = await holdConfigMapsOf(cluster, namespace);
+    if (stored.length === 0) return writeLine(io.stdout, `The namespace ${namespace} has no hold.`);
     await deleteHold(cluster, namespace);
     writeLine(io.stdout, `The hold of ${namespace} is released: labels and rollouts.yml decide again.`);
+    const hold = activeHolds(stored, io.nowMs()).get(namespace);
+    if (hold !== undefined) writeProblems(await readReleaseWarnings(cluster, hold).catch(unchecked), io);
   });
+}
+
+async function readReleaseWarnings(cluster: Cluster, hold: Hold): Promise<readonly Problem[]> {
+  const revision = await revisionAfterRelease(cluster, hold, { sleep });
+  const problems = revision === undefined ? [] : await readNewPodProblems(cluster, { ...hold, revision });
+  return problems.map((each) => ({ ...each, severity: 'warning' }));
 }
 
 async function inNamespace(

@@ -4,9 +4,10 @@ import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
+import type { Target } from '../shared/change/namespace-sidecars.ts';
+import { newDifferenceReader } from '../shared/change/revision-differences.ts';
 import { inBatches } from '../shared/in-batches.ts';
-import { LabelRisks, type Target } from '../shared/label-risks.ts';
-import { newDifferenceReader } from '../shared/revision-differences.ts';
 
 export interface Candidate {
   readonly pod: Pod;
@@ -16,12 +17,12 @@ export interface Candidate {
 /** One for all namespaces of a call. */
 export class RevisionWarnings {
   readonly #readDifferences: ReturnType<typeof newDifferenceReader>;
-  readonly #risks: LabelRisks;
+  readonly #risks: NamespaceRisks;
   readonly #targets: Target[] = [];
 
   constructor(cluster: ApiServer) {
     this.#readDifferences = newDifferenceReader(cluster);
-    this.#risks = new LabelRisks(cluster);
+    this.#risks = new NamespaceRisks(cluster, { comparesSettings: false });
   }
 
   ofSettings(candidates: readonly Candidate[]): Promise<readonly Problem[]> {
@@ -30,7 +31,7 @@ export class RevisionWarnings {
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */
   ofNewPods(): Promise<readonly Problem[]> {
-    return inBatches(this.#targets, (target) => this.#risks.of(target)).then((found) => found.flat());
+    return inBatches(this.#targets, (target) => this.#risks.ofLabel(target)).then((found) => found.flat());
   }
 
   /** `ofNewPods` checks the namespace later, so that a slow injector does not delay a rollback. */

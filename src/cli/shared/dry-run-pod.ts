@@ -6,7 +6,6 @@ import {
   injectionStatusKey,
   injectKey,
   type Labels,
-  nativeSidecarKey,
   proxyName,
   proxyRevision,
   revisionKey,
@@ -76,22 +75,18 @@ export async function dryRunSidecar(
 /** The sleep of the shutdown guard, and the grace period with it. */
 export type Guard = Readonly<Record<'seconds' | 'graceSeconds', number>>;
 
-export interface GuardedProxy {
-  readonly namespace: string;
-  readonly revision: string;
-  /** The pod asks for a classic sidecar. */
-  readonly isClassic: boolean;
-}
-
 /** The injected spec of a server with a preStop sleep. As `dryRunSidecar` if the pod is rejected or gets another revision. */
 export async function dryRunGuarded(
   cluster: ApiServer,
-  { namespace, revision, isClassic }: GuardedProxy,
+  {
+    namespace,
+    revision,
+    annotations,
+  }: Readonly<Record<'namespace' | 'revision', string>> & { readonly annotations: Labels },
   { seconds, graceSeconds }: Guard,
 ): Promise<JsonObject | string | undefined> {
   const server = { ...container, ports: [{ containerPort: 8080 }], lifecycle: { preStop: { sleep: { seconds } } } };
-  const annotations = { ...pastKrispr, ...(isClassic && { [nativeSidecarKey]: 'false' }) };
-  const metadata = { labels: { [revisionKey]: revision }, annotations };
+  const metadata = { labels: { [revisionKey]: revision }, annotations: { ...annotations, ...pastKrispr } };
   const guarded = { containers: [server], terminationGracePeriodSeconds: graceSeconds };
   const { status, body } = await create(cluster, namespace, metadata, guarded);
   if (status !== 201) return reasonOf({ status, body });
@@ -107,10 +102,14 @@ function hasRevision(
 }
 
 /** The annotations of a new pod of this workload, or the API server's message if the pod is rejected. */
-export async function dryRunTemplate(cluster: ApiServer, namespace: string, workload: JsonObject) {
+export async function dryRunTemplate(
+  cluster: ApiServer,
+  namespace: string,
+  workload: JsonObject,
+  template: JsonObject,
+) {
   const { apiVersion, kind } = workload;
   const { name, uid } = objectAt(workload, 'metadata');
-  const template = objectAt(objectAt(workload, 'spec'), 'template');
   const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }];
   const metadata = { ...objectAt(template, 'metadata'), generateName: 'fairway-doctor-', ownerReferences };
   // The controller of a StatefulSet sets a volume for each claim.

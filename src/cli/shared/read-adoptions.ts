@@ -18,15 +18,14 @@ import {
 import type { Problem } from '../../core/std/errors.ts';
 import { dataplaneModeKey, initContainerProblem, isConfiguration, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { readChangeRisks } from './change/risks.ts';
+import { changesKind } from './change/running-pods.ts';
+import { newTrials } from './change/trials.ts';
 import { namespacesOf } from './cluster-objects.ts';
 import { dryRunPod } from './dry-run-pod.ts';
 import { readSidecarKinds } from './istiods.ts';
-import { readRevisionDifferences } from './revision-differences.ts';
-import { changesKind, readRunningKindProblems } from './running-kinds.ts';
 import { readSelecting } from './selecting-objects.ts';
-import { readSidecarRejections } from './sidecar-rejections.ts';
 import { readSilentRevisions } from './silent-revisions.ts';
-import { freeNamespaces, readTemplateRejections } from './template-rejections.ts';
 
 /** A dry run can take two seconds while Krispr is down. */
 const atOnce = 16;
@@ -40,13 +39,14 @@ export async function readAdoptions(
   const dryRuns = await readDryRuns(cluster, facts);
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [selecting, silent, sidecarKinds, { problems, ...rejected }] = await Promise.all([
+  const [selecting, silent, sidecarKinds] = await Promise.all([
     readSelecting(cluster),
     readSilentRevisions(cluster),
     readSidecarKinds(cluster, facts.rules?.versionOf),
-    readRejections(cluster, tried.filter(needsConfiguration), facts),
   ]);
-  report?.([...problems, ...(await readKindChanges(cluster, tried.filter(needsConfiguration), facts, sidecarKinds))]);
+  const options = { kinds: sidecarKinds, skipsPods: report === undefined };
+  const { problems, ...rejected } = await readRisks(cluster, tried.filter(needsConfiguration), facts, options);
+  report?.(problems);
   const [ownInjectors, configuration] = [injectedByFairway(facts.injectors), selecting.filter(isConfiguration)];
   return adopt({ ...facts, ...rejected, dryRuns, silent, sidecarKinds, ownInjectors, configuration });
 }
@@ -60,31 +60,22 @@ async function readDryRuns(cluster: ApiServer, facts: AdoptionFacts): Promise<Re
 }
 
 /** @param adoptions those whose next step changes a revision */
-async function readRejections(cluster: ApiServer, adoptions: readonly Adoption[], facts: AdoptionFacts) {
-  const changes = changesOf(adoptions);
-  const all = await namespacesOf(cluster);
-  const templates = await readTemplateRejections(cluster, templateUsers(adoptions, facts), freeNamespaces(all));
-  const sidecars = await readSidecarRejections(cluster, changes, all);
-  const problems = [...templates.problems, ...sidecars.problems, ...(await readRevisionDifferences(cluster, changes))];
-  return { rejectedTemplates: templates.workloads, rejectingNamespaces: sidecars.namespaces, problems };
-}
-
-/** Warns of init containers that get the other kind of sidecar. Only running pods show those of webhooks and operators. */
-async function readKindChanges(
+async function readRisks(
   cluster: ApiServer,
   adoptions: readonly Adoption[],
   facts: AdoptionFacts,
-  kinds: ReadonlyMap<string, boolean>,
+  { kinds, skipsPods }: { readonly kinds: ReadonlyMap<string, boolean>; readonly skipsPods: boolean },
 ) {
-  const known = templateUsers(adoptions, facts).filter((each) => each.mayDependOnKind ?? each.kindDependences);
-  const ofTemplates = known
+  const workloads = templateUsers(adoptions, facts);
+  const known = workloads.filter((each) => each.mayDependOnKind ?? each.kindDependences);
+  const ofInitContainers = known
     .filter(({ mayDependOnKind, from = '', to }) => mayDependOnKind && changesKind({ from, to }, kinds))
     .map(({ workload, to }) => [workload, { ...initContainerProblem(to, kinds.get(to)), path: workload }] as const);
   const reported = new Set(known.map(({ workload }) => workload));
-  return [
-    ...new Map(ofTemplates).values(),
-    ...(await readRunningKindProblems(cluster, changesOf(adoptions), { kinds, reported })),
-  ];
+  const trials = newTrials(cluster, await namespacesOf(cluster));
+  const changes = changesOf(adoptions);
+  const risks = await readChangeRisks(cluster, trials, { changes, workloads, kinds, reported, skipsPods });
+  return { ...risks, problems: [...risks.problems, ...new Map(ofInitContainers).values()] };
 }
 
 function changesOf(adoptions: readonly Adoption[]) {

@@ -12,6 +12,7 @@ import {
   isFinished,
   type KindTable,
   kindTable,
+  listPath,
   membershipOf,
   ownerOf,
   podFactsOf,
@@ -27,7 +28,7 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { inBatches } from './in-batches.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
 import { leanWorkload, restartedKey, type Workload } from './lean-workload.ts';
-import { list, type Named } from './list-objects.ts';
+import { list, type Named, noneIfForbidden } from './list-objects.ts';
 import { withMeshSettings } from './with-mesh-settings.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
@@ -39,25 +40,25 @@ export const usualKinds: readonly FleetKind[] = [
 /** Their controllers are examined instead, because old copies keep old templates. */
 const copies: readonly string[] = ['ReplicaSet', 'ReplicationController'];
 
-/** The owners of pod templates, with their template in `spec.template`. `kinds` are those of fairway.yml. */
+/**
+ * The owners of pod templates, with their template in `spec.template`. `kinds` are those of fairway.yml.
+ * In one namespace, it skips the kinds that the account may not list.
+ */
 export async function readWorkloads(
   cluster: ApiServer,
   kinds: readonly FleetKind[],
   replicaSets: readonly Named[],
+  namespace?: string,
 ): Promise<readonly Workload[]> {
   const table = kindTable(kinds);
+  const builtIn = watchedTypes.filter(({ kind }) => kind !== 'ReplicaSet' && kind !== 'ControllerRevision');
+  const served = await Promise.all([...kinds, ...usualKinds].map((kind) => servedType(kind, cluster)));
+  const bare = replicaSets.filter((set) => ownerOf(set) === undefined);
   const found = await Promise.all([
-    ...watchedTypes
-      .filter(({ kind }) => kind !== 'ReplicaSet' && kind !== 'ControllerRevision')
-      .map((type) => objectsOf(cluster, type, table)),
-    ...[...kinds, ...usualKinds].map(async (kind) => {
-      const type = await servedType(kind, cluster);
-      return type === undefined ? [] : objectsOf(cluster, type, table);
-    }),
-    inBatches(
-      replicaSets.filter((set) => ownerOf(set) === undefined),
-      (set) => replicaSet(cluster, set),
-    ).then((sets) => sets.flat()),
+    ...[...builtIn, ...served].flatMap((type) =>
+      type === undefined ? [] : objectsOf(cluster, type, table, namespace),
+    ),
+    inBatches(bare, (set) => replicaSet(cluster, set)).then((sets) => sets.flat()),
   ]);
   const unique = new Map(found.flat().map((each) => [keyOf(each), each]));
   const current = [...unique.values()].filter(
@@ -70,12 +71,14 @@ async function objectsOf(
   cluster: ApiServer,
   { group, version, plural, kind }: WatchedType,
   table: KindTable,
+  namespace: string | undefined,
 ): Promise<readonly Workload[]> {
-  const root = group === '' ? '/api' : `/apis/${group}`;
-  const path = templatePath(table, { apiVersion: group === '' ? version : `${group}/${version}`, kind }) ?? [];
-  return await list(cluster, `${root}/${version}/${plural}`, undefined, (object) =>
+  const apiVersion = group === '' ? version : `${group}/${version}`;
+  const path = templatePath(table, { apiVersion, kind }) ?? [];
+  const objects = list(cluster, listPath([apiVersion, kind, plural], namespace), undefined, (object) =>
     leanWorkload(asObject(object), { group, kind }, path),
   );
+  return await (namespace === undefined ? objects : objects.catch(noneIfForbidden));
 }
 
 /** Only the few without an owner are read as whole objects. */

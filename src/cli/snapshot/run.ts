@@ -1,10 +1,10 @@
 // Reads the chosen clusters and writes their snapshot to stdout.
 import { type ClusterInventory, countMachines, formatSnapshot } from '../../core/rollout/inventory/index.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { withDifferences } from '../shared/change/revision-differences.ts';
 import { type ClustersFlags, readClusters } from '../shared/clusters.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
-import { withDifferences } from '../shared/revision-differences.ts';
 import { loadLocalFleet } from '../shared/rollout-files.ts';
 import { readInventory } from './read-cluster.ts';
 import { readLostFinder } from './selecting.ts';

@@ -22,7 +22,7 @@ import { readProxyImageProblems } from '../shared/proxy-images.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { readStaleRules } from '../shared/stale-rules.ts';
 import { type StatesFlags } from './read-clusters.ts';
-import { readChangeWarnings, readSidecars, readTemplates, untriedSidecars } from './read-templates.ts';
+import { readRisks } from './read-risks.ts';
 
 export async function readMore(cluster: ApiServer, state: ClusterState, flags: StatesFlags, io: Io) {
   const known = { namespaces: await namespacesOf(cluster), configurations: await configurationsOf(cluster) };
@@ -30,15 +30,9 @@ export async function readMore(cluster: ApiServer, state: ClusterState, flags: S
   // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
   writeProblems(inCluster(state, [...stale, ...remoteFindings(known.configurations)]), io);
-  writeProblems(inCluster(state, await readChangeWarnings(cluster, { ...state, ...more })), io);
-  if (flags.manifests !== undefined) {
-    writeProblems(inCluster(state, untriedSidecars({ ...state, ...more })), io);
-    return more;
-  }
-  const { workloads, problems } = await readTemplates(cluster, { ...state, ...more });
-  const sidecars = await readSidecars(cluster, { ...state, ...more });
-  writeProblems(inCluster(state, [...problems, ...sidecars.problems]), io);
-  return { ...more, rejectedTemplates: workloads, rejectingNamespaces: sidecars.namespaces };
+  const { problems, ...rejected } = await readRisks(cluster, { ...state, ...more }, flags.manifests !== undefined);
+  writeProblems(inCluster(state, problems), io);
+  return { ...more, ...rejected };
 }
 
 const asWarning = (problem: Problem): Problem => ({ ...problem, severity: 'warning' });

@@ -9,7 +9,7 @@ import {
   workloadKey,
 } from '../rollout/inventory/index.ts';
 import { isLowerVersion } from '../rollout/plan/index.ts';
-import { proxyObstacle, uninjectHint, unpinHint } from '../rollout/reach/index.ts';
+import { versionStep } from '../rollout/reach/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { shellFlag } from '../std/shell-flag.ts';
@@ -28,9 +28,7 @@ import {
   relabelCommand,
   reselectHint,
   revisionKey,
-  startsForwardingHooks,
-  startsRejecting,
-  withoutOverriding,
+  withRevision,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { manualGatewayStep, templateStep } from './kept-back.ts';
@@ -55,7 +53,7 @@ export function labelRemedyFinder(cluster: ClusterState): (workload: Counted, la
       revisionStep({ namespace, to }, cluster) ??
       lostPodsStep(lost, to) ??
       manualGatewayStep(labelledGateways(cluster, namespace), { namespace, to }, cluster) ??
-      versionStep(workloads, { from: labelled, to }, cluster) ??
+      workloadStep(workloads, { from: labelled, to }, cluster) ??
       templateStep(cluster.rejectedTemplates?.filter((key) => key.startsWith(`${namespace}/`)) ?? [], to) ??
       (cluster.rejectingNamespaces?.includes(namespace) ? admitHint(to) : undefined) ??
       kindStep(workloads, { from: labelled, to }, cluster) ??
@@ -112,7 +110,7 @@ function losingAfterChange(
   { selections = [], namespaceLabels }: ClusterState,
 ): readonly string[] {
   const before = namespaceLabels?.get(namespace) ?? {};
-  return losingNamespace(selections, { before, after: { ...withoutOverriding(before), [revisionKey]: to } });
+  return losingNamespace(selections, { before, after: withRevision(before, to) });
 }
 
 /** Without an injector, new pods have no sidecar. */
@@ -145,21 +143,14 @@ function labelledGateways({ manualGateways = [] }: ClusterState, namespace: stri
   return manualGateways.filter((each) => each.namespace === namespace && each.label !== undefined);
 }
 
-function versionStep(
+function workloadStep(
   workloads: readonly InventoryWorkload[],
   { from, to }: Readonly<Record<'from' | 'to', string>>,
   { fleet, images }: ClusterState,
 ): string | undefined {
   const { versionOf } = proxyVersions(fleet, images);
-  const outdated = workloads.filter((each) => !each.outsideMesh && each.hasOutdatedAgent === true).map(workloadKey);
-  const versions = { from: versionOf(from), to: versionOf(to) };
-  if (outdated.length > 0 && startsForwardingHooks(versions)) return unpinHint(outdated);
-  const tooNew = workloads.filter((each) => !each.outsideMesh && proxyObstacle(each, versions.to) === 'proxy-too-new');
-  if (tooNew.length > 0) return uninjectHint(tooNew.map(workloadKey), to);
-  const rejected = workloads.filter((each) => !each.outsideMesh && startsRejecting(each.rejections, versions));
-  return rejected.length === 0
-    ? undefined
-    : `first correct the annotations of ${listNames(rejected.map(workloadKey))} that ${to} rejects; \`fairway doctor\` names them`;
+  const meshed = workloads.filter((each) => !each.outsideMesh).map((each) => ({ ...each, key: workloadKey(each) }));
+  return versionStep(meshed, to, { from: versionOf(from), to: versionOf(to) });
 }
 
 function kindStep(

@@ -22,7 +22,7 @@ export { guardAnnotation, guardSeconds } from './guard-annotation.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
 export { initContainerProblem, isIstioContainer, mayDependOnSidecarKind } from './init-containers.ts';
 export { followsUnusualValues, injectValueProblem, meaningOf, unusualInjectValue } from './inject-value.ts';
-export { injectedPodProblems } from './injected-pod.ts';
+export { initNetworkProblems, injectedPodProblems, type NextSidecar, successorIsNative } from './injected-pod.ts';
 export { isAtLeast, isImageOf, minorOf, versionOfImage, versionOfRevision } from './istio-version.ts';
 export { isNetworkPolicy, istiodLimitText } from './istiod-limits.ts';
 export {
@@ -89,6 +89,7 @@ export {
   setTagCommand,
   switchesInjectionOff,
   withoutOverriding,
+  withRevision,
 } from './namespace-label.ts';
 export {
   losingNamespace,

@@ -37,6 +37,11 @@ export function withoutOverriding(labels: Labels): Labels {
   return Object.fromEntries(Object.entries(labels).filter(([key]) => !overridingKeys.includes(key)));
 }
 
+/** The labels after `relabelCommand`. */
+export function withRevision(labels: Labels, revision: string): Labels {
+  return { ...withoutOverriding(labels), [revisionKey]: revision };
+}
+
 export const adoptHint = '`fairway adopt` shows the next safe step';
 
 /** How to get rid of an overriding label without an outage. */

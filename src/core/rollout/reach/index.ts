@@ -17,4 +17,5 @@ export {
 } from './reach.ts';
 export { isMeshedOrGateway, isUnassigned, unassigned, unassignedProblems } from './unassigned.ts';
 export { injectorProblems, unservedBehindLabel, unservedProblem } from './unserved.ts';
+export { versionStep } from './version-step.ts';
 export { isWatchedKind, maySelectByRevision, type WatchedType, watchedTypes } from './watched.ts';

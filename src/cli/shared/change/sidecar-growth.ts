@@ -1,6 +1,6 @@
 // Warns of namespaces whose pods outgrow a quota or a LimitRange with their next sidecar. A dry run with one small pod does not show that.
-import { growthRefusals, type ProxyChange } from '../../core/pod/refusal/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
+import { growthRefusals, type ProxyChange } from '../../../core/pod/refusal/index.ts';
+import type { Problem } from '../../../core/std/errors.ts';
 import {
   asObject,
   type JsonObject,
@@ -10,9 +10,9 @@ import {
   textAt,
   textsAt,
   valueAt,
-} from '../../core/std/json.ts';
-import { pick } from '../../core/std/pick.ts';
-import { resourceAnnotationPattern } from '../../core/std/proxy-resources.ts';
+} from '../../../core/std/json.ts';
+import { pick } from '../../../core/std/pick.ts';
+import { resourceAnnotationPattern } from '../../../core/std/proxy-resources.ts';
 import {
   hasKeptKind,
   injectedRevision,
@@ -25,12 +25,12 @@ import {
   overridingLabel,
   proxyName,
   revisionName,
-} from '../../core/workload/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import type { Sidecar } from './dry-run-pod.ts';
-import { inBatches } from './in-batches.ts';
-import { isForbidden, list, listIfServed } from './list-objects.ts';
-import { podsPath } from './pods.ts';
+} from '../../../core/workload/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import type { Sidecar } from '../dry-run-pod.ts';
+import { inBatches } from '../in-batches.ts';
+import { isForbidden, list, listIfServed } from '../list-objects.ts';
+import { podsPath } from '../pods.ts';
 
 interface NextSidecar {
   readonly namespace: string;

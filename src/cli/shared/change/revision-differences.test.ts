@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listServer } from '../testing/list-server.ts';
 import { newDifferenceReader } from './revision-differences.ts';
-import { listServer } from './testing/list-server.ts';
 
 type Installed = Partial<Record<'mesh' | 'values' | 'env', object>>;
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { LabelRisks } from './label-risks.ts';
-import { listServer } from './testing/list-server.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { injectingServer } from '../testing/injecting-server.ts';
+import { listServer } from '../testing/list-server.ts';
+import { NamespaceRisks } from './namespace-risks.ts';
 
 const [classic, native] = ['1-26-0', '1-27-0'];
 
@@ -23,10 +24,10 @@ const containers = [{ name: 'app' }, { name: 'istio-proxy', lifecycle: { preStop
 const deployments = [{ metadata: { name: 'hook', namespace: 'shop' }, spec: { template: { spec: { containers } } } }];
 
 for (const [label, running, revision, expected] of [
-  [classic, [classic], native, ['shop/Pod/web', 'shop/Deployment/hook']],
-  [native, [classic], native, ['shop/Pod/web', 'shop/Deployment/hook']],
+  [classic, [classic], native, ['shop/Deployment/hook', 'shop/Pod/web']],
+  [native, [classic], native, ['shop/Deployment/hook', 'shop/Pod/web']],
   [native, [], classic, ['shop/CronJob/sum']],
-  [classic, [native], classic, ['shop/Pod/web', 'shop/CronJob/sum']],
+  [classic, [native], classic, ['shop/CronJob/sum', 'shop/Pod/web']],
   [native, [native], '1-28-0', []],
   [undefined, [classic], native, []],
 ] as const)
@@ -38,9 +39,31 @@ for (const [label, running, revision, expected] of [
         return { status: 200, body: { metadata: { labels: { 'istio.io/rev': label } } } };
       return request.path.includes('/shop/') ? await lister.send(request) : { status: 403, body: {} };
     };
-    const risks = await new LabelRisks({ send }).of({ namespace: 'shop', revision });
+    const risks = await new NamespaceRisks({ send }).ofLabel({ namespace: 'shop', revision });
     assert.deepEqual(
       risks.map(({ path }) => path),
       expected,
     );
+  });
+
+const metadata = { name: 'web', namespace: 'shop' };
+const annotated = (annotations: object) => ({
+  deployments: [{ metadata, spec: { template: { metadata: { annotations } } } }],
+});
+const from = [{ namespaceSelector: { matchLabels: { 'istio.io/rev': classic } } }];
+
+for (const [objects, expected] of [
+  [annotated({ 'prometheus.io/port': 'metrics' }), 'pods-rejected'],
+  [annotated({ 'inject.istio.io/templates': 'sidecar,spire' }), 'template-rejected'],
+  [{ networkpolicies: [{ metadata, spec: { ingress: [{ from }] } }] }, 'selector-loses-pods'],
+  [annotated({}), ''],
+] as const)
+  test(`a label command has the warnings of status: [${expected}]`, async () => {
+    const cluster = injectingServer(objects, classic);
+    const send: ApiServer['send'] = async (request) =>
+      JSON.stringify(request).includes('spire')
+        ? { status: 400, body: { message: 'requested template' } }
+        : await cluster.send(request);
+    const risks = await new NamespaceRisks({ send }).ofLabel({ namespace: 'shop', revision: '1-31-0' });
+    assert.equal(risks.map(({ code }) => code).join(), expected);
   });

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { firstNamespaces, readTemplateRejections } from './template-rejections.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { readTemplateRejections } from './template-rejections.ts';
+import { newTrials, spareNamespaces } from './trials.ts';
 
 const customInjection = { 'inject.istio.io/templates': 'sidecar,spire' };
+const named = (name: string) => ({ name, labels: {} });
 const injected = (revision: string) => ({
   metadata: { annotations: { 'sidecar.istio.io/status': JSON.stringify({ revision }) } },
 });
@@ -24,7 +26,11 @@ for (const [what, rejecting, labelled, severities, message = 'requested template
           : { status: 201, body: injected(path.includes(`/${labelled}/`) ? 'a-1' : 'b-2') },
       );
     const users = ['a', 'b'].map((workload) => ({ workload, namespace: 'shop', customInjection, to: 'b-2' }));
-    const { problems, workloads } = await readTemplateRejections({ send }, users, ['spare']);
+    const { problems, workloads } = await readTemplateRejections(
+      { send },
+      users,
+      newTrials({ send }, [named('spare')]),
+    );
     assert.deepEqual(
       problems.map(({ severity }) => severity),
       severities,
@@ -44,8 +50,8 @@ for (const [rejecting, workloads] of [
       return Promise.resolve(rejecting.test(text) ? { status: 400, body: { message } } : created);
     };
     const user = { workload: 'a', namespace: 'shop', customInjection, from: 'a-1', to: 'b-2' };
-    assert.deepEqual((await readTemplateRejections({ send }, [user])).workloads, workloads);
+    assert.deepEqual((await readTemplateRejections({ send }, [user], newTrials({ send }, []))).workloads, workloads);
   });
 
 test('the namespace of the control plane is tried also if many others come before it', () =>
-  assert.deepEqual(firstNamespaces([...'abcdef'.split(''), 'istio-system']), ['a', 'b', 'c', 'd', 'istio-system']));
+  assert.deepEqual(spareNamespaces([...'abcdef'.split(''), 'istio-system'].map(named)).join(), 'a,b,c,d,istio-system'));

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ApiServer } from '../../ports/cluster.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
 import { readSidecarRejections } from './sidecar-rejections.ts';
+import { newTrials } from './trials.ts';
 
 const tooLarge = 'maximum cpu usage per Container is 1, but limit is 2';
 const privileged = 'violates PodSecurity "baseline:latest": container "istio-proxy"';
@@ -31,7 +32,7 @@ async function problemsWith(
   const { problems } = await readSidecarRejections(
     { send },
     [{ namespace: 'shop', from: 'a-1', to: 'b-2' }],
-    namespaces,
+    newTrials({ send }, namespaces),
   );
   return problems.map(({ severity, message }) => `${severity}: ${message}`);
 }
@@ -88,7 +89,11 @@ for (const [message, severity] of [
   test(`a revision whose pods are rejected in other namespaces too is reported as ${severity}: ${message}`, async () => {
     const send: ApiServer['send'] = ({ method }) =>
       Promise.resolve(method === 'GET' ? { status: 200, body: { items: [] } } : { status: 500, body: { message } });
-    const found = await readSidecarRejections({ send }, [{ namespace: 'shop', from: 'a-1', to: 'b-2' }], namespaces);
+    const found = await readSidecarRejections(
+      { send },
+      [{ namespace: 'shop', from: 'a-1', to: 'b-2' }],
+      newTrials({ send }, namespaces),
+    );
     assert.deepEqual([found.problems[0]?.severity, found.namespaces.length], [severity, Number(severity === 'error')]);
   });
 

@@ -1,20 +1,16 @@
 // Tries by dry run whether namespaces accept the sidecar of their next revision. The label of a namespace chooses its injector, so
 // the sidecar is injected in another namespace, and then sent to this one as part of the pod.
-import { namesInjector } from '../../core/admission/injectors/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
-import { asObject, valueAt } from '../../core/std/json.ts';
-import { listNames } from '../../core/std/list-names.ts';
-import { admitHint, injectionStatusKey, type Labels, revisionKey } from '../../core/workload/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from './dry-run-pod.ts';
-import { inBatches } from './in-batches.ts';
-import { list, noneIfForbidden } from './list-objects.ts';
+import { namesInjector } from '../../../core/admission/injectors/index.ts';
+import type { Problem } from '../../../core/std/errors.ts';
+import { asObject, valueAt } from '../../../core/std/json.ts';
+import { listNames } from '../../../core/std/list-names.ts';
+import { admitHint, injectionStatusKey } from '../../../core/workload/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from '../dry-run-pod.ts';
+import { inBatches } from '../in-batches.ts';
+import { list, noneIfForbidden } from '../list-objects.ts';
 import { readGrowth } from './sidecar-growth.ts';
-import { firstNamespaces, freeNamespaces } from './template-rejections.ts';
-
-/** The revisions of a namespace's pods; not tags. */
-export type RevisionChange = Readonly<Record<'namespace' | 'from' | 'to', string>>;
-type Namespaces = readonly { readonly name: string; readonly labels: Labels }[];
+import { isInjectorFailure, missingRight, type RevisionChange, type Trials } from './trials.ts';
 
 export interface SidecarRejections {
   /** The namespaces that accept their present sidecar but not the next one, or whose next injector works for no pod. */
@@ -26,48 +22,50 @@ export interface SidecarRejections {
 const code = 'sidecar-rejected';
 /** These say nothing about the sidecar: a server is busy or down, or a quota has no room for one more pod. */
 const passingFailure = /failed calling webhook|exceeded quota|timeout|timed out|too many requests|^HTTP \d/i;
-const missingRight = /cannot create resource/;
 
-/** @param all the namespaces of the cluster */
 export async function readSidecarRejections(
   cluster: ApiServer,
   changes: readonly RevisionChange[],
-  all: Namespaces,
+  { sidecarOf, labels }: Trials,
 ): Promise<SidecarRejections> {
-  const sidecarOf = sidecarReader(cluster, all);
-  const open = new Map(
-    changes.filter(({ from, to }) => from !== to).map((each) => [`${each.namespace} ${each.to}`, each]),
-  );
-  const restricted = new Set(
-    all.filter(({ labels }) => podSecurityLevel(labels) === 'restricted').map(({ name }) => name),
-  );
+  const open = new Map(changes.map((each) => [`${each.namespace} ${each.to}`, each]));
   const results = await inBatches([...open.values()], async (change) => {
     const attempt = (pod: Partial<Sidecar>) => tryChange(cluster, change, sidecarOf, pod);
-    const need = restricted.has(change.namespace) ? await needsOwnProfile(cluster, change.namespace) : 'no';
+    const isRestricted = podSecurityLevel(labels.get(change.namespace) ?? {}) === 'restricted';
+    const need = isRestricted ? await needsOwnProfile(cluster, change.namespace) : 'no';
     return { ...change, ...(await tryProfiles(attempt, need)), sidecar: await sidecarOf(change.to) };
   });
   const rejecting = results.filter(({ cause }) => cause !== undefined);
-  return { namespaces: rejecting.map(({ namespace }) => namespace), problems: await problemsOf(cluster, results, all) };
+  return {
+    namespaces: rejecting.map(({ namespace }) => namespace),
+    problems: await problemsOf(cluster, results, labels),
+  };
 }
 
 /** Checks only quotas and LimitRanges, for namespaces that already have the revision `to`. */
-export async function readLaterGrowth(cluster: ApiServer, changes: readonly RevisionChange[], all: Namespaces) {
-  const sidecarOf = sidecarReader(cluster, all);
+export async function readLaterGrowth(
+  cluster: ApiServer,
+  changes: readonly RevisionChange[],
+  { sidecarOf, labels }: Trials,
+) {
   const tried = changes.map(async (each) => ({ ...each, sidecar: await sidecarOf(each.to) }));
-  return await problemsOf(cluster, await Promise.all(tried), all);
+  return await problemsOf(cluster, await Promise.all(tried), labels);
 }
 
-type Tried = RevisionChange & Result & { readonly sidecar: Awaited<ReturnType<ReadSidecar>> };
+type Tried = RevisionChange & Result & { readonly sidecar: Awaited<ReturnType<Trials['sidecarOf']>> };
 
-async function problemsOf(cluster: ApiServer, results: readonly Tried[], all: Namespaces): Promise<readonly Problem[]> {
+async function problemsOf(
+  cluster: ApiServer,
+  results: readonly Tried[],
+  labels: Trials['labels'],
+): Promise<readonly Problem[]> {
   const errors = results.flatMap(({ namespace, to, cause }) =>
     cause === undefined ? [] : rejection(namespace, to, cause),
   );
-  const labels = new Map(all.map((each) => [each.name, each.labels]));
   const others = results.flatMap(({ namespace, to, cause, sidecar }) =>
     cause === undefined && typeof sidecar === 'object' ? { namespace, to, sidecar, labels: labels.get(namespace) } : [],
   );
-  return [...errors, ...warningsOf(results, all), ...(await readGrowth(cluster, others))];
+  return [...errors, ...warningsOf(results, labels), ...(await readGrowth(cluster, others))];
 }
 
 type Need = 'yes' | 'no' | 'maybe';
@@ -78,11 +76,12 @@ async function tryProfiles(attempt: (pod: Partial<Sidecar>) => Promise<Result>, 
   return need === 'maybe' && first.isUntried === true ? await attempt({}) : first;
 }
 
-function warningsOf(results: readonly (RevisionChange & Result)[], all: Namespaces): readonly Problem[] {
+function warningsOf(results: readonly (RevisionChange & Result)[], labels: Trials['labels']): readonly Problem[] {
   const refused = results.filter(({ refusal }) => refusal !== undefined && !missingRight.test(refusal));
   const untried = new Set(results.filter(({ isUntried }) => isUntried).map(({ namespace }) => namespace));
   for (const { namespace } of refused) untried.delete(namespace);
-  return [...untriedWarning(all.filter(({ name }) => untried.has(name))), ...refusedWarning(refused)];
+  const strict = [...untried].filter((name) => enforcesPodSecurity(labels.get(name) ?? {})).sort();
+  return [...untriedWarning(strict), ...refusedWarning(refused)];
 }
 
 /** Empty if the namespace accepts the next sidecar. */
@@ -98,7 +97,7 @@ interface Result {
 async function tryChange(
   cluster: ApiServer,
   { namespace, from, to }: RevisionChange,
-  sidecarOf: ReadSidecar,
+  sidecarOf: Trials['sidecarOf'],
   pod: Partial<Sidecar>,
 ): Promise<Result> {
   const after = await sidecarOf(to);
@@ -137,35 +136,6 @@ function withoutResources({ initContainers, containers, ...rest }: Sidecar): Sid
   return { ...rest, initContainers: strip(initContainers), containers: strip(containers) };
 }
 
-/** The result of `dryRunSidecar`. */
-type ReadSidecar = (revision: string) => Promise<Sidecar | string | undefined>;
-
-/** The function makes its dry runs once for each revision. */
-function sidecarReader(cluster: ApiServer, all: Namespaces): ReadSidecar {
-  const known = new Map<string, ReturnType<ReadSidecar>>();
-  const spare = firstNamespaces(freeNamespaces(all));
-  const read: ReadSidecar = async (revision) => {
-    const refusals: string[] = [];
-    const labelled = all.filter(({ labels }) => labels[revisionKey] === revision).map(({ name }) => name);
-    for (const namespace of [...spare, ...labelled.slice(0, 1)]) {
-      const sidecar = await dryRunSidecar(cluster, namespace, revision);
-      if (typeof sidecar === 'object') return sidecar;
-      if (sidecar !== undefined && !missingRight.test(sidecar)) refusals.push(sidecar);
-    }
-    // It is the injector's failure only if no namespace has another reason.
-    return refusals.find((each) => !isInjectorFailure(each)) ?? refusals[0];
-  };
-  return (revision) => {
-    const sidecar = known.get(revision) ?? read(revision);
-    known.set(revision, sidecar);
-    return sidecar;
-  };
-}
-
-function isInjectorFailure(refusal: string): boolean {
-  return namesInjector(refusal) || /^Pod "[^"]*" is invalid/.test(refusal);
-}
-
 function rejection(namespace: string, to: string, cause: string): Problem {
   const [message, hint] = namesInjector(cause)
     ? [`no pod gets the sidecar of ${to}: ${cause}`, `first repair the injector of ${to}`]
@@ -182,11 +152,9 @@ function refusedWarning(refused: readonly (RevisionChange & Result)[]): readonly
   ];
 }
 
-/** For those of the namespaces that have Pod Security. */
-export function untriedWarning(untried: Namespaces): readonly Problem[] {
-  const namespaces = untried.filter(({ labels }) => enforcesPodSecurity(labels));
+function untriedWarning(namespaces: readonly string[]): readonly Problem[] {
   if (namespaces.length === 0) return [];
-  const message = `it is not known whether Pod Security in ${listNames(namespaces.map(({ name }) => name))} accepts the next sidecar, because no dry run has shown it`;
+  const message = `it is not known whether Pod Security in ${listNames(namespaces)} accepts the next sidecar, because no dry run has shown it`;
   const hint =
     'run the command against the cluster, with the right to create pods there, and in a namespace without a revision label and Pod Security';
   return [{ code, severity: 'warning', message, hint }];

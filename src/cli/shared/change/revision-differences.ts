@@ -1,8 +1,8 @@
 // Warns if the next revision of some pods was installed with other settings than their present one.
-import type { ClusterInventory } from '../../core/rollout/inventory/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
-import { type JsonObject, valueAt } from '../../core/std/json.ts';
-import { listNames } from '../../core/std/list-names.ts';
+import type { ClusterInventory } from '../../../core/rollout/inventory/index.ts';
+import type { Problem } from '../../../core/std/errors.ts';
+import { type JsonObject, valueAt } from '../../../core/std/json.ts';
+import { listNames } from '../../../core/std/list-names.ts';
 import {
   changedSettings,
   changedSettingsText,
@@ -11,12 +11,12 @@ import {
   type RevisionSettings,
   revisionKey,
   settingsIn,
-} from '../../core/workload/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { namespacesOf } from './cluster-objects.ts';
-import { readMeshConfigMaps } from './control-planes.ts';
-import { istiodVariables, readIstiods } from './istiods.ts';
-import { noneIfForbidden } from './list-objects.ts';
+} from '../../../core/workload/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { namespacesOf } from '../cluster-objects.ts';
+import { readMeshConfigMaps } from '../control-planes.ts';
+import { istiodVariables, readIstiods } from '../istiods.ts';
+import { noneIfForbidden } from '../list-objects.ts';
 
 type Change = Readonly<Record<'from' | 'to', string>>;
 

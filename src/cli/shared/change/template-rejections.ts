@@ -1,19 +1,12 @@
 // Tries by dry run whether a revision accepts the injection templates that workloads name. A template that changes istio-proxy
 // names the list of containers that it is in, and that differs between classic and native sidecars.
-import type { Problem } from '../../core/std/errors.ts';
-import { listNames } from '../../core/std/list-names.ts';
-import {
-  controlPlaneNamespace,
-  type Labels,
-  mayHaveSidecars,
-  overridingLabel,
-  revisionKey,
-  revisionName,
-  templatesKey,
-} from '../../core/workload/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunPod, enforcesPodSecurity, pastKrispr } from './dry-run-pod.ts';
-import { inBatches } from './in-batches.ts';
+import type { Problem } from '../../../core/std/errors.ts';
+import { listNames } from '../../../core/std/list-names.ts';
+import { type Labels, revisionKey, revisionName, templatesKey } from '../../../core/workload/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { dryRunPod, pastKrispr } from '../dry-run-pod.ts';
+import { inBatches } from '../in-batches.ts';
+import { isUnlabelled, type Trials } from './trials.ts';
 
 export interface TemplateUser {
   readonly workload: string;
@@ -32,38 +25,21 @@ export interface TemplateRejections {
   readonly problems: readonly Problem[];
 }
 
-const mostNamespaces = 4;
-
 /** A missing template, or one for the other kind of sidecar. Other errors count only if the present revision accepts the pod, because the dry-run pod lacks the workload's volumes and annotations. */
 const ownFailure = /Duplicate value: "istio-proxy"|\]\.image: Required value|requested template/;
 
-/** In these namespaces the label of a pod chooses its injector. Those with Pod Security come last, because they may reject all sidecars. */
-export function freeNamespaces(namespaces: readonly { readonly name: string; readonly labels: Labels }[]) {
-  return namespaces
-    .filter((each) => mayHaveSidecars(each) && overridingLabel(each.labels) === undefined)
-    .toSorted((a, b) => Number(enforcesPodSecurity(a.labels)) - Number(enforcesPodSecurity(b.labels)))
-    .map(({ name }) => name);
-}
-
-/** Limits the dry runs to a few namespaces. It keeps that of the control plane, because all others may have the same LimitRange. */
-export function firstNamespaces(names: readonly string[]): readonly string[] {
-  return names.filter((name, index) => index < mostNamespaces || name === controlPlaneNamespace);
-}
-
-/** @param spare namespaces for the dry runs, if that of a workload rejects them or gives them another revision */
 export async function readTemplateRejections(
   cluster: ApiServer,
   users: readonly TemplateUser[],
-  spare: readonly string[] = [],
+  trials: Trials,
 ): Promise<TemplateRejections> {
   const custom = users.filter(({ customInjection }) => customInjection !== undefined);
   const groups = Map.groupBy(custom, ({ customInjection, from, to }) => JSON.stringify([customInjection, from, to]));
   const results = await inBatches([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
     const user = group[0] as TemplateUser;
-    const namespaces = firstNamespaces([...new Set([user.namespace, ...spare])]);
-    const found = await tryTemplates(cluster, user, namespaces);
-    if (await isHarmless(found, user, (to) => tryTemplates(cluster, { ...user, to }, namespaces)))
+    const found = await tryTemplates(cluster, user, trials);
+    if (await isHarmless(found, user, (to) => tryTemplates(cluster, { ...user, to }, trials)))
       return { workloads: [], problems: [] };
     const problems = [problemOf(found, user, listNames(workloads))];
     return { workloads: found.kind === 'rejected' ? workloads : [], problems };
@@ -81,9 +57,11 @@ async function isHarmless(found: Found, { from, to }: TemplateUser, tryWith: (re
 }
 
 /** Uses the first namespace in which the revision injects a pod without these templates. */
-async function tryTemplates(cluster: ApiServer, user: TemplateUser, namespaces: readonly string[]): Promise<Found> {
+async function tryTemplates(cluster: ApiServer, user: TemplateUser, trials: Trials): Promise<Found> {
   const labels = { [revisionKey]: user.to };
-  for (const namespace of namespaces) {
+  const [own, others] = [user.namespace, trials.namespacesFor(user.to)];
+  // The injector that the label of its own namespace names may hang.
+  for (const namespace of new Set(isUnlabelled(trials, own) ? [own, ...others] : [...others, own])) {
     const plain = await dryRunPod(cluster, namespace, labels, pastKrispr);
     if (plain.kind === 'created' && plain.injected !== undefined && revisionName(plain.injected) === user.to)
       return await dryRunPod(cluster, namespace, labels, { ...pastKrispr, ...user.customInjection });

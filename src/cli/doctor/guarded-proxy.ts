@@ -4,7 +4,14 @@ import { proxyOrderRisks } from '../../core/sidecar/classic/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { nativeSidecarKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { dryRunGuarded, type Guard, type GuardedProxy } from './dry-run-pod.ts';
+import { dryRunGuarded, type Guard } from '../shared/dry-run-pod.ts';
+
+export interface GuardedProxy {
+  readonly namespace: string;
+  readonly revision: string;
+  /** The pod asks for a classic sidecar. */
+  readonly isClassic: boolean;
+}
 
 const hint =
   'make terminationDrainDuration and drainDuration of the mesh longer than the guard, or use native sidecars';
@@ -15,7 +22,8 @@ export async function readGuardedProxyProblems(
   proxy: GuardedProxy,
   guard: Guard,
 ): Promise<readonly Problem[] | undefined> {
-  const spec = await dryRunGuarded(cluster, proxy, guard);
+  const annotations = proxy.isClassic ? { [nativeSidecarKey]: 'false' } : {};
+  const spec = await dryRunGuarded(cluster, { ...proxy, annotations }, guard);
   if (spec === undefined) return undefined;
   if (typeof spec === 'string') return mayRejectGuard(spec) ? [rejected(proxy, spec)] : undefined;
   const start = `with the shutdown guard and ${proxy.revision}${proxy.isClassic ? ` in pods with ${nativeSidecarKey}: "false"` : ''}`;

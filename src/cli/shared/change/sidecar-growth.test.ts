@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listServer } from '../testing/list-server.ts';
 import { readGrowth } from './sidecar-growth.ts';
-import { listServer } from './testing/list-server.ts';
 
 const sized = (name: string, memory: string) => ({ name, resources: { limits: { memory } } });
 const classic = (memory: string) => ({ initContainers: [], containers: [sized('istio-proxy', memory)] });

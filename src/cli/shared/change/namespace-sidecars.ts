@@ -1,0 +1,79 @@
+// Learns the present and the next sidecars of one namespace from its pods, because its owner may not read the control planes.
+import {
+  controllerKey,
+  hasNativeSidecar,
+  injectedRevision,
+  isNativeByDefault,
+  nativeSidecarKey,
+  revisionKey,
+  revisionName,
+  templatesKey,
+  versionOfRevision,
+} from '../../../core/workload/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { dryRunPod, pastKrispr } from '../dry-run-pod.ts';
+import { list, metadataOnly, type Named } from '../list-objects.ts';
+import { customInjectionOfPod, podsPath } from '../pods.ts';
+
+export type Target = Readonly<Record<'namespace' | 'revision', string>>;
+
+export interface SeenSidecar {
+  readonly revision: string;
+  readonly isNative?: boolean | undefined;
+  readonly isDryRun?: true;
+  readonly workload?: string;
+  readonly customInjection?: ReturnType<typeof customInjectionOfPod>;
+}
+
+/**
+ * The sidecar of a dry-run pod if that is needed, then those of the running and completed pods.
+ * @param requested the revision or tag that the label of the namespace names
+ */
+export async function readSidecars(
+  cluster: ApiServer,
+  { namespace, revision }: Target,
+  requested: string | undefined,
+): Promise<readonly SeenSidecar[]> {
+  const present = (await list(cluster, podsPath('status.phase!=Failed', namespace), metadataOnly, sidecarOf)).flat();
+  // In a rollback, the injector of the old label may hang.
+  if (requested !== revision && present.some((each) => each.revision === requested && each.isNative !== undefined))
+    return present;
+  const pod = await dryRunPod(cluster, namespace, { [revisionKey]: revision }, pastKrispr);
+  if (pod.kind !== 'created' || pod.injected === undefined) return present;
+  return [{ revision: revisionName(pod.injected), isNative: pod.isClassic !== true, isDryRun: true }, ...present];
+}
+
+/** A gateway, or a pod that has chosen its kind, does not show the kind of its revision. */
+function sidecarOf(pod: unknown): readonly SeenSidecar[] {
+  const { metadata } = pod as Named;
+  const { annotations = {} } = metadata;
+  const revision = injectedRevision({ annotations });
+  if (revision === undefined) return [];
+  const isUsual = !(nativeSidecarKey in annotations || templatesKey in annotations);
+  const isNative = isUsual ? hasNativeSidecar({ annotations }) : undefined;
+  const workload = controllerKey(metadata) ?? `Pod/${metadata.name}`;
+  return [
+    { revision: revisionName(revision), isNative, workload, customInjection: customInjectionOfPod({ metadata }) },
+  ];
+}
+
+/**
+ * By revision: whether its sidecars are native. Pods decide, then the settings of the control planes, then the default of the version.
+ * That default counts only if some pod has the default of its version too.
+ */
+export function kindsOf(
+  sidecars: readonly SeenSidecar[],
+  ofSettings: ReadonlyMap<string, boolean> | undefined,
+): ReadonlyMap<string, boolean> {
+  const isUsual = sidecars.some((each) => each.isNative === isNativeByDefault(versionOfRevision(each.revision)));
+  const entries = Array.from(
+    Map.groupBy(sidecars, ({ revision }) => revision),
+    ([revision, some]) => {
+      const version = versionOfRevision(revision);
+      const usual = isUsual && version !== undefined ? isNativeByDefault(version) : undefined;
+      const isNative = some.find((each) => each.isNative !== undefined)?.isNative ?? ofSettings?.get(revision) ?? usual;
+      return isNative === undefined ? [] : [[revision, isNative] as const];
+    },
+  );
+  return new Map(entries.flat());
+}

@@ -1,0 +1,52 @@
+// Checks the next revision of the workloads that have yet to move.
+import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progress/index.ts';
+import { type InventoryWorkload, isInstalled, resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
+import { overridingLabel } from '../../core/workload/index.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { readChangeRisks } from '../shared/change/risks.ts';
+import { newTrials, noTrials } from '../shared/change/trials.ts';
+
+/** Pods and sidecars are checked only in the namespaces that may get a label command, because each one needs several requests. */
+export async function readRisks(cluster: ApiServer, state: ClusterState, isFromFiles: boolean) {
+  const compared = changesOf(state);
+  const changes = compared.filter(({ isLabelled }) => isLabelled);
+  const known = state.inventory.workloads.filter((each) => each.mayDependOnKind ?? each.kindDependences);
+  const risks = await readChangeRisks(cluster, (isFromFiles ? noTrials : newTrials)(cluster, namespacesIn(state)), {
+    changes,
+    compared,
+    workloads: isFromFiles ? [] : compared,
+    kinds: state.sidecarKinds ?? new Map(),
+    reported: new Set(known.map(workloadKey)),
+  });
+  // Only a label command depends on untried templates, and many accounts for `status` may create no pods.
+  if (changes.some(({ customInjection }) => customInjection !== undefined)) return risks;
+  return {
+    ...risks,
+    problems: risks.problems.filter((each) => each.code !== 'template-rejected' || each.severity === 'error'),
+  };
+}
+
+/** The workloads whose new pods are to get another installed revision. */
+function changesOf(state: ClusterState) {
+  const { inventory, namespaceLabels } = state;
+  const [resolve, holds] = [resolverOf(state), effectiveHolds(state)];
+  return inventory.workloads.flatMap((each) => {
+    const { namespace, customInjection } = each;
+    const from = each.injected ?? revisionOfPods(each);
+    const assignment = resolve(namespace);
+    if (from === undefined || assignment.kind !== 'assigned') return [];
+    const to = resolveTag(holds.get(namespace)?.revision ?? assignment.revision, inventory.revisions);
+    if (to === from || !isInstalled(inventory.revisions, to)) return [];
+    const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
+    return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };
+  });
+}
+
+/** For pods without a template, such as those of an operator. A Gateway has no sidecar. */
+function revisionOfPods({ kind, outsideMesh, running = {} }: InventoryWorkload): string | undefined {
+  return outsideMesh || kind === 'Gateway' ? undefined : Object.keys(running)[0];
+}
+
+function namespacesIn({ namespaceLabels = new Map() }: ClusterState) {
+  return Array.from(namespaceLabels, ([name, labels]) => ({ name, labels }));
+}
