@@ -27,6 +27,7 @@ tolerations: []
 mover: # it also uses image, imagePullSecrets, cluster, nodeSelector and tolerations. Its pace and ways are in `fairway`
   enabled: false
   dryRun: false # log what it would do, and move nothing
+  istioNamespace: istio-system # where istiod runs. It must exist
   proxyImages: [] # for moves in place: allowed images of proxies or their beginnings, for example [docker.io/istio/proxyv2]
   machines: [] # where virtual machines are, for example ["ec2:eu-west-1"]; needs `cluster`
   serviceAccountAnnotations: {} # for rights in a cloud, for example eks.amazonaws.com/role-arn

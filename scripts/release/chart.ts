@@ -41,6 +41,7 @@ const placeholders: readonly Placeholder[] = [
   { text: 'LOCK', value: '$.Values.lock', around: 'if $.Values.lock' },
   { text: 'CLUSTER', value: '$.Values.cluster', around: 'if $.Values.cluster' },
   { text: 'GROUP', value: 'splitList "/" .apiVersion | first', around: 'range (fromYaml $.Values.fairway).kinds' },
+  { text: 'CONTROL_PLANES', value: '$.Values.mover.istioNamespace | default "istio-system"' },
   { text: 'MOVER_RESOURCES', value: '$.Values.mover.resources' },
   { text: 'ACCOUNT_ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
   // Older API servers ignore the policy for good once it has been removed (kubernetes/kubernetes#130887).
@@ -155,6 +156,7 @@ function webhooksOf(settings: Partial<InjectedRevision>): readonly unknown[] {
 
 const moverWithoutWays: MoverOptions = {
   ...withoutInjectors,
+  istioNamespace: 'CONTROL_PLANES',
   ways: [],
   proxyImages: ['IMAGES/'],
   machines: ['MACHINES'],

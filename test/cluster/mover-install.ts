@@ -29,7 +29,11 @@ const setFleet = (text: string): void => writeFileSync(file('fairway.yml'), `${t
 const sameObjects: readonly (readonly [fleet: string, flags: string, values: string])[] = [
   ['mover: {pace: off}', '', 'mover.dryRun=false'],
   ['mover: {pace: 7d}', '--proxy-image a.b/c d/', 'mover.proxyImages={a.b/c,d/}'],
-  ['mover: {pace: now, ways: [replace]}', '--dry-run', 'mover.dryRun=true'],
+  [
+    'mover: {pace: now, ways: [replace]}',
+    '--dry-run --istio-namespace mesh',
+    'mover.dryRun=true,mover.istioNamespace=mesh',
+  ],
   [
     'mover: {ways: [replace, in-place]}\nclusters: {eu: {}}\nkinds: [{apiVersion: a.b/v1, kind: Policy, template: /spec/template}]',
     '--proxy-image a --cluster eu --machines ec2:a gce:b --account-annotation role=a:b',
@@ -93,7 +97,7 @@ function writeMesh(): void {
 }
 
 async function checkRights(): Promise<void> {
-  const allowed = ['create events.events.k8s.io', evict, addContainer];
+  const allowed = ['create events.events.k8s.io', 'list configmaps -n istio-system', evict, addContainer];
   const reads = ['get secrets', 'list secrets', 'list configmaps'];
   const writes = ['patch deployments', 'update statefulsets', 'patch meshes/default'];
   assert.deepEqual(await allowedOf([...allowed, ...reads, ...writes]), allowed);

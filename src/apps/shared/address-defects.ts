@@ -12,7 +12,17 @@ export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promi
   // A proxy of the agent's own istiod has the same addresses as the agent.
   const ofAgent = await namesOf(own, controlPlane);
   if (ofAgent.size > 0 && (await without(ofAgent, proxies.fresh, controlPlane)).size === 0) return undefined;
-  return `the new proxy expects another address than the pod's DNS has for a ServiceEntry with the port ${port}; set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods, or replace the pod`;
+  return describe(port, 'pod');
+}
+
+/** On a machine both agents answer queries while both proxies run, and applications cache the answers. */
+export async function findMachineAddressDefect(proxies: Proxies): Promise<string | undefined> {
+  const port = await findLostPort(proxies);
+  return port && describe(port, 'machine');
+}
+
+function describe(port: string, host: 'pod' | 'machine'): string {
+  return `the new proxy expects another address than the ${host}'s DNS has for a ServiceEntry with the port ${port}; set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods, or replace the ${host}`;
 }
 
 async function findLostPort({ old, fresh }: Proxies): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findDefect, findInPlaceDefect, type ReadAdmin } from './proxy-defects.ts';
+import { findDefect, findInPlaceDefect, findTrialDefect, type ReadAdmin } from './proxy-defects.ts';
 
 /** The keys are parts of paths. test/envoy/defects.test.ts uses the answers of a real Envoy. */
 function envoy(answers: Readonly<Record<string, string>>): ReadAdmin {
@@ -121,6 +121,7 @@ for (const [before, after, isLost] of [
     const [old, fresh] = [sidecar('a', ...before), sidecar('b', ...after)];
     assert.equal((await findInPlaceDefect({ old, fresh }))?.includes('port 5432') === true, isLost);
     assert.equal(await findInPlaceDefect({ old, fresh }, sidecar('b')), undefined, "it has the agent's istiod");
+    assert.equal((await findTrialDefect({ old, fresh }))?.endsWith('the machine') === true, isLost);
     assert.equal(await findDefect({ old, fresh }), undefined, 'a new pod has its own agent');
   });
 

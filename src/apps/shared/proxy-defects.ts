@@ -1,7 +1,7 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { findAddressDefect } from './address-defects.ts';
+import { findAddressDefect, findMachineAddressDefect } from './address-defects.ts';
 import { findGatewayDefect } from './gateway-defects.ts';
 import {
   counted,
@@ -46,7 +46,7 @@ const uses = {
   extension: [[listeners, nameField]],
 } as const satisfies Readonly<Record<string, readonly Query[]>>;
 
-/** What `findLostConfiguration` reads of an old sidecar. For a gateway it also reads the hosts. */
+/** What `findTrialDefect` reads of an old sidecar. For a gateway it also reads the hosts. */
 export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
@@ -82,8 +82,13 @@ function lenient(read: ReadAdmin): ReadAdmin {
   return (path, onLines) => read(path, onLines).catch(() => undefined);
 }
 
+/** For a new proxy of a machine that no client reaches yet. */
+export async function findTrialDefect(proxies: Proxies): Promise<string | undefined> {
+  return await firstOf(findLostConfiguration(proxies), findMachineAddressDefect(proxies));
+}
+
 /** For a new proxy that is ready. */
-export async function findLostConfiguration(proxies: Proxies): Promise<string | undefined> {
+async function findLostConfiguration(proxies: Proxies): Promise<string | undefined> {
   return await firstOf(
     findRejected(proxies, 'cluster', queries.rejectedClusters),
     findRejected(proxies, 'listener', queries.rejectedListeners),

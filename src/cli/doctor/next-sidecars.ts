@@ -1,11 +1,15 @@
 // Checks whether the running pods will work with their revision in rollouts.yml.
 import type { Snapshot } from '../../core/admission/injectors/index.ts';
+import { machinesOf } from '../../core/rollout/inventory/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { machineChanges } from '../shared/change/machine-changes.ts';
 import { readChangeRisks } from '../shared/change/risks.ts';
 import { readLaterGrowth } from '../shared/change/sidecar-rejections.ts';
 import { newTrials } from '../shared/change/trials.ts';
+import { entriesOf } from '../shared/cluster-objects.ts';
 import { readSidecarKinds } from '../shared/istiods.ts';
+import { noneIfForbidden } from '../shared/list-objects.ts';
 import { idleChanges } from './idle-namespaces.ts';
 import { nextRevisionFinder } from './next-revision.ts';
 
@@ -19,10 +23,12 @@ export async function readNextSidecarProblems(
   const reported = new Set(diagnosed.filter(({ code }) => code === 'sidecar-kind').map(({ path }) => path));
   const { changes: running, kept } = changesOf(snapshot, reported);
   const idle = idleChanges(snapshot);
+  const entries = (await entriesOf(cluster).catch(noneIfForbidden)) ?? [];
+  const machines = machineChanges(machinesOf(entries), nextRevisionFinder(snapshot));
   const trials = newTrials(cluster, snapshot.namespaces, preferred);
   const { problems } = await readChangeRisks(cluster, trials, {
     changes: [...running, ...idle],
-    compared: [...running, ...idle.filter(({ isAssumed }) => !isAssumed)],
+    compared: [...running, ...idle.filter(({ isAssumed }) => !isAssumed), ...machines],
     workloads: templateUsers(snapshot),
     kinds: running.length === 0 ? new Map() : await readSidecarKinds(cluster, snapshot.rules?.versionOf),
     reported,

@@ -35,8 +35,6 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const { namespace, revision } = hold;
   const all = await selectPods(cluster, { namespace, workloads: [], selector: undefined, allNamespaces: true });
   const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
-  const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
-  const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
   const gateways = pods.filter((pod) => namesGatewayTemplate(readerOf(pod)));
   const unproven = all.filter((pod) => otherRevision(pod, hold) !== undefined);
   const ignoring = [
@@ -46,7 +44,19 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...(await readKeptAgents(cluster, pods, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
   ];
-  return [...new Map(lost.map((each) => [each.path, each])).values(), ...ignoring];
+  return [...(await readLostObjects(cluster, pods, hold)), ...ignoring];
+}
+
+/** The objects that select these pods only with their present revision. */
+export async function readLostObjects(
+  cluster: Cluster,
+  all: readonly Pod[],
+  { namespace, revision }: Pick<Hold, 'namespace' | 'revision'>,
+) {
+  const pods = all.filter(({ metadata }) => proxyRevision(metadata) !== revision);
+  const selecting = pods.length === 0 ? [] : await readReadableFor(cluster, namespace);
+  const lost = pods.flatMap((pod) => lostObjects(pod, { revision, image: '' }, { namespace, selecting }));
+  return [...new Map(lost.map((each) => [each.path, each])).values()];
 }
 
 /** A pod that has moved in place to the held revision does not show whether new pods work with it. */

@@ -23,6 +23,7 @@ const answers = {
     status: 201,
     body: inject({ metadata: { annotations: { 'sidecar.istio.io/nativeSidecar': 'true' } } }, held),
   },
+  'on another revision': { status: 201, body: inject({}, native) },
   'not injected': { status: 201, body: {} },
 };
 
@@ -38,6 +39,7 @@ for (const [kind, spec, answer, expected] of [
   ['CronJob', job, 'classic', 'warning sidecar-kind'],
   ['CronJob', job, 'kept native', ''],
   ['CronJob', job, 'not injected', ''],
+  ['CronJob', job, 'on another revision', ''],
 ] as const)
   test(`a hold finds [${expected}] for a ${kind} with ${JSON.stringify(spec)} whose next pod is ${answer}`, async () => {
     const template = { metadata: { labels: { 'istio.io/rev': native } }, spec };

@@ -5,9 +5,10 @@ import {
   controllersAbove,
   directController,
   hasNativeSidecar,
-  injectionStatusKey,
+  injectedRevision,
   nativeSidecarKey,
   needsNativeSidecar,
+  revisionName,
   sidecarKindDependences,
 } from '../../core/workload/index.ts';
 import { workloadKey } from '../../core/workload/manifests/index.ts';
@@ -29,7 +30,7 @@ export async function readNewPodProblems(cluster: ApiServer, target: Target): Pr
     : undefined;
   const found = await inBatches(risks, async (risk): Promise<readonly Problem[]> => {
     if (risk.path === undefined) return [risk];
-    if (risk.code === 'sidecar-kind') return await confirm(cluster, risk, controllers?.get(risk.path));
+    if (risk.code === 'sidecar-kind') return await confirm(cluster, risk, controllers?.get(risk.path), target);
     return [risk.code === 'sidecar-rejected' ? { ...risk, severity: 'error' } : risk];
   });
   return found.flat();
@@ -49,8 +50,9 @@ async function confirm(
   cluster: ApiServer,
   risk: Problem,
   owner: ReturnType<typeof directController> | undefined,
+  { namespace, revision }: Target,
 ): Promise<readonly Problem[]> {
-  const [namespace = '', kind = '', name = ''] = risk.path?.split('/') ?? [];
+  const [, kind = '', name = ''] = risk.path?.split('/') ?? [];
   const template = await readTemplate(cluster, owner ?? { kind, name }, namespace);
   if (template === undefined) return [risk];
   const dependences = sidecarKindDependences(template.at);
@@ -59,7 +61,8 @@ async function confirm(
   // A quota can reject the dry run too.
   if (typeof annotations === 'string')
     return [/is invalid: .*(?:istio-proxy|preStop)/.test(annotations) ? certain : risk];
-  if (!(injectionStatusKey in annotations)) return [];
+  const injected = injectedRevision({ annotations });
+  if (injected === undefined || revisionName(injected) !== revision) return [];
   const untilDeploy = `Krispr keeps its kind of sidecar until the next deploy. After that, ${risk.message}`;
   if (nativeSidecarKey in annotations) return dependences.length > 0 ? [] : [{ ...risk, message: untilDeploy }];
   // Fairway's injector accepts a pod's own proxy with both kinds.

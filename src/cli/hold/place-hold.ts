@@ -136,22 +136,7 @@ async function waitForEffect(cluster: ApiServer, { namespace, revision }: Hold, 
   }
 }
 
-/** The revision that Krispr gives new pods once it has seen the release. Undefined if that is the held one, or unknown. */
-export async function revisionAfterRelease(
-  cluster: ApiServer,
-  { namespace, revision }: Target,
-  { sleep }: Pick<Clock, 'sleep'>,
-) {
-  for (const waitMs of [pauseMs, 2 * pauseMs, 5 * pauseMs]) {
-    await sleep(waitMs);
-    const pod = await tryPod(cluster, namespace, unserved);
-    if (pod.kind === 'rejected') throw new TransientError(`a dry-run pod was rejected: ${pod.message}`);
-    if (pod.injected !== revision) return pod.injected;
-  }
-  return undefined;
-}
-
-async function tryPod(cluster: ApiServer, namespace: string, label: string) {
+export async function tryPod(cluster: ApiServer, namespace: string, label: string) {
   const pod = await dryRunPod(cluster, namespace, { [revisionKey]: label });
   return pod.kind === 'rejected' || pod.injected === undefined ? pod : { ...pod, injected: revisionName(pod.injected) };
 }

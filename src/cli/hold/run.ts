@@ -25,7 +25,8 @@ import { loadFleetFile } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readHoldProblems } from './hold-problems.ts';
 import { readNewPodProblems } from './new-pods.ts';
-import { deleteHold, placeHold, revisionAfterRelease } from './place-hold.ts';
+import { deleteHold, placeHold } from './place-hold.ts';
+import { readReleaseWarnings } from './release-warnings.ts';
 
 export interface HoldFlags extends ClusterAccess {
   readonly namespace?: string;
@@ -145,14 +146,8 @@ export async function runRelease(flags: HoldFlags, io: Io): Promise<void> {
     await deleteHold(cluster, namespace);
     writeLine(io.stdout, `The hold of ${namespace} is released: labels and rollouts.yml decide again.`);
     const hold = activeHolds(stored, io.nowMs()).get(namespace);
-    if (hold !== undefined) writeProblems(await readReleaseWarnings(cluster, hold).catch(unchecked), io);
+    if (hold !== undefined) writeProblems(await readReleaseWarnings(cluster, hold, sleep).catch(unchecked), io);
   });
-}
-
-async function readReleaseWarnings(cluster: Cluster, hold: Hold): Promise<readonly Problem[]> {
-  const revision = await revisionAfterRelease(cluster, hold, { sleep });
-  const problems = revision === undefined ? [] : await readNewPodProblems(cluster, { ...hold, revision });
-  return problems.map((each) => ({ ...each, severity: 'warning' }));
 }
 
 async function inNamespace(

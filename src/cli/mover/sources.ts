@@ -61,7 +61,7 @@ export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSo
   };
 }
 
-/** Whether a namespace's label may change depends on Istio's ConfigMaps, which the mover may not read. */
+/** Whether a namespace's label may change depends on objects that the mover does not read. */
 function withoutRelabelling(straggler: Straggler): Straggler {
   const remedy = 'run `fairway status`, which checks whether the label of the namespace may change';
   return straggler.because === 'namespace-label' ? { ...straggler, remedy } : straggler;

@@ -2,8 +2,8 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { isNamespaceName, namespaceRule } from '../../core/std/object-name.ts';
 
-export function namespaceOption(meaning: string): Option {
-  return new Option('-n, --namespace <name>', meaning).argParser((text) => {
+export function namespaceOption(meaning: string, flag = '-n, --namespace'): Option {
+  return new Option(`${flag} <name>`, meaning).argParser((text) => {
     if (!isNamespaceName(text)) throw new InvalidArgumentError(`A namespace has ${namespaceRule}.`);
     return text;
   });

@@ -3,18 +3,19 @@ import { type ClusterState, effectiveHolds, resolverOf } from '../../core/progre
 import { type InventoryWorkload, isInstalled, resolveTag, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { machineChanges } from '../shared/change/machine-changes.ts';
 import { readChangeRisks } from '../shared/change/risks.ts';
 import { newTrials, noTrials } from '../shared/change/trials.ts';
 
 /** Pods and sidecars are checked only in the namespaces that may get a label command, because each one needs several requests. */
 export async function readRisks(cluster: ApiServer, state: ClusterState, isFromFiles: boolean) {
-  const compared = changesOf(state);
-  const changes = compared.filter(({ isLabelled }) => isLabelled);
+  const all = changesOf(state);
+  const changes = all.filter(({ isLabelled }) => isLabelled);
   const known = state.inventory.workloads.filter((each) => each.mayDependOnKind ?? each.kindDependences);
   const risks = await readChangeRisks(cluster, (isFromFiles ? noTrials : newTrials)(cluster, namespacesIn(state)), {
     changes,
-    compared,
-    workloads: isFromFiles ? [] : compared,
+    compared: [...all, ...machineChanges(state.inventory.machines ?? [], assignedRevisionFinder(state))],
+    workloads: isFromFiles ? [] : all,
     kinds: state.sidecarKinds ?? new Map(),
     reported: new Set(known.map(workloadKey)),
   });
@@ -29,17 +30,26 @@ export async function readRisks(cluster: ApiServer, state: ClusterState, isFromF
 /** The workloads whose new pods are to get another installed revision. */
 function changesOf(state: ClusterState) {
   const { inventory, namespaceLabels } = state;
-  const [resolve, holds] = [resolverOf(state), effectiveHolds(state)];
+  const [assignedTo, holds] = [assignedRevisionFinder(state), effectiveHolds(state)];
   return inventory.workloads.flatMap((each) => {
     const { namespace, customInjection } = each;
     const from = each.injected ?? revisionOfPods(each);
-    const assignment = resolve(namespace);
-    if (from === undefined || assignment.kind !== 'assigned') return [];
-    const to = resolveTag(holds.get(namespace)?.revision ?? assignment.revision, inventory.revisions);
+    const assigned = assignedTo(namespace);
+    if (from === undefined || assigned === undefined) return [];
+    const to = resolveTag(holds.get(namespace)?.revision ?? assigned, inventory.revisions);
     if (to === from || !isInstalled(inventory.revisions, to)) return [];
     const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
     return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };
   });
+}
+
+/** The function returns the revision of rollouts.yml, never a tag. */
+function assignedRevisionFinder(state: ClusterState) {
+  const resolve = resolverOf(state);
+  return (namespace: string): string | undefined => {
+    const assignment = resolve(namespace);
+    return assignment.kind === 'assigned' ? resolveTag(assignment.revision, state.inventory.revisions) : undefined;
+  };
 }
 
 /** For pods without a template, such as those of an operator. A Gateway has no sidecar. */

@@ -4,7 +4,7 @@ import { parseObject, textAt } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import { findLostConfiguration, findRejection, oldProxyPaths, type ReadAdmin } from '../../shared/proxy-defects.ts';
+import { findRejection, findTrialDefect, oldProxyPaths, type ReadAdmin } from '../../shared/proxy-defects.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
@@ -137,7 +137,7 @@ async function waitUntilReady(host: Host, old: ReadAdmin): Promise<string | unde
   const proxies = { old, fresh: readAdmin(host, trialSlot) };
   for (let waitedMs = 0; waitedMs < usualHostPolicy.startMs; waitedMs += pollMs) {
     const hasStarted = await isReady(host, trialSlot);
-    const defect = await (hasStarted ? findLostConfiguration : findRejection)(proxies).catch(() => undefined);
+    const defect = await (hasStarted ? findTrialDefect : findRejection)(proxies).catch(() => undefined);
     if (hasStarted || defect !== undefined) return defect;
     await pause(host, pollMs);
   }

@@ -26,6 +26,7 @@ export function build(io: Io): Command {
     .addOption(configOption())
     .addOption(clusterOption())
     .addOption(namespaceOption('namespace with the ConfigMap fairway-config').default('fairway-system'))
+    .addOption(namespaceOption('namespace of istiod', '--istio-namespace').default('istio-system'))
     .addHelpText('after', usage)
     .action(async (flags: ManifestFlags) => {
       const { printManifests } = await import('./run.ts');

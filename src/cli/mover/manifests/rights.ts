@@ -23,6 +23,8 @@ import { configurationRules } from '../../shared/selecting-objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
 
 export interface RightsOptions extends Pick<InstallOptions, 'kinds'> {
+  /** That of the control planes. */
+  readonly istioNamespace: string;
   /** Empty: the mover cannot change pods. */
   readonly ways: readonly Way[];
   /** Images of proxies, or their beginnings. The way `in-place` needs at least one. */
@@ -36,6 +38,7 @@ export function moverRights(account: Account, options: RightsOptions): readonly 
     { purpose: 'report', rules: reportRules },
     { purpose: 'lease', rules: leaseRules(account.name), namespace: account.namespace },
     configRole(account.namespace),
+    { purpose: 'mesh', rules: meshRules, namespace: options.istioNamespace },
     ...options.ways.map((way) => ({ purpose: way, rules: wayRules[way] })),
   ];
   return [...policy(account, options), ...accountWithRoles(account, roles)];
@@ -66,6 +69,9 @@ const observeRules: Role['rules'] = [
   // What a pod or a machine would lose with another revision.
   ...configurationRules(),
 ];
+
+/** Whether a revision discovers a namespace. The names of later revisions' ConfigMaps are not known yet. */
+const meshRules: Role['rules'] = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['list'] }];
 
 const reportRules: Role['rules'] = [
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] },

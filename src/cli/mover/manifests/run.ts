@@ -11,7 +11,8 @@ import { yamlText } from '../../shared/yaml-text.ts';
 import { requireCluster } from '../require-cluster.ts';
 import { type MoverOptions, moverObjects } from './objects.ts';
 
-export interface ManifestFlags extends Pick<MoverOptions, 'image' | 'namespace' | 'cluster' | 'machines' | 'dryRun'> {
+export interface ManifestFlags
+  extends Pick<MoverOptions, 'image' | 'namespace' | 'istioNamespace' | 'cluster' | 'machines' | 'dryRun'> {
   readonly config: string;
   readonly proxyImage?: readonly string[];
   readonly accountAnnotation?: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { injectingServer } from '../testing/injecting-server.ts';
+import { inject, injectingServer } from '../testing/injecting-server.ts';
 import { listServer } from '../testing/list-server.ts';
 import { NamespaceRisks } from './namespace-risks.ts';
 
@@ -65,5 +65,29 @@ for (const [objects, expected] of [
         ? { status: 400, body: { message: 'requested template' } }
         : await cluster.send(request);
     const risks = await new NamespaceRisks({ send }).ofLabel({ namespace: 'shop', revision: '1-31-0' });
+    assert.equal(risks.map(({ code }) => code).join(), expected);
+  });
+
+const configmaps = ['old', 'native'].map((revision) => ({
+  metadata: { name: `istio-${revision}`, namespace: 'istio-system', labels: { 'istio.io/rev': revision } },
+  data: { mesh: `trustDomain: ${revision}` },
+}));
+const podWith = (annotations: object, revision: string) => inject({ metadata: { annotations } }, revision);
+
+for (const [what, objects, expected] of [
+  [
+    'a moved pod',
+    { configmaps, pods: [podWith({ 'fairway.dev/moved-proxy': '{"revision":"native"}' }, 'old')] },
+    'revision-differs',
+  ],
+  ['no pod', { cronjobs }, 'sidecar-kind'],
+  [
+    'pods with own templates',
+    { cronjobs, pods: [podWith({ 'inject.istio.io/templates': 'sidecar,a' }, 'native')] },
+    'sidecar-kind',
+  ],
+] as const)
+  test(`an unlabelled namespace with ${what}: ${expected}`, async () => {
+    const risks = await new NamespaceRisks(injectingServer(objects)).of({ namespace: 'shop', revision: 'old' });
     assert.equal(risks.map(({ code }) => code).join(), expected);
   });

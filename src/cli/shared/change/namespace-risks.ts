@@ -11,28 +11,23 @@ import {
   type NextSidecar,
   requestedByNamespace,
   reselectHint,
+  revisionName,
   sidecarKindProblems,
   switchesInjectionOff,
   versionOfRevision,
   withRevision,
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { namespacesOf, replicaSetsOf } from '../cluster-objects.ts';
+import { namespacesOf } from '../cluster-objects.ts';
 import { enforcesPodSecurity } from '../dry-run-pod.ts';
 import { readSidecarKinds } from '../istiods.ts';
 import { readLabelUsers } from '../label-users.ts';
 import { noneIfForbidden } from '../list-objects.ts';
-import { readWorkloads, workloadFacts } from '../workloads.ts';
-import { kindsOf, readSidecars, type SeenSidecar, type Target } from './namespace-sidecars.ts';
+import { type Facts, kindsOf, readFacts, type SeenSidecar, type Target } from './namespace-sidecars.ts';
+import { readRevisionDifferences } from './revision-differences.ts';
 import { readChangeRisks } from './risks.ts';
 import { changesKind } from './running-pods.ts';
 import { newTrials, type RevisionChange } from './trials.ts';
-
-interface Facts extends Target {
-  readonly labels: Labels;
-  readonly sidecars: readonly SeenSidecar[];
-  readonly workloads: readonly WorkloadFacts[];
-}
 
 /** Reads the lists of the whole cluster only once. */
 export class NamespaceRisks {
@@ -58,9 +53,21 @@ export class NamespaceRisks {
   /** @throws TransientError if a list fails */
   async of(target: Target): Promise<readonly Problem[]> {
     const facts = await readFacts(this.#cluster, target);
-    const { revision, labels, sidecars, workloads } = facts;
+    const { revision, labels, sidecars } = facts;
     const changes = changesOf(facts);
-    if (changes.length === 0 || switchesInjectionOff(labels)) return [];
+    const moved = sidecars.map(({ running = revision }) => ({ from: revisionName(running), to: revision }));
+    const compared = this.#comparesSettings ? [...changes, ...moved] : [];
+    if (switchesInjectionOff(labels)) return [];
+    if (changes.length === 0) return await readRevisionDifferences(this.#cluster, compared);
+    return await this.#ofChanges(facts, changes, compared);
+  }
+
+  async #ofChanges(
+    facts: Facts,
+    changes: readonly RevisionChange[],
+    compared: readonly Omit<RevisionChange, 'namespace'>[],
+  ) {
+    const { revision, labels, sidecars, workloads } = facts;
     const kinds = await this.#kindsOf([...sidecars, { revision }]);
     const next = { revision, isNative: kinds.get(revision) === true };
     const ofKind = changes.some((each) => changesKind(each, kinds))
@@ -68,7 +75,7 @@ export class NamespaceRisks {
       : [];
     const { problems } = await readChangeRisks(this.#cluster, await this.#trialsOf(facts), {
       changes,
-      compared: this.#comparesSettings ? changes : [],
+      compared,
       workloads: templateUsers(facts, changes[0]?.from),
       kinds,
       reported: new Set(ofKind.map(({ path }) => path)),
@@ -110,23 +117,6 @@ export class NamespaceRisks {
       ? []
       : [{ code: 'selector-loses-pods', severity: 'warning', path, message, hint: reselectHint(objects) }];
   }
-}
-
-async function readFacts(cluster: ApiServer, { namespace, revision: label }: Target): Promise<Facts> {
-  const labels = (await readNamespaceLabels(cluster, namespace)) ?? {};
-  const [revision, requested] = [(await readTaggedRevision(cluster, label)) ?? label, requestedByNamespace(labels)];
-  const objects = await readWorkloads(
-    cluster,
-    [],
-    await replicaSetsOf(cluster, namespace).catch(noneIfForbidden),
-    namespace,
-  );
-  const workloads = objects.map((each) => workloadFacts(each)).filter(({ isOutside }) => isOutside !== true);
-  const ofPods = await readSidecars(cluster, { namespace, revision }, requested);
-  // Most of the time a CronJob has no pod that shows its revision.
-  const cronJobs = requested === undefined ? workloads.filter(({ key }) => key.includes('/CronJob/')) : [];
-  const ofCronJobs = cronJobs.flatMap((each) => (each.revision === undefined ? [] : { revision: each.revision }));
-  return { namespace, revision, labels, workloads, sidecars: [...ofPods, ...ofCronJobs] };
 }
 
 function changesOf({ namespace, revision: to, sidecars }: Facts): readonly RevisionChange[] {

@@ -1,35 +1,69 @@
-// Learns the present and the next sidecars of one namespace from its pods, because its owner may not read the control planes.
+// Reads the workloads of one namespace. Its pods show the present and the next sidecars, because its owner may not read the control planes.
+
+import { readNamespaceLabels, readTaggedRevision } from '../../../apps/mover/new-pod.ts';
+import type { WorkloadFacts } from '../../../core/admission/injectors/index.ts';
 import {
   controllerKey,
   hasNativeSidecar,
   injectedRevision,
   isNativeByDefault,
+  type Labels,
   nativeSidecarKey,
+  proxyRevision,
+  requestedByNamespace,
   revisionKey,
   revisionName,
   templatesKey,
   versionOfRevision,
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
+import { replicaSetsOf } from '../cluster-objects.ts';
 import { dryRunPod, pastKrispr } from '../dry-run-pod.ts';
-import { list, metadataOnly, type Named } from '../list-objects.ts';
+import { list, metadataOnly, type Named, noneIfForbidden } from '../list-objects.ts';
 import { customInjectionOfPod, podsPath } from '../pods.ts';
+import { readWorkloads, workloadFacts } from '../workloads.ts';
 
 export type Target = Readonly<Record<'namespace' | 'revision', string>>;
 
 export interface SeenSidecar {
   readonly revision: string;
   readonly isNative?: boolean | undefined;
+  /** The revision of its present proxy, which differs after a move in place. */
+  readonly running?: string | undefined;
   readonly isDryRun?: true;
   readonly workload?: string;
   readonly customInjection?: ReturnType<typeof customInjectionOfPod>;
+}
+
+export interface Facts extends Target {
+  readonly labels: Labels;
+  readonly sidecars: readonly SeenSidecar[];
+  readonly workloads: readonly WorkloadFacts[];
+}
+
+export async function readFacts(cluster: ApiServer, { namespace, revision: label }: Target): Promise<Facts> {
+  const labels = (await readNamespaceLabels(cluster, namespace)) ?? {};
+  const [revision, requested] = [(await readTaggedRevision(cluster, label)) ?? label, requestedByNamespace(labels)];
+  const objects = await readWorkloads(
+    cluster,
+    [],
+    await replicaSetsOf(cluster, namespace).catch(noneIfForbidden),
+    namespace,
+  );
+  const workloads = objects.map((each) => workloadFacts(each)).filter(({ isOutside }) => isOutside !== true);
+  const ofPods = await readSidecars(cluster, { namespace, revision }, requested);
+  // Most of the time a CronJob has no pod that shows its revision. If nothing does, its Jobs may have had native sidecars.
+  const cronJobs = requested === undefined ? workloads.filter(({ key }) => key.includes('/CronJob/')) : [];
+  const unknown = ofPods.every(({ isDryRun }) => isDryRun) ? [{ revision: '', isNative: true }] : [];
+  const ofCronJobs = cronJobs.flatMap((each) => (each.revision === undefined ? unknown : { revision: each.revision }));
+  return { namespace, revision, labels, workloads, sidecars: [...ofPods, ...ofCronJobs] };
 }
 
 /**
  * The sidecar of a dry-run pod if that is needed, then those of the running and completed pods.
  * @param requested the revision or tag that the label of the namespace names
  */
-export async function readSidecars(
+async function readSidecars(
   cluster: ApiServer,
   { namespace, revision }: Target,
   requested: string | undefined,
@@ -49,11 +83,17 @@ function sidecarOf(pod: unknown): readonly SeenSidecar[] {
   const { annotations = {} } = metadata;
   const revision = injectedRevision({ annotations });
   if (revision === undefined) return [];
-  const isUsual = !(nativeSidecarKey in annotations || templatesKey in annotations);
+  const isUsual = !(nativeSidecarKey in annotations) && /\bsidecar\b/.test(annotations[templatesKey] ?? 'sidecar');
   const isNative = isUsual ? hasNativeSidecar({ annotations }) : undefined;
   const workload = controllerKey(metadata) ?? `Pod/${metadata.name}`;
   return [
-    { revision: revisionName(revision), isNative, workload, customInjection: customInjectionOfPod({ metadata }) },
+    {
+      revision: revisionName(revision),
+      running: proxyRevision(metadata),
+      isNative,
+      workload,
+      customInjection: customInjectionOfPod({ metadata }),
+    },
   ];
 }
 

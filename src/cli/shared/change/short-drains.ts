@@ -84,12 +84,16 @@ async function tryGroup(cluster: ApiServer, group: readonly NamedSleeper[], tria
   return found.flat();
 }
 
+/** A pod without a risk is tried in a second namespace, because the first may have such a ProxyConfig. */
 async function inject(cluster: ApiServer, probe: Probe, namespaces: readonly string[]) {
+  let safe: JsonObject | undefined;
   for (const namespace of namespaces) {
     const spec = await dryRunGuarded(cluster, { ...probe, namespace }, probe);
-    if (typeof spec === 'object') return spec;
+    if (typeof spec !== 'object') continue;
+    if (safe !== undefined || earlyEndOf(spec) !== undefined) return spec;
+    safe = spec;
   }
-  return undefined;
+  return safe;
 }
 
 function earlyEndOf(spec: JsonObject) {
