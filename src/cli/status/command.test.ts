@@ -363,3 +363,17 @@ test('status warns of an edit that has not arrived in the cluster', async () => 
   assert.match(await warningsWith('production: {1-25-2: 90}'), /warning.*its rules are invalid/);
   assert.doesNotMatch(await warningsWith('production: {1-26-0: 100}\ncart: {1-25-2: 100}'), /krispr-stale/);
 });
+
+test('status compares the settings of the revisions of virtual machines', async () => {
+  const configMaps = ['1-24-0', '1-26-0'].map((revision) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: `istio-${revision}`, namespace: 'istio-system', labels: { 'istio.io/rev': revision } },
+    data: { mesh: `trustDomain: ${revision}` },
+  }));
+  const annotations = { 'istio.io/workloadController': 'istiod-1-24-0-abc-defgh' };
+  const metadata = { name: 'vm', namespace: 'shop', annotations };
+  const entry = { apiVersion: 'networking.istio.io/v1', kind: 'WorkloadEntry', metadata };
+  const { stderr } = await status([...pods('1-26-0'), ...configMaps, entry], 1);
+  assert.match(stderr, /1-26-0 has other settings than 1-24-0.*trustDomain/);
+});

@@ -133,9 +133,9 @@ for (const [name, machines] of [
     const mover = { ...rules.mover, machines: { ...rules.mover.machines, spreadMs: 0 } };
     const failing = { ...context, cloud: { ...context.cloud, setTags }, readRules: async () => ({ ...rules, mover }) };
     const { signal } = new AbortController();
-    const rejected = new Set<string>();
-    for (let i = 0; i < 5; i++) await runPass(failing, signal, rejected);
-    const problems = await runPass(failing, signal, rejected);
+    const memory = { rejected: new Set<string>() };
+    for (let i = 0; i < 5; i++) await runPass(failing, signal, memory);
+    const problems = await runPass(failing, signal, memory);
     assert.deepEqual([tried.size, problems.some(({ stuckGroup }) => stuckGroup)], [machines, name === 'AccessDenied']);
   });
 
@@ -158,3 +158,16 @@ for (const [what, report, message] of [
     const [problem] = await runPass({ ...context, ...sources }, new AbortController().signal);
     assert.match(problem?.message ?? '', message);
   });
+
+test('a roll-out keeps its start when all machines are replaced', async () => {
+  const simulation = new Simulation(0);
+  const vm = simulation.vms[0] ?? assert.fail();
+  const [fresh, start] = [vm.tags, '1-2@1970-01-01T00:00:01.000Z'];
+  const context = { ...simulation.context(async (perform) => perform()), nowMs: () => dayMs };
+  const memory = { rejected: new Set<string>() };
+  for (const tags of [{ ...fresh, [tagKeys.rollout]: start }, fresh]) {
+    vm.tags = tags;
+    await runPass(context, new AbortController().signal, memory);
+  }
+  assert.equal(vm.tags[tagKeys.rollout], start);
+});

@@ -12,6 +12,7 @@ import {
   type Machine,
   machineWaves,
   revisionOf,
+  startFinder,
   type TagChange,
   type UpdateProblem,
   type UpdateRules,
@@ -38,6 +39,13 @@ export interface PassContext extends Sources {
   readonly onFound?: (state: MachineState) => void;
 }
 
+/** What a pass leaves for the next one. */
+export interface PassMemory {
+  /** The machines whose last change the cloud has rejected, the oldest rejection first. */
+  readonly rejected: Set<string>;
+  waves?: ReturnType<typeof machineWaves>;
+}
+
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
 const hints = {
   rejected: 'remove the cause; the mover tries again',
@@ -52,20 +60,21 @@ const writingMs = 30_000;
 
 /**
  * @param leadership aborts when this replica is no longer the leader
- * @param rejected the machines whose last change the cloud has rejected, the oldest rejection first. The pass updates it
  * @throws if something cannot be read; then nothing was changed
  */
 export async function runPass(
   context: PassContext,
   leadership: AbortSignal,
-  rejected = new Set<string>(),
+  memory: PassMemory = { rejected: new Set() },
 ): Promise<readonly UpdateProblem[]> {
-  const rules = await context.readRules();
+  const { rejected, waves = [] } = memory;
+  const rules = { ...(await context.readRules()), lastStartMs: startFinder(waves) };
   const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
   const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   const { changes, problems } = decideUpdates(machines, rules, observedMs);
-  context.onFound?.({ machineWaves: machineWaves(machines, rules, observedMs) });
+  memory.waves = machineWaves(machines, rules, observedMs);
+  context.onFound?.({ machineWaves: memory.waves });
   const writes: Promise<UpdateProblem | undefined>[] = [];
   for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;

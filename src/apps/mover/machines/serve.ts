@@ -15,11 +15,11 @@ export interface ServeContext extends PassContext {
 export async function leadMachines(context: ServeContext, leadership: AbortSignal): Promise<void> {
   const { log, metrics, sleep, intervalMs } = context;
   let problems: readonly UpdateProblem[] = [];
-  const rejected = new Set<string>();
+  const memory = { rejected: new Set<string>() };
   for (await sleep(intervalMs); !leadership.aborted; await sleep(intervalMs)) {
     try {
       const logged = new Set(problems.map(keyOf));
-      problems = await runPass(context, leadership, rejected);
+      problems = await runPass(context, leadership, memory);
       metrics.observeMachines(problems);
       context.onFound?.({ stuckGroups: stuckGroups(problems) });
       for (const { severity, message, ...fields } of problems.filter((each) => !logged.has(keyOf(each))))

@@ -29,6 +29,8 @@ export interface UpdateRules {
   readonly slotOf: SlotOf;
   readonly mover: FleetMover;
   readonly fleet?: Versions;
+  /** The start of a roll-out as the last pass saw it. All machines with that time in their tags may have been replaced since. */
+  readonly lastStartMs?: (namespace: string, target: string) => number | undefined;
   /** Whether the Mesh is paused. Then only new machines get a revision. */
   readonly isPaused?: boolean;
   /** Whether the cluster has the control plane of a revision. If not, its namespaces wait as in a pause. */
@@ -61,7 +63,7 @@ export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, 
     const target = rules.targetOf(namespace);
     return target === undefined
       ? { changes: [], problems: [withoutTarget(namespace)] }
-      : decideNamespace(some, target, pass);
+      : decideNamespace(some, target, pass, rules.lastStartMs?.(namespace, target));
   });
   return {
     changes: decisions.flatMap(({ changes }) => changes),
@@ -74,12 +76,12 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
 }
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
-export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass): Decision {
+export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass, lastMs?: number): Decision {
   const { nowMs, mover, fleet, isInstalled = () => true } = pass;
   const isMissing = !isInstalled(target);
   const isPaused = pass.isPaused === true || isMissing;
   const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
-  const startMs = recordedMs ?? nowMs;
+  const startMs = recordedMs ?? lastMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
     chooseMachines({ name, machines: some, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),

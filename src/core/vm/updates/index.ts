@@ -18,4 +18,4 @@ export {
   type WorkloadEntry,
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
-export { machineWaves } from './waves.ts';
+export { machineWaves, startFinder } from './waves.ts';
