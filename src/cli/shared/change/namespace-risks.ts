@@ -11,7 +11,6 @@ import {
   type NextSidecar,
   requestedByNamespace,
   reselectHint,
-  revisionName,
   sidecarKindProblems,
   switchesInjectionOff,
   versionOfRevision,
@@ -24,7 +23,6 @@ import { readSidecarKinds } from '../istiods.ts';
 import { readLabelUsers } from '../label-users.ts';
 import { noneIfForbidden } from '../list-objects.ts';
 import { type Facts, kindsOf, readFacts, type SeenSidecar, type Target } from './namespace-sidecars.ts';
-import { readRevisionDifferences } from './revision-differences.ts';
 import { readChangeRisks } from './risks.ts';
 import { changesKind } from './running-pods.ts';
 import { newTrials, type RevisionChange } from './trials.ts';
@@ -53,21 +51,9 @@ export class NamespaceRisks {
   /** @throws TransientError if a list fails */
   async of(target: Target): Promise<readonly Problem[]> {
     const facts = await readFacts(this.#cluster, target);
-    const { revision, labels, sidecars } = facts;
-    const changes = changesOf(facts);
-    const moved = sidecars.map(({ running = revision }) => ({ from: revisionName(running), to: revision }));
-    const compared = this.#comparesSettings ? [...changes, ...moved] : [];
-    if (switchesInjectionOff(labels)) return [];
-    if (changes.length === 0) return await readRevisionDifferences(this.#cluster, compared);
-    return await this.#ofChanges(facts, changes, compared);
-  }
-
-  async #ofChanges(
-    facts: Facts,
-    changes: readonly RevisionChange[],
-    compared: readonly Omit<RevisionChange, 'namespace'>[],
-  ) {
     const { revision, labels, sidecars, workloads } = facts;
+    const changes = changesOf(facts);
+    if (changes.length === 0 || switchesInjectionOff(labels)) return [];
     const kinds = await this.#kindsOf([...sidecars, { revision }]);
     const next = { revision, isNative: kinds.get(revision) === true };
     const ofKind = changes.some((each) => changesKind(each, kinds))
@@ -75,7 +61,7 @@ export class NamespaceRisks {
       : [];
     const { problems } = await readChangeRisks(this.#cluster, await this.#trialsOf(facts), {
       changes,
-      compared,
+      compared: this.#comparesSettings ? changes : [],
       workloads: templateUsers(facts, changes[0]?.from),
       kinds,
       reported: new Set(ofKind.map(({ path }) => path)),
@@ -125,10 +111,12 @@ function changesOf({ namespace, revision: to, sidecars }: Facts): readonly Revis
   );
 }
 
-/** Pods add the injection templates that no pod template names, such as those of operators. */
+/** Pods add the injection templates that no pod template names, such as those of operators. A Job that is not among the workloads has ended. */
 function templateUsers({ namespace, revision: to, sidecars, workloads }: Facts, from: string | undefined) {
   const named = new Set(workloads.map(({ customInjection }) => JSON.stringify(customInjection)));
-  const pods = sidecars.filter((each) => each.revision !== to && !named.has(JSON.stringify(each.customInjection)));
+  const pods = sidecars
+    .filter(({ revision, workload = '' }) => revision !== to && !workload.startsWith('Job/'))
+    .filter((each) => !named.has(JSON.stringify(each.customInjection)));
   return [
     ...workloads.map(({ key: workload, customInjection }) => ({ workload, namespace, customInjection, from, to })),
     ...pods.map(({ workload = '', customInjection, revision }) => ({

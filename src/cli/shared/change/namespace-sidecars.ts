@@ -28,8 +28,6 @@ export type Target = Readonly<Record<'namespace' | 'revision', string>>;
 export interface SeenSidecar {
   readonly revision: string;
   readonly isNative?: boolean | undefined;
-  /** The revision of its present proxy, which differs after a move in place. */
-  readonly running?: string | undefined;
   readonly isDryRun?: true;
   readonly workload?: string;
   readonly customInjection?: ReturnType<typeof customInjectionOfPod>;
@@ -85,15 +83,15 @@ function sidecarOf(pod: unknown): readonly SeenSidecar[] {
   if (revision === undefined) return [];
   const isUsual = !(nativeSidecarKey in annotations) && /\bsidecar\b/.test(annotations[templatesKey] ?? 'sidecar');
   const isNative = isUsual ? hasNativeSidecar({ annotations }) : undefined;
-  const workload = controllerKey(metadata) ?? `Pod/${metadata.name}`;
+  const user = {
+    workload: controllerKey(metadata) ?? `Pod/${metadata.name}`,
+    customInjection: customInjectionOfPod({ metadata }),
+  };
+  // A pod that has moved in place has two revisions.
+  const running = revisionName(proxyRevision(metadata) ?? revision);
   return [
-    {
-      revision: revisionName(revision),
-      running: proxyRevision(metadata),
-      isNative,
-      workload,
-      customInjection: customInjectionOfPod({ metadata }),
-    },
+    { ...user, revision: revisionName(revision), isNative },
+    { ...user, revision: running },
   ];
 }
 

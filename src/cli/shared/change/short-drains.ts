@@ -36,8 +36,10 @@ export interface Sleeper {
 
 type NamedSleeper = Sleeper & { readonly workload: string };
 
-const copiedKeys = ['proxy.istio.io/config', 'sidecar.istio.io/proxyImage', templatesKey];
-const maxAnnotationLength = 4096;
+/** The annotations of a probe, with their longest values. Otherwise a tenant could make the injector slow. */
+const maxLengths = new Map(
+  Object.entries({ 'proxy.istio.io/config': 4096, 'sidecar.istio.io/proxyImage': 512, [templatesKey]: 64 }),
+);
 
 /** Empty if the pod does not sleep, has the revision already, or sets the drain in its own container istio-proxy. */
 export function sleeperOf(pod: JsonObject, next: NextSidecar & { readonly namespace: string }): readonly Sleeper[] {
@@ -46,9 +48,9 @@ export function sleeperOf(pod: JsonObject, next: NextSidecar & { readonly namesp
   const apps = objectsAt(spec, 'containers').filter((each) => nameOf(each) !== proxyName);
   const seconds = Math.min(graceSeconds(spec), Math.ceil(Math.max(0, ...apps.map(preStopSeconds))));
   if (seconds === 0 || revisionName(injectedRevision({ annotations: own }) ?? revision) === revision) return [];
-  const copied = Object.entries(own).filter(([key]) => copiedKeys.includes(key));
+  const copied = Object.entries(own).filter(([key]) => maxLengths.has(key));
   const hasOwnDrain = /preStop|DRAIN/.test(own[overridesKey] ?? '');
-  if (hasOwnDrain || copied.some(([, value]) => value.length > maxAnnotationLength)) return [];
+  if (hasOwnDrain || copied.some(([key, value]) => value.length > (maxLengths.get(key) ?? 0))) return [];
   const annotations = { ...Object.fromEntries(copied), [nativeSidecarKey]: String(successorIsNative(pod, next)) };
   const probe = { revision, seconds, graceSeconds: graceSeconds(spec), annotations };
   return [{ namespace, probe, known: earlyEndOf(spec)?.message }];

@@ -65,6 +65,8 @@ async function readSidecar(cluster: ApiServer, namespaces: readonly string[], re
     const sidecar = await dryRunSidecar(cluster, namespace, revision);
     if (typeof sidecar === 'object') return sidecar;
     if (sidecar !== undefined && !missingRight.test(sidecar)) refusals.push(sidecar);
+    // Each call of an injector that hangs takes ten seconds.
+    if (refusals.filter((each) => namesInjector(each) && /deadline exceeded/.test(each)).length > 1) break;
   }
   // It is the injector's failure only if no namespace has another reason.
   return refusals.find((each) => !isInjectorFailure(each)) ?? refusals[0];
