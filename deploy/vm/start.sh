@@ -58,7 +58,9 @@ mkfifo -m 600 output
 { cat || exec cat > /dev/null; } < output &
 exec > output 2>&1
 
-chown -R "$runner:" .
+# The sockets in this folder serve the workload's key and its configuration to every user who can reach them.
+chmod 750 .
+chown -R "$runner:$(id -g "$user")" .
 # The flags are split at spaces, but are not patterns of files.
 set -f
 exec setpriv --reuid "$runner" --regid "$(id -g "$user")" --init-groups "$version/agent" proxy sidecar ${ISTIO_AGENT_FLAGS:-}

@@ -62,7 +62,9 @@ async function confirm(
   if (typeof annotations === 'string')
     return [/is invalid: .*(?:istio-proxy|preStop)/.test(annotations) ? certain : risk];
   const injected = injectedRevision({ annotations });
-  if (injected === undefined || revisionName(injected) !== revision) return [];
+  // While Krispr is down, the successor of a running pod may get no sidecar.
+  if (injected === undefined) return owner === undefined ? [] : [risk];
+  if (revisionName(injected) !== revision) return [];
   const untilDeploy = `Krispr keeps its kind of sidecar until the next deploy. After that, ${risk.message}`;
   if (nativeSidecarKey in annotations) return dependences.length > 0 ? [] : [{ ...risk, message: untilDeploy }];
   // Fairway's injector accepts a pod's own proxy with both kinds.

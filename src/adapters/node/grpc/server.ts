@@ -17,7 +17,9 @@ import { directionsOf, windowBytes } from './stream.ts';
 export async function serveGrpc(path: string, answer: GrpcHandler): Promise<GrpcServer> {
   const server = createServer(serverOptions);
   const endCalls = answerCalls(server, answer);
-  mkdirSync(dirname(path), { recursive: true });
+  // Only the folder keeps other users of a machine from reading the workload's key.
+  mkdirSync(dirname(dirname(path)), { recursive: true });
+  mkdirSync(dirname(path), { recursive: true, mode: 0o750 });
   rmSync(path, { force: true });
   await listening(server, path);
   chmodSync(path, 0o666);

@@ -10,6 +10,8 @@ import type { ProbeOptions } from './options.ts';
 type HttpProbe = Extract<AppProbe, { kind: 'http' }>;
 
 const maxBodyBytes = 10 * 1024;
+/** As in Go's server. Applications copy this header into redirects, so with `/` a client could read any path without mutual TLS. */
+const validHost = /^[\w!$%&'()*+,.:;=[\]~-]*$/;
 
 /**
  * For each probe, the kubelet sends one request at a time. The agent may still work on earlier ones, for which the kubelet no longer waits.
@@ -26,6 +28,7 @@ function probeHandler(options: ProbeOptions, host: Host): RequestHandler {
     const probe = options.probes.get(request.path);
     if (probe === undefined)
       return { status: 400, body: `the application has no probe with this path: ${request.path}\n` };
+    if (!validHost.test(String(request.headers['host']))) return { status: 400, body: 'malformed Host header\n' };
     switch (probe.kind) {
       case 'http':
         return probeHttp(options, host, probe, request);

@@ -136,6 +136,12 @@ test('an HTTP probe is forwarded with its headers, host and path, and returns th
   });
 });
 
+for (const [host, expected] of Object.entries({ '10.0.0.7:80/secret?': 400, 'a@b': 400, '[fd00::7]:15020': 204 }))
+  test(`an HTTP probe with the Host ${host} returns ${expected}`, async () => {
+    const { status, requests } = await probe({ httpGet: { port: 8080 } }, () => answer(204), { headers: { host } });
+    assert.deepEqual([status, requests.length], [expected, expected === 400 ? 0 : 1]);
+  });
+
 const redirects: readonly (readonly [what: string, location: string, status: number, requests: number])[] = [
   ['to the same host is followed', '/other', 204, 2],
   ['to another port of the host is followed', 'http://10.0.0.7:9090/other', 204, 2],

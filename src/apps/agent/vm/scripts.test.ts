@@ -16,7 +16,7 @@ writeFileSync(join(folder, 'discovery-address'), 'mesh.test:15012\n');
 const stubs = {
   chown: '',
   sysctl: 'exit 1',
-  setpriv: 'env; readlink var/run/secrets/*; echo "$@"',
+  setpriv: 'env; ls -ld .; readlink var/run/secrets/*; echo "$@"',
   agent: 'echo "$@"',
 };
 for (const [name, text] of Object.entries(stubs))
@@ -27,6 +27,7 @@ const rows: readonly (readonly [script: string, env: Readonly<Record<string, str
   ['start.sh', { ISTIO_SVC_IP: '203.0.113.7' }, /^INSTANCE_IP=203\.0\.113\.7$/m],
   ['start.sh', {}, new RegExp(`^POD_NAME=${hostname().split('.')[0]}$`, 'm')],
   ['start.sh', {}, /^\/var\/run\/secrets\/workload-spiffe-credentials$/m],
+  ['start.sh', {}, /^drwxr-x--- /m],
   ['start.sh', { ISTIO_NAMESPACE: 'shop' }, /^POD_NAMESPACE=shop$/m],
   ['start.sh', { ISTIO_SERVICE: 'vm.shop' }, /serviceCluster: 'vm\.shop'/],
   ['start.sh', { ISTIO_AGENT_FLAGS: '--proxyLogLevel debug' }, /proxy sidecar --proxyLogLevel debug$/m],
