@@ -6,8 +6,10 @@ import {
   directController,
   hasNativeSidecar,
   injectedRevision,
+  type Labels,
   nativeSidecarKey,
   needsNativeSidecar,
+  type Reader,
   revisionName,
   sidecarKindDependences,
 } from '../../core/workload/index.ts';
@@ -55,7 +57,6 @@ async function confirm(
   const [, kind = '', name = ''] = risk.path?.split('/') ?? [];
   const template = await readTemplate(cluster, owner ?? { kind, name }, namespace);
   if (template === undefined) return [risk];
-  const dependences = sidecarKindDependences(template.at);
   const certain: Problem = { ...risk, severity: owner === undefined ? 'warning' : 'error' };
   const annotations = await dryRunTemplate(cluster, namespace, template.controller, asObject(template.at([])));
   // A quota can reject the dry run too.
@@ -64,7 +65,12 @@ async function confirm(
   const injected = injectedRevision({ annotations });
   // While Krispr is down, the successor of a running pod may get no sidecar.
   if (injected === undefined) return owner === undefined ? [] : [risk];
-  if (revisionName(injected) !== revision) return [];
+  return revisionName(injected) === revision ? ofAccepted(template.at, annotations, { risk, certain }) : [];
+}
+
+/** @param annotations those of a dry-run pod with this template */
+function ofAccepted(template: Reader, annotations: Labels, { risk, certain }: Record<'risk' | 'certain', Problem>) {
+  const dependences = sidecarKindDependences(template);
   const untilDeploy = `Krispr keeps its kind of sidecar until the next deploy. After that, ${risk.message}`;
   if (nativeSidecarKey in annotations) return dependences.length > 0 ? [] : [{ ...risk, message: untilDeploy }];
   // Fairway's injector accepts a pod's own proxy with both kinds.
