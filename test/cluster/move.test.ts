@@ -112,7 +112,7 @@ before(async () => {
   apply(
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace } },
-    ...accountObjects({ namespace, image: ['example.test/proxyv2'] }),
+    ...accountObjects({ namespace, istioNamespace: 'kube-public', image: ['example.test/proxyv2'] }),
     podWith('web'),
     {
       apiVersion: 'discovery.k8s.io/v1',

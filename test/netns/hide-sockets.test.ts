@@ -2,12 +2,15 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { coverScript } from '../../src/apps/agent/vm/hide-sockets.ts';
+
+const staging = mkdtempSync(join(tmpdir(), 'cover-'));
+after(() => rmSync(staging, { recursive: true }));
 
 test('a trial sees the other entries of the folder, and does not replace the socket', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'hide sockets-'));
@@ -22,7 +25,7 @@ test('a trial sees the other entries of the folder, and does not replace the soc
   chmodSync(folder, 0o770);
   const { ino } = statSync(socket);
   const trial =
-    'sh -ec "$1" "$0"; cd "$0"; cat ./-certs/root link; stat -c %a .; test ! -e egress.sock; touch egress.sock';
+    'sh -ec "$1" "$0" "$0/run/cover"; cd "$0"; cat ./-certs/root link; stat -c %a .; test ! -e egress.sock; touch egress.sock';
   const { status, stdout, stderr } = spawnSync('unshare', ['--mount', 'sh', '-ec', trial, folder, coverScript], {
     encoding: 'utf8',
   });
@@ -36,7 +39,20 @@ test('a temporary folder keeps only its folders, and one that disappears is not 
   for (const name of ['kept', 'gone']) mkdirSync(join(folder, name));
   for (const name of ['kept/file', 'upload']) writeFileSync(join(folder, name), '');
   chmodSync(folder, 0o1777);
-  const script = `mkdir() { command mkdir "$1"; [ "$name" != gone ] || rmdir gone; }${coverScript}; cd "$0"; find . -type f`;
-  const { status, stdout } = spawnSync('unshare', ['--mount', 'sh', '-ec', script, folder], { encoding: 'utf8' });
+  const script = `mkdir() { command mkdir "$@"; [ "$name" != gone ] || rmdir gone; }${coverScript}; cd "$0"; find . -type f`;
+  const { status, stdout } = spawnSync('unshare', ['--mount', 'sh', '-ec', script, folder, staging], {
+    encoding: 'utf8',
+  });
   assert.deepEqual([status, stdout], [0, './kept/file\n']);
+});
+
+test('nothing is written into the target of a link that replaces the folder meanwhile', (t) => {
+  const root = mkdtempSync(join(tmpdir(), 'hide-sockets-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  for (const name of ['app/sockets/first', 'private/sockets']) mkdirSync(join(root, name), { recursive: true });
+  symlinkSync('anything', join(root, 'app/sockets/link'));
+  const swap = `mv ${root}/app ${root}/old; ln -s private ${root}/app`;
+  const script = `mount() { command mount "$@"; [ "$name" != first ] || { ${swap}; }; }${coverScript}`;
+  const { status } = spawnSync('unshare', ['--mount', 'sh', '-ec', script, join(root, 'app/sockets'), staging]);
+  assert.deepEqual([status, readdirSync(join(root, 'private/sockets'))], [0, []]);
 });

@@ -18,7 +18,7 @@ export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promi
 /** On a machine both agents answer queries while both proxies run, and applications cache the answers. */
 export async function findMachineAddressDefect(proxies: Proxies): Promise<string | undefined> {
   const port = await findLostPort(proxies);
-  return port && describe(port, 'machine');
+  return port && `${describe(port, 'machine')}. If you have switched DNS capture on, restart the machine`;
 }
 
 function describe(port: string, host: 'pod' | 'machine'): string {

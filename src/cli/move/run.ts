@@ -42,7 +42,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const { signal, onInterrupt, done } = interruptions();
   try {
     writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
-    const readSelectors = revisionSelectors(connection, io.nowMs, undefined, unreadRootWarner(io));
+    const readSelectors = revisionSelectors(connection, io.nowMs, { onUnread: unreadRootWarner(io) });
     const shared = { proven: new ProvenProxies(), readSelectors, warnings: new RevisionWarnings(connection) };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, read, ...shared }, io);
     if (!signal.aborted) writeProblems(await shared.warnings.ofNewPods(), io);

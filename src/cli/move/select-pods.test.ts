@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { listServer } from '../shared/testing/list-server.ts';
 import { meshedNamespaces, revisionSelectors, selectPods } from './select-pods.ts';
 
 test('pods that have ended or are ending are chosen only by their name', async () => {
@@ -59,11 +60,18 @@ test('a root namespace that the account may not read is reported', async () => {
     return Promise.resolve({ status: isForbidden ? 403 : 200, body: { items: [] } });
   };
   const unread: string[] = [];
-  await revisionSelectors(
-    { send, follow: () => assert.fail() },
-    () => 0,
-    undefined,
-    (root) => unread.push(root),
-  )('shop');
+  await revisionSelectors({ send, follow: () => assert.fail() }, () => 0, { onUnread: (root) => unread.push(root) })(
+    'shop',
+  );
   assert.deepEqual(unread, ['istio-system']);
 });
+
+for (const isForMachines of [true, false])
+  test(`a revision that discovers only namespaces with its label ${isForMachines ? 'loses machines' : 'keeps pods'}`, async () => {
+    const metadata = { name: 'istio-b', namespace: 'istio-system', labels: { 'istio.io/rev': 'b' } };
+    const configmaps = [{ metadata, data: { mesh: 'discoverySelectors: [{matchLabels: {istio.io/rev: b}}]' } }];
+    const namespaces = [{ metadata: { name: 'shop', labels: { 'istio.io/rev': 'a' } } }];
+    const cluster = { ...listServer({ configmaps, namespaces }), follow: () => assert.fail() };
+    const found = await revisionSelectors(cluster, () => 0, { isForMachines })('shop');
+    assert.equal(found.map(({ kind }) => kind).join(), isForMachines ? 'discoverySelectors' : '');
+  });

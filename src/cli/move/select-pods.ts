@@ -5,7 +5,12 @@ import { controllerKey, proxyRevision, type Selecting } from '../../core/workloa
 import type { Cluster } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { runningPods } from '../shared/pods.ts';
-import { type readConfigurationFor, readMeshWide, readSelectingFor } from '../shared/selecting-objects.ts';
+import {
+  type MeshWideOptions,
+  readConfigurationFor,
+  readMeshWide,
+  readSelectingFor,
+} from '../shared/selecting-objects.ts';
 
 /** kubectl's short names. */
 const shortNames: Readonly<Record<string, string>> = {
@@ -106,16 +111,12 @@ const meshWideLifeMs = 10_000;
 export type ReadSelectors = (namespace: string) => Promise<readonly Selecting[]>;
 
 /** Returns a function that reads the selectors and configuration that may lose pods of a namespace when their revision changes. */
-export function revisionSelectors(
-  cluster: Cluster,
-  nowMs: () => number,
-  read: typeof readConfigurationFor = readSelectingFor,
-  onUnread?: (root: string) => void,
-): ReadSelectors {
+export function revisionSelectors(cluster: Cluster, nowMs: () => number, options: MeshWideOptions = {}): ReadSelectors {
+  const read = options.isForMachines === true ? readConfigurationFor : readSelectingFor;
   let last: { readonly untilMs: number; readonly objects: ReturnType<typeof readMeshWide> } | undefined;
   const readShared = (): ReturnType<typeof readMeshWide> => {
     if (last === undefined || nowMs() >= last.untilMs)
-      last = { untilMs: nowMs() + meshWideLifeMs, objects: readMeshWide(cluster, onUnread) };
+      last = { untilMs: nowMs() + meshWideLifeMs, objects: readMeshWide(cluster, options) };
     return last.objects.catch((error: unknown) => {
       last = undefined;
       throw error;

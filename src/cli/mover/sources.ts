@@ -18,7 +18,6 @@ import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
 import { entriesOf } from '../shared/cluster-objects.ts';
-import { readConfigurationFor } from '../shared/selecting-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import { cleanUp } from './clean-up.ts';
 import { ownerFinder } from './owners.ts';
@@ -70,7 +69,7 @@ function withoutRelabelling(straggler: Straggler): Straggler {
 export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cloud: Cloud) {
   return {
     cloud,
-    readConfiguration: revisionSelectors(cluster, nowMs, readConfigurationFor),
+    readConfiguration: revisionSelectors(cluster, nowMs, { isForMachines: true }),
     readReport,
     readEntries: async () => {
       const entries = await entriesOf(cluster);

@@ -21,13 +21,14 @@ interface ControlPlanes {
 }
 
 /** What the account may not read is left out. */
-export async function readControlPlanes(cluster: ApiServer): Promise<ControlPlanes> {
+export async function readControlPlanes(cluster: ApiServer, isForMachines = false): Promise<ControlPlanes> {
   const own = await readOwnNamespaces(cluster);
   const configMaps = await readMeshConfigMaps(cluster, own);
   const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
+  const namespaces = isLimited ? await namespacesOf(cluster).catch(noneIfForbidden) : [];
   return {
     roots: [...new Set([...own, ...configMaps.flatMap((each) => rootNamespaceOf(each) ?? [])])],
-    discovery: isLimited ? undiscovered(configMaps, await namespacesOf(cluster).catch(noneIfForbidden)) : [],
+    discovery: undiscovered(configMaps, namespaces, isForMachines),
   };
 }
 

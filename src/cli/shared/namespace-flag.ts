@@ -8,3 +8,7 @@ export function namespaceOption(meaning: string, flag = '-n, --namespace'): Opti
     return text;
   });
 }
+
+export function istioNamespaceOption(): Option {
+  return namespaceOption('existing namespace of istiod', '--istio-namespace').default('istio-system');
+}

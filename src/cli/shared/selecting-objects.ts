@@ -36,7 +36,7 @@ const skip = (): void => {};
 
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
-/** The rights to read network policies and Istio's configuration, and to find its control planes. Their ConfigMaps would need a Role in a namespace that may not exist. */
+/** The rights to read network policies and Istio's configuration, and to find its control planes. */
 export function configurationRules(): Role['rules'] {
   const types = Map.groupBy(
     [...configuringTypes, ...boundKinds, ...otherPolicies],
@@ -106,15 +106,16 @@ export async function readConfigurationFor(
   return unique([...own, ...shared.filter((each) => each.namespace !== namespace)]);
 }
 
-/**
- * Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them.
- * @param onUnread gets each root namespace whose configuration the account may not read
- */
-export async function readMeshWide(
-  cluster: ApiServer,
-  onUnread?: (root: string) => void,
-): Promise<readonly Selecting[]> {
-  const { roots, discovery } = await readControlPlanes(cluster);
+export interface MeshWideOptions {
+  /** Gets each root namespace whose configuration the account may not read. */
+  readonly onUnread?: (root: string) => void;
+  readonly isForMachines?: boolean;
+}
+
+/** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
+export async function readMeshWide(cluster: ApiServer, options: MeshWideOptions = {}): Promise<readonly Selecting[]> {
+  const { onUnread, isForMachines } = options;
+  const { roots, discovery } = await readControlPlanes(cluster, isForMachines);
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = skip;
   const lists = [

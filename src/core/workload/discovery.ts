@@ -23,14 +23,17 @@ export function discoveryText(namespaces: string, pods: string): Readonly<Record
 /**
  * For each set of revisions that ignore the same namespaces: the configuration that pods lose when they get one of these revisions.
  * @param configMaps those of the control planes
+ * @param isForMachines machines change their revision while their namespace keeps its labels
  */
 export function undiscovered(
   configMaps: readonly JsonObject[],
   namespaces: readonly { readonly name: string; readonly labels: Labels }[],
+  isForMachines = false,
 ): readonly Selecting[] {
   const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
   const ignored = namespaces.flatMap((each) => {
-    const by = limited.filter((mesh) => ignores(mesh, each.name, labelsWith(selectableLabels(each), mesh.revision)));
+    const now = selectableLabels(each);
+    const by = limited.filter((mesh) => ignores(mesh, each.name, isForMachines ? now : labelsWith(now, mesh.revision)));
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });
   const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));

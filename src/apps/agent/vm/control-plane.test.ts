@@ -69,6 +69,6 @@ test('a trial covers each folder in which the old proxy has Unix sockets', async
   const { programs } = await relaysOf(['try', 'b'], {});
   assert.deepEqual(
     programs.filter((line) => line.includes(coverScript)),
-    [`/bin/sh -ec ${coverScript} /run/shop`],
+    [`/bin/sh -ec ${coverScript} /run/shop /run/mxagent/cover`],
   );
 });

@@ -2,28 +2,36 @@
 // Envoy replaces the file there. The trial would get the machine's clients, and leave a dead socket behind.
 import type { Host } from '../../../ports/host.ts';
 import { mustRun } from './control-plane.ts';
+import type { Folders } from './layout.ts';
 
 /**
- * Mounts an empty folder over `$0`, and mounts the old entries into it. Sockets are left out. In a sticky folder such as
- * /tmp, files are left out too, because there can be thousands. `.` is still the old folder, whose entries can disappear at any time.
+ * Covers `$0` with a folder into which the old entries are mounted. Sockets are left out. In a sticky folder such as
+ * /tmp, files are left out too, because there can be thousands. The entries can disappear at any time.
+ *
+ * The owner of `$0` can replace it by a link at any time too. So root resolves that path once, and writes only into `$1`.
  */
 export const coverScript = `
+mkdir -p "$1"
+mount -t tmpfs -o mode=700 tmpfs "$1"
 cd -P "$0"
-mount -t tmpfs -o "$(stat -c mode=%a,uid=%u,gid=%g .)" tmpfs "$PWD"
 for name in * .[!.]*; do
-  if [ -L "$name" ]; then cp -P "./$name" "$PWD" || true; continue
-  elif [ -d "$name" ]; then mkdir "$PWD/$name"
-  elif [ -f "$name" ] && [ ! -k . ]; then touch "$PWD/$name"
+  if [ -L "$1/$name" ]; then continue
+  elif [ -L "$name" ]; then ln -sT -- "$(readlink "./$name")" "$1/$name" || true; continue
+  elif [ -d "$name" ]; then mkdir "$1/$name"
+  elif [ -f "$name" ] && [ ! -k . ]; then touch "$1/$name"
   else continue
   fi
-  mount --no-canonicalize --rbind "./$name" "$PWD/$name" || [ ! -e "$name" ]
-done`;
+  mount --no-canonicalize --rbind "./$name" "$1/$name" || [ ! -e "$name" ]
+done
+chown --reference=. "$1"
+chmod --reference=. "$1"
+mount --no-canonicalize --no-mtab --move "$1" .`;
 
 /**
  * Runs in the trial's mount namespace.
  * @param listeners the answer of Envoy's `/listeners`: lines `NAME::ADDRESS`
  */
-export async function hideSockets(host: Host, listeners: string): Promise<void> {
+export async function hideSockets(host: Host, { run }: Folders, listeners: string): Promise<void> {
   const folders = Array.from(listeners.matchAll(/::(\/.*)\/[^/\n]+$/gm), ([, folder = '']) => folder);
-  for (const folder of new Set(folders)) await mustRun(host, '/bin/sh', '-ec', coverScript, folder);
+  for (const folder of new Set(folders)) await mustRun(host, '/bin/sh', '-ec', coverScript, folder, `${run}/cover`);
 }

@@ -115,7 +115,7 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
   // Listeners can have an address of the machine, which this namespace lacks. Without IPv6, the second setting fails.
   await host.processes.run('sysctl', ['-qw', 'net.ipv4.ip_nonlocal_bind=1', 'net.ipv6.ip_nonlocal_bind=1']);
   const old = recordedAnswers(host, folders);
-  await hideSockets(host, old('/listeners'));
+  await hideSockets(host, folders, old('/listeners'));
   await reachControlPlane(host, settings, revision);
   const { ended } = host.processes.spawn({
     path: '/bin/sh',

@@ -16,6 +16,8 @@ test('move manifests prints the policy before the rights that it limits', async 
       'ServiceAccount',
       'ClusterRole',
       'ClusterRoleBinding',
+      'Role',
+      'RoleBinding',
       'ValidatingAdmissionPolicy',
       'ValidatingAdmissionPolicyBinding',
     ],
@@ -31,7 +33,7 @@ for (const args of [
     const { stdout } = await run(...args);
     assert.match(stdout, /system:serviceaccount:platform:fairway-move/);
     assert.doesNotMatch(stdout, /fairway-system/);
-    assert.equal(stdout.match(/namespace: platform$/gm)?.length, 2);
+    assert.equal(stdout.match(/namespace: platform$/gm)?.length, 3);
   });
 
 const images: readonly (readonly [allowed: string, image: string, isAllowed: boolean])[] = [

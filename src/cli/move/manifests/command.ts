@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { UsageError } from '../../../core/std/errors.ts';
 import { examples } from '../../shared/examples.ts';
 import type { Io } from '../../shared/io.ts';
-import { namespaceOption } from '../../shared/namespace-flag.ts';
+import { istioNamespaceOption, namespaceOption } from '../../shared/namespace-flag.ts';
 import type { AccountOptions } from './objects.ts';
 
 const image = new Option(
@@ -19,6 +19,7 @@ export function build(io: Io): Command {
     )
     .addOption(image.argParser(addImage).makeOptionMandatory())
     .addOption(namespaceOption('existing namespace for the account').default('fairway-system'))
+    .addOption(istioNamespaceOption())
     .addHelpText(
       'after',
       examples({

@@ -6,6 +6,7 @@ import { configurationRules } from '../../shared/selecting-objects.ts';
 
 export interface AccountOptions {
   readonly namespace: string;
+  readonly istioNamespace: string;
   /** Images of proxies, or their beginnings. */
   readonly image: readonly string[];
 }
@@ -13,15 +14,20 @@ export interface AccountOptions {
 const name = 'fairway-move';
 const labels = { 'app.kubernetes.io/name': name, 'app.kubernetes.io/part-of': 'fairway' };
 
-export function accountObjects({ namespace, image: images }: AccountOptions): readonly KubeObject[] {
+export function accountObjects({ namespace, istioNamespace, image: images }: AccountOptions): readonly KubeObject[] {
   const user = `system:serviceaccount:${namespace}:${name}`;
   const policy = moverPolicy({ name, user, images, labels });
   // The policy comes first, so that the account never has rights without it.
   return [
     ...policy,
-    ...accountWithRoles({ name, namespace, labels }, [podsRole]),
+    ...accountWithRoles({ name, namespace, labels }, [podsRole, meshRole(istioNamespace)]),
     ...rollOutPolicy(`${name}-roll-outs`, labels),
   ];
+}
+
+/** To see whether a revision discovers a namespace. The names of later revisions' ConfigMaps are not known yet. */
+export function meshRole(namespace: string): Role {
+  return { purpose: 'mesh', namespace, rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['list'] }] };
 }
 
 export const podsRole: Role = {
@@ -41,6 +47,8 @@ export const podsRole: Role = {
     { apiGroups: ['batch'], resources: ['jobs'], verbs: ['list'] },
     { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['list'] },
     { apiGroups: ['policy'], resources: ['poddisruptionbudgets'], verbs: ['list'] },
+    // Their labels decide whether a revision discovers them.
+    { apiGroups: [''], resources: ['namespaces'], verbs: ['list'] },
     // Whether a drain may wait for a pod.
     { apiGroups: [''], resources: ['nodes'], verbs: ['list'] },
     // Whether a pod has room for a second proxy.

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { addImage } from '../../move/manifests/command.ts';
 import { examples } from '../../shared/examples.ts';
 import type { Io } from '../../shared/io.ts';
-import { namespaceOption } from '../../shared/namespace-flag.ts';
+import { istioNamespaceOption, namespaceOption } from '../../shared/namespace-flag.ts';
 import { clusterOption, configOption } from '../../shared/rollout-flags.ts';
 import type { ManifestFlags } from './run.ts';
 
@@ -26,7 +26,7 @@ export function build(io: Io): Command {
     .addOption(configOption())
     .addOption(clusterOption())
     .addOption(namespaceOption('namespace with the ConfigMap fairway-config').default('fairway-system'))
-    .addOption(namespaceOption('namespace of istiod', '--istio-namespace').default('istio-system'))
+    .addOption(istioNamespaceOption())
     .addHelpText('after', usage)
     .action(async (flags: ManifestFlags) => {
       const { printManifests } = await import('./run.ts');

@@ -18,7 +18,7 @@ import { watchedTypes } from '../../../core/rollout/reach/index.ts';
 import { moverPolicy, rollOutPolicy } from '../../../core/sidecar/handover/index.ts';
 import { accountPolicy, isFieldSame, isMetadataSame } from '../../../core/std/account-policy.ts';
 import { moverKey, replacedKey, selectingTypes } from '../../../core/workload/index.ts';
-import { podsRole } from '../../move/manifests/objects.ts';
+import { meshRole, podsRole } from '../../move/manifests/objects.ts';
 import { configurationRules } from '../../shared/selecting-objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
 
@@ -38,7 +38,7 @@ export function moverRights(account: Account, options: RightsOptions): readonly 
     { purpose: 'report', rules: reportRules },
     { purpose: 'lease', rules: leaseRules(account.name), namespace: account.namespace },
     configRole(account.namespace),
-    { purpose: 'mesh', rules: meshRules, namespace: options.istioNamespace },
+    meshRole(options.istioNamespace),
     ...options.ways.map((way) => ({ purpose: way, rules: wayRules[way] })),
   ];
   return [...policy(account, options), ...accountWithRoles(account, roles)];
@@ -69,9 +69,6 @@ const observeRules: Role['rules'] = [
   // What a pod or a machine would lose with another revision.
   ...configurationRules(),
 ];
-
-/** Whether a revision discovers a namespace. The names of later revisions' ConfigMaps are not known yet. */
-const meshRules: Role['rules'] = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['list'] }];
 
 const reportRules: Role['rules'] = [
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] },

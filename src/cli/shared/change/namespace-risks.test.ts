@@ -15,8 +15,8 @@ function podOf(revision: string) {
   return { metadata: { name: 'web', namespace: 'shop', annotations }, spec };
 }
 
-const cronjobs = Object.entries({ sum: 'true', outside: 'false' }).map(([name, inject]) => {
-  const template = { metadata: { labels: { 'sidecar.istio.io/inject': inject } }, spec: { restartPolicy: 'Never' } };
+const cronjobs = Object.entries({ sum: 'true', outside: 'false' }).map(([name, value]) => {
+  const template = { metadata: { labels: { 'sidecar.istio.io/inject': value } }, spec: { restartPolicy: 'Never' } };
   return { metadata: { name, namespace: 'shop' }, spec: { jobTemplate: { spec: { template } } } };
 });
 
