@@ -66,12 +66,18 @@ test('a root namespace that the account may not read is reported', async () => {
   assert.deepEqual(unread, ['istio-system']);
 });
 
-for (const isForMachines of [true, false])
-  test(`a revision that discovers only namespaces with its label ${isForMachines ? 'loses machines' : 'keeps pods'}`, async () => {
-    const metadata = { name: 'istio-b', namespace: 'istio-system', labels: { 'istio.io/rev': 'b' } };
-    const configmaps = [{ metadata, data: { mesh: 'discoverySelectors: [{matchLabels: {istio.io/rev: b}}]' } }];
-    const namespaces = [{ metadata: { name: 'shop', labels: { 'istio.io/rev': 'a' } } }];
+for (const [label, isForMachines, expected] of [
+  ['a', false, ''],
+  ['a', true, 'istio-b'],
+  ['prod', false, 'istio-b'],
+] as const)
+  test(`${isForMachines ? 'machines' : 'pods'} in a namespace with the label ${label} are not discovered by [${expected}]`, async () => {
+    const configmaps = Object.entries({ a: label, b: 'b' }).map(([revision, selected]) => ({
+      metadata: { name: `istio-${revision}`, namespace: 'istio-system', labels: { 'istio.io/rev': revision } },
+      data: { mesh: `discoverySelectors: [{matchLabels: {istio.io/rev: ${selected}}}]` },
+    }));
+    const namespaces = [{ metadata: { name: 'shop', labels: { 'istio.io/rev': label } } }];
     const cluster = { ...listServer({ configmaps, namespaces }), follow: () => assert.fail() };
     const found = await revisionSelectors(cluster, () => 0, { isForMachines })('shop');
-    assert.equal(found.map(({ kind }) => kind).join(), isForMachines ? 'discoverySelectors' : '');
+    assert.equal(found.map(({ name }) => name).join(), expected);
   });

@@ -364,7 +364,7 @@ test('status warns of an edit that has not arrived in the cluster', async () => 
   assert.doesNotMatch(await warningsWith('production: {1-26-0: 100}\ncart: {1-25-2: 100}'), /krispr-stale/);
 });
 
-test('status compares the settings of the revisions of virtual machines', async () => {
+test('status compares the settings of the revisions of virtual machines, and of pods whose template has moved', async () => {
   const configMaps = ['1-24-0', '1-26-0'].map((revision) => ({
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -374,6 +374,9 @@ test('status compares the settings of the revisions of virtual machines', async 
   const annotations = { 'istio.io/workloadController': 'istiod-1-24-0-abc-defgh' };
   const metadata = { name: 'vm', namespace: 'shop', annotations };
   const entry = { apiVersion: 'networking.istio.io/v1', kind: 'WorkloadEntry', metadata };
-  const { stderr } = await status([...pods('1-26-0'), ...configMaps, entry], 1);
-  assert.match(stderr, /1-26-0 has other settings than 1-24-0.*trustDomain/);
+  const moved = JSON.parse(JSON.stringify(set('shop/web', 'OnDelete')).replace('1-25-2', '1-26-0')) as object;
+  for (const behind of [[entry], [injectorOf('1-26-0'), moved, pod('shop/web-0', 'StatefulSet/web', '1-24-0')]]) {
+    const { stderr } = await status([...pods('1-26-0'), ...configMaps, ...behind], 1);
+    assert.match(stderr, /1-26-0 has other settings than 1-24-0.*trustDomain/);
+  }
 });

@@ -27,17 +27,17 @@ export async function readRisks(cluster: ApiServer, state: ClusterState, isFromF
   };
 }
 
-/** The workloads whose new pods are to get another installed revision. */
+/** The workloads whose new or running pods are to get another installed revision. */
 function changesOf(state: ClusterState) {
   const { inventory, namespaceLabels } = state;
   const [assignedTo, holds] = [assignedRevisionFinder(state), effectiveHolds(state)];
   return inventory.workloads.flatMap((each) => {
     const { namespace, customInjection } = each;
-    const from = each.injected ?? revisionOfPods(each);
     const assigned = assignedTo(namespace);
-    if (from === undefined || assigned === undefined) return [];
+    if (assigned === undefined) return [];
     const to = resolveTag(holds.get(namespace)?.revision ?? assigned, inventory.revisions);
-    if (to === from || !isInstalled(inventory.revisions, to)) return [];
+    const from = [each.injected, ...revisionsOfPods(each)].find((revision = to) => revision !== to);
+    if (from === undefined || !isInstalled(inventory.revisions, to)) return [];
     const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
     return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };
   });
@@ -52,9 +52,9 @@ function assignedRevisionFinder(state: ClusterState) {
   };
 }
 
-/** For pods without a template, such as those of an operator. A Gateway has no sidecar. */
-function revisionOfPods({ kind, outsideMesh, running = {} }: InventoryWorkload): string | undefined {
-  return outsideMesh || kind === 'Gateway' ? undefined : Object.keys(running)[0];
+/** They differ from that of new pods after a label or a tag has changed. A Gateway has no sidecar. */
+function revisionsOfPods({ kind, outsideMesh, running = {} }: InventoryWorkload): readonly string[] {
+  return outsideMesh || kind === 'Gateway' ? [] : Object.keys(running);
 }
 
 function namespacesIn({ namespaceLabels = new Map() }: ClusterState) {

@@ -30,10 +30,12 @@ export function undiscovered(
   namespaces: readonly { readonly name: string; readonly labels: Labels }[],
   isForMachines = false,
 ): readonly Selecting[] {
-  const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
+  const meshes = configMaps.map(meshOf);
+  const limited = meshes.filter(({ selectors }) => selectors.length > 0);
+  const replaced = isForMachines ? [] : meshes.map(({ revision }) => revision);
   const ignored = namespaces.flatMap((each) => {
     const now = selectableLabels(each);
-    const by = limited.filter((mesh) => ignores(mesh, each.name, isForMachines ? now : labelsWith(now, mesh.revision)));
+    const by = limited.filter((mesh) => ignores(mesh, each.name, labelsWith(now, mesh.revision, replaced)));
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });
   const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));
@@ -66,9 +68,9 @@ function ignores({ namespace, selectors }: ReturnType<typeof meshOf>, name: stri
   return namespace !== name && !selectors.some((one) => selects(one, labels));
 }
 
-/** If the label of a namespace decides, its pods get another revision only with another label. */
-function labelsWith(labels: Labels, revision: string): Labels {
-  return (labels[revisionKey] ?? revision) === revision ? labels : { ...labels, [revisionKey]: revision };
+/** If the label of a namespace names a revision, its pods get another one only with another label. A revision tag can stay. */
+function labelsWith(labels: Labels, revision: string, replaced: readonly (string | undefined)[]): Labels {
+  return replaced.includes(labels[revisionKey]) ? { ...labels, [revisionKey]: revision } : labels;
 }
 
 function meshOf(configMap: JsonObject) {
