@@ -52,6 +52,14 @@ export MINIMUM_DRAIN_DURATION="${PROXY_DRAIN:-10s}" FAIRWAY_DRAIN_DEADLINE="${PR
 # With TPROXY, Envoy runs as root, as in Istio's package. The rules would send the proxy's user back to Envoy when it connects to the application.
 runner=$user
 [ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || runner=root
+as_runner="setpriv --reuid $runner --regid $(id -g "$user") --init-groups"
+
+# A trial works on a copy of the certificates, in its own mount namespace. The old istiod may not trust those that it gets.
+if [ "${PROXY_TRIAL:-false}" != false ] && [ -d "${OUTPUT_CERTS:-}" ]; then (
+  cd -P "$OUTPUT_CERTS"
+  mount -t tmpfs -o "mode=750,uid=$(id -u "$runner"),gid=$(id -g "$user")" tmpfs "$PWD"
+  $as_runner cp -R . "$PWD" || true
+); fi
 
 # Envoy opens /dev/stdout for access logs. It cannot open the journal's socket, or a pipe of root, so it gets a pipe of its own.
 mkfifo -m 600 output
@@ -63,4 +71,4 @@ chmod 750 .
 chown -R "$runner:$(id -g "$user")" .
 # The flags are split at spaces, but are not patterns of files.
 set -f
-exec setpriv --reuid "$runner" --regid "$(id -g "$user")" --init-groups "$version/agent" proxy sidecar ${ISTIO_AGENT_FLAGS:-}
+exec $as_runner "$version/agent" proxy sidecar ${ISTIO_AGENT_FLAGS:-}

@@ -11,9 +11,11 @@ import { startCaches } from '../../apps/mover/pods/caches.ts';
 import { leadPods } from '../../apps/mover/pods/lead.ts';
 import type { MachineState } from '../../core/progress/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
+import { namespaceOf, revisionOf } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
+import { readRevisionDifferences } from '../shared/change/revision-differences.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { configurationsOf } from '../shared/cluster-objects.ts';
 import type { ClusterRulesFlags } from '../shared/cluster-rules.ts';
@@ -85,10 +87,18 @@ async function dryRunOnce(mover: Mover, io: Io): Promise<void> {
 
 async function printMoves(mover: Mover, io: Io): Promise<void> {
   await printPods({ ...mover, ...podSources(mover), podHttp: mover.cluster.podHttp }, io);
-  if (mover.cloud === undefined) return;
-  const sources = machineSources(mover, mover.cloud);
+  const ofMachines = mover.cloud === undefined ? [] : await printMachines(mover, mover.cloud, io);
+  const ofPods = await podSources(mover).readPending({ ...mover.readRules(), isPaused: false });
+  writeProblems(await readRevisionDifferences(mover.cluster, [...ofPods, ...ofMachines]), io);
+}
+
+/** Returns the revisions between which they move. */
+async function printMachines(mover: Mover, cloud: Cloud, io: Io) {
+  const sources = machineSources(mover, cloud);
   const rules = await sources.readRules();
-  printForecast(await observeMachines(sources, rules), rules, io);
+  const machines = await observeMachines(sources, rules);
+  printForecast(machines, rules, io);
+  return machines.map((each) => ({ from: revisionOf(each), to: rules.targetOf(namespaceOf(each) ?? '') ?? '' }));
 }
 
 interface Server extends Mover {

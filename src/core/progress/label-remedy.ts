@@ -132,7 +132,7 @@ function stopsRollback(key: string, namespace: string): boolean {
 /** `lost` are the objects that lose pods of any workload of the namespace. */
 function lostPodsStep(lost: readonly string[], to: string): string | undefined {
   if (lost.some((key) => key.includes(`/${discoveryKind}/`)))
-    return `first let the ${discoveryKind} of ${to} select the namespace`;
+    return `first let the ${discoveryKind} of ${to} select the namespace and Istio's root namespace`;
   return lost.length === 0
     ? undefined
     : `first make ${listNames([...new Set(lost)].sort())} apply to pods of ${to} too`;

@@ -1,7 +1,7 @@
 // `discoverySelectors` of a revision. Its istiod ignores the Services and the configuration of other namespaces, but still injects their pods.
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
 import { type Labels, revisionKey } from './labels.ts';
-import { meshConfigOf } from './mesh-config.ts';
+import { meshConfigOf, rootNamespaceOf } from './mesh-config.ts';
 import { selectableLabels } from './namespace-label.ts';
 import { discoveryKind, type Selecting } from './selecting.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
@@ -11,11 +11,15 @@ export function discoverySelectorsOf(configMap: JsonObject): readonly Selector[]
   return objectsAt(meshConfigOf(configMap) ?? {}, discoveryKind).map(workloadSelector);
 }
 
-/** The warning for namespaces that a revision does not discover. `pods` names the pods with that revision. */
-export function discoveryText(namespaces: string, pods: string): Readonly<Record<'code' | 'message' | 'hint', string>> {
+/** Ends the name of a `Selecting` whose revisions ignore their root namespace. */
+const rootSuffix = ':root';
+
+/** The warning for a result of `undiscovered` with this name or key. `pods` names the pods that lose it, in these namespaces. */
+export function discoveryText(name: string, { namespaces, pods }: Readonly<Record<'namespaces' | 'pods', string>>) {
+  const hidden = name.endsWith(rootSuffix) ? "Istio's root namespace" : namespaces;
   return {
     code: 'config-loses-pods',
-    message: `the ${discoveryKind} in this ConfigMap do not select ${namespaces}, so the Services and policies there do not apply to ${pods}`,
+    message: `the ${discoveryKind} in this ConfigMap do not select ${hidden}, so the Services and policies there do not apply to ${pods}`,
     hint: `label the namespace so that the ${discoveryKind} select it, or change them`,
   };
 }
@@ -35,17 +39,32 @@ export function undiscovered(
   const replaced = isForMachines ? [] : meshes.map(({ revision }) => revision);
   const ignored = namespaces.flatMap((each) => {
     const now = selectableLabels(each);
-    const by = limited.filter((mesh) => ignores(mesh, each.name, labelsWith(now, mesh.revision, replaced)));
+    const by = limited.filter((mesh) => ignores(mesh, labelsWith(now, mesh.revision, replaced)));
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });
   const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));
-  return Array.from(groups, ([name, some]) => {
-    const by = some[0]?.by ?? [];
-    const others = { key: revisionKey, operator: 'NotIn', values: by.map(({ revision }) => revision) };
-    const scope = { crossesNamespaces: true, namespaces: some.map(({ namespace }) => namespace) };
-    const place = { kind: discoveryKind, namespace: by[0]?.namespace, name, path: [] };
-    return { ...place, selector: { matchExpressions: [others] }, ...scope };
-  });
+  const ofGroups = Array.from(groups, ([name, some]) => ({
+    ...lostWith(name, some[0]?.by ?? []),
+    namespaces: some.map(({ namespace }) => namespace),
+  }));
+  const rootless = ignored.flatMap(({ namespace, by }) => by.filter(({ root }) => root === namespace));
+  return [...ofGroups, ...lostRoot(rootless, meshes)];
+}
+
+type Mesh = ReturnType<typeof meshOf>;
+
+/** The root namespace has the policies of all pods. istiod does not discover it by itself: pkg/kube/namespace/filter.go. */
+function lostRoot(rootless: readonly Mesh[], all: readonly Mesh[]): readonly Selecting[] {
+  const isUsual = all.every(({ revision }) => rootless.some((each) => each.revision === revision));
+  return rootless.length === 0 || isUsual
+    ? []
+    : [lostWith(rootless.map(({ name }) => name).join(',') + rootSuffix, rootless)];
+}
+
+function lostWith(name: string, by: readonly Mesh[]): Selecting {
+  const others = { key: revisionKey, operator: 'NotIn', values: by.map(({ revision }) => revision) };
+  const place = { kind: discoveryKind, namespace: by[0]?.namespace, name, path: [] };
+  return { ...place, selector: { matchExpressions: [others] }, crossesNamespaces: true };
 }
 
 /** The namespaces that `from` discovers with their present labels, but `to` does not. */
@@ -56,16 +75,13 @@ export function hiddenNamespaces(
 ): readonly string[] {
   const limited = configMaps.map(meshOf).filter(({ selectors }) => selectors.length > 0);
   return namespaces.flatMap((each) => {
-    const ignoring = limited
-      .filter((mesh) => ignores(mesh, each.name, selectableLabels(each)))
-      .map(({ revision }) => revision);
+    const ignoring = limited.filter((mesh) => ignores(mesh, selectableLabels(each))).map(({ revision }) => revision);
     return ignoring.includes(to) && !ignoring.includes(from) ? [each.name] : [];
   });
 }
 
-/** istiod always discovers its own namespace. */
-function ignores({ namespace, selectors }: ReturnType<typeof meshOf>, name: string, labels: Labels): boolean {
-  return namespace !== name && !selectors.some((one) => selects(one, labels));
+function ignores({ selectors }: Mesh, labels: Labels): boolean {
+  return !selectors.some((one) => selects(one, labels));
 }
 
 /** If the label of a namespace names a revision, its pods get another one only with another label. A revision tag can stay. */
@@ -77,5 +93,11 @@ function meshOf(configMap: JsonObject) {
   const metadata = objectAt(configMap, 'metadata');
   const revision = textAt(objectAt(metadata, 'labels'), revisionKey) ?? '';
   const [name, namespace] = [nameOf(metadata), textAt(metadata, 'namespace')];
-  return { name, namespace, revision, selectors: discoverySelectorsOf(configMap) };
+  return {
+    name,
+    namespace,
+    revision,
+    root: rootNamespaceOf(configMap) ?? namespace,
+    selectors: discoverySelectorsOf(configMap),
+  };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { answer, fakeHost, refused } from '../testing/fake-host.ts';
-import { readAdmin } from './running.ts';
+import { proxyEnvironment, readAdmin } from './running.ts';
 
 for (const address of ['127.0.0.1', '::1'])
   test(`Envoy's admin port may be at ${address}`, async () => {
@@ -10,3 +10,6 @@ for (const address of ['127.0.0.1', '::1'])
     await readAdmin(host, 0)('/ready', (text) => void texts.push(text));
     assert.deepEqual(texts, ['LIVE']);
   });
+
+test('a proxy does not inherit the address of the store', () =>
+  assert.equal(proxyEnvironment({ state: '/a', run: '/b' }, 'a', 0)['MXAGENT_STORE'], ''));

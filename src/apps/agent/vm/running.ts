@@ -89,6 +89,8 @@ export function proxyEnvironment(folders: Folders, revision: string, slot: numbe
     PROXY_ADMIN_PORT: String(ports.admin),
     PROXY_STATUS_PORT: String(ports.status),
     PROXY_REPORT_PORT: String(reportPort),
+    // It can contain a password, and a VirtualService of any team can make Envoy send a variable in a header.
+    MXAGENT_STORE: '',
   };
 }
 

@@ -165,7 +165,7 @@ test('a roll-out keeps its start when all machines are replaced', async () => {
   const [fresh, start] = [vm.tags, '1-2@1970-01-01T00:00:01.000Z'];
   const context = { ...simulation.context(async (perform) => perform()), nowMs: () => dayMs };
   const memory = { rejected: new Set<string>() };
-  for (const tags of [{ ...fresh, [tagKeys.rollout]: start }, fresh]) {
+  for (const tags of [{ ...fresh, [tagKeys.rollout]: start }, {}, fresh]) {
     vm.tags = tags;
     await runPass(context, new AbortController().signal, memory);
   }

@@ -11,7 +11,9 @@ import {
   isUpdating,
   type Machine,
   machineWaves,
+  rememberStarts,
   revisionOf,
+  type Starts,
   startFinder,
   type TagChange,
   type UpdateProblem,
@@ -43,7 +45,7 @@ export interface PassContext extends Sources {
 export interface PassMemory {
   /** The machines whose last change the cloud has rejected, the oldest rejection first. */
   readonly rejected: Set<string>;
-  waves?: ReturnType<typeof machineWaves>;
+  starts?: Starts;
 }
 
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
@@ -67,14 +69,15 @@ export async function runPass(
   leadership: AbortSignal,
   memory: PassMemory = { rejected: new Set() },
 ): Promise<readonly UpdateProblem[]> {
-  const { rejected, waves = [] } = memory;
-  const rules = { ...(await context.readRules()), lastStartMs: startFinder(waves) };
+  const { rejected, starts = new Map() } = memory;
+  const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
   const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
   const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   const { changes, problems } = decideUpdates(machines, rules, observedMs);
-  memory.waves = machineWaves(machines, rules, observedMs);
-  context.onFound?.({ machineWaves: memory.waves });
+  const waves = machineWaves(machines, rules, observedMs);
+  memory.starts = rememberStarts(starts, waves, rules);
+  context.onFound?.({ machineWaves: waves });
   const writes: Promise<UpdateProblem | undefined>[] = [];
   for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;

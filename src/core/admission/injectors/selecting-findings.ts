@@ -128,7 +128,7 @@ export function lostProblem(
   const { path, kind, namespace, versions: wanted } = selecting;
   const place = { severity: 'warning', path: objectKey(selecting) } as const;
   if (selecting.isTooLarge === true) return { ...place, ...tooLarge(selecting, pods) };
-  if (kind === discoveryKind) return { ...place, ...discoveryText(ofPods, pods) };
+  if (kind === discoveryKind) return { ...place, ...discoveryText(place.path, { namespaces: ofPods, pods }) };
   if (wanted !== undefined) {
     const version = versions.versionOf(after[revisionKey] ?? '');
     const isKnown = version !== undefined && versions.matches(wanted.pattern, version, namespace) !== undefined;

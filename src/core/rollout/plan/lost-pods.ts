@@ -30,7 +30,7 @@ function lostPodWarning(object: string, workloads: readonly InventoryWorkload[])
   const pods = `the pods of ${listNames(workloads.map(workloadKey))} when they move`;
   if (object.includes(`/${discoveryKind}/`)) {
     const namespaces = listNames([...new Set(workloads.map(({ namespace }) => namespace))]);
-    return { ...discoveryText(namespaces, pods), severity: 'warning', path: object };
+    return { ...discoveryText(object, { namespaces, pods }), severity: 'warning', path: object };
   }
   const message = `${object} depends on the revision, and will not apply as before to ${pods}`;
   const hint = `first remove ${revisionKey} from its selector and its labels, or add a patch for the new version to an EnvoyFilter`;

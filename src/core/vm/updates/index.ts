@@ -18,4 +18,4 @@ export {
   type WorkloadEntry,
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
-export { machineWaves, startFinder } from './waves.ts';
+export { machineWaves, rememberStarts, type Starts, startFinder } from './waves.ts';

@@ -24,10 +24,22 @@ export function machineWaves(
   return [...waves.values()];
 }
 
-/** `lastStartMs` for the next pass. */
-export function startFinder(waves: readonly Wave[]): NonNullable<UpdateRules['lastStartMs']> {
-  const starts = new Map(
-    waves.flatMap(({ to, since, namespaces }) => namespaces.map((each) => [`${each} ${to}`, since])),
-  );
-  return (namespace, target) => parseTimestamp(starts.get(`${namespace} ${target}`));
+/** By namespace. */
+export type Starts = ReadonlyMap<string, Pick<Wave, 'to' | 'since'>>;
+
+/** A namespace keeps its start while it has no machine, until it gets another revision. */
+export function rememberStarts(
+  last: Starts,
+  waves: readonly Wave[],
+  { targetOf }: Pick<UpdateRules, 'targetOf'>,
+): Starts {
+  const seen = waves.flatMap(({ namespaces, ...wave }) => namespaces.map((each) => [each, wave] as const));
+  return new Map([...last.entries().filter(([namespace, { to }]) => targetOf(namespace) === to), ...seen]);
+}
+
+export function startFinder(starts: Starts): NonNullable<UpdateRules['lastStartMs']> {
+  return (namespace, target) => {
+    const start = starts.get(namespace);
+    return start?.to === target ? parseTimestamp(start.since) : undefined;
+  };
 }

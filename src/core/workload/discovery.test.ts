@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { discoveryText, hiddenNamespaces, undiscovered } from './discovery.ts';
+import { lostSelections } from './lost-selection.ts';
+
+const namespaces = [
+  { name: 'shop', labels: { mesh: 'all' } },
+  { name: 'istio-system', labels: {} },
+];
+const limited = 'discoverySelectors: [{matchLabels: {mesh: all}}]';
+const pods = { namespace: 'shop', before: {}, after: { 'istio.io/rev': 'b' } };
+
+for (const [a, b, hidden, losesRoot] of [
+  ['{}', limited, 'istio-system', true],
+  ['{}', `${limited}\nrootNamespace: shop`, 'istio-system', false],
+  [limited, limited, '', false],
+  [limited, '{}', '', false],
+] as const)
+  test(`from ${a} to ${JSON.stringify(b)}, pods ${losesRoot ? 'lose' : 'do not lose'} the root namespace`, () => {
+    const configMaps = Object.entries({ a, b }).map(([name, mesh]) => ({
+      metadata: { name, namespace: 'istio-system', labels: { 'istio.io/rev': name } },
+      data: { mesh },
+    }));
+    const lost = lostSelections(undiscovered(configMaps, namespaces), [pods], {
+      versionOf: String,
+      matches: () => true,
+    });
+    const messages = lost.map(
+      ({ selecting }) => discoveryText(selecting.name, { namespaces: 'shop', pods: '' }).message,
+    );
+    assert.match(messages.join(), losesRoot ? /do not select Istio's root namespace/ : /^$/);
+    assert.equal(hiddenNamespaces(configMaps, { from: 'a', to: 'b' }, namespaces).join(), hidden);
+  });
