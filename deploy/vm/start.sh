@@ -54,7 +54,7 @@ runner=$user
 [ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || runner=root
 as_runner="setpriv --reuid $runner --regid $(id -g "$user") --init-groups"
 
-# A trial works on a copy of the certificates, in its own mount namespace. The old istiod may not trust those that it gets.
+# A trial works on a copy of the certificates, in its own mount namespace. The old istiod may not trust the trial's new ones.
 if [ "${PROXY_TRIAL:-false}" != false ] && [ -d "${OUTPUT_CERTS:-}" ]; then (
   cd -P "$OUTPUT_CERTS"
   mount -t tmpfs -o "mode=750,uid=$(id -u "$runner"),gid=$(id -g "$user")" tmpfs "$PWD"

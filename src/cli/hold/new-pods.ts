@@ -65,11 +65,11 @@ async function confirm(
   const injected = injectedRevision({ annotations });
   // While Krispr is down, the successor of a running pod may get no sidecar.
   if (injected === undefined) return owner === undefined ? [] : [risk];
-  return revisionName(injected) === revision ? ofAccepted(template.at, annotations, { risk, certain }) : [];
+  return revisionName(injected) === revision ? judgeAccepted(template.at, annotations, { risk, certain }) : [];
 }
 
 /** @param annotations those of a dry-run pod with this template */
-function ofAccepted(template: Reader, annotations: Labels, { risk, certain }: Record<'risk' | 'certain', Problem>) {
+function judgeAccepted(template: Reader, annotations: Labels, { risk, certain }: Record<'risk' | 'certain', Problem>) {
   const dependences = sidecarKindDependences(template);
   const untilDeploy = `Krispr keeps its kind of sidecar until the next deploy. After that, ${risk.message}`;
   if (nativeSidecarKey in annotations) return dependences.length > 0 ? [] : [{ ...risk, message: untilDeploy }];

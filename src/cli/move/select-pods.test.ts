@@ -69,6 +69,7 @@ test('a root namespace that the account may not read is reported', async () => {
 for (const [label, isForMachines, expected] of [
   ['a', false, ''],
   ['a', true, 'istio-b'],
+  ['1-24-0', false, 'istio-a'],
   ['prod', false, 'istio-b'],
 ] as const)
   test(`${isForMachines ? 'machines' : 'pods'} in a namespace with the label ${label} are not discovered by [${expected}]`, async () => {
@@ -78,6 +79,7 @@ for (const [label, isForMachines, expected] of [
     }));
     const namespaces = [{ metadata: { name: 'shop', labels: { 'istio.io/rev': label } } }];
     const cluster = { ...listServer({ configmaps, namespaces }), follow: () => assert.fail() };
-    const found = await revisionSelectors(cluster, () => 0, { isForMachines })('shop');
-    assert.equal(found.map(({ name }) => name).join(), expected);
+    const read = revisionSelectors(cluster, () => 0, { isForMachines });
+    for (const namespace of ['shop', 'istio-system'])
+      assert.equal((await read(namespace)).map(({ name }) => name).join(), expected);
   });

@@ -4,6 +4,7 @@ import type { Role } from '../../core/admission/install/index.ts';
 import { asObject, objectAt } from '../../core/std/json.ts';
 import {
   configuringTypes,
+  discoveryKind,
   globalPolicyTypes,
   listPath,
   type ObjectType,
@@ -82,7 +83,7 @@ export async function readSelectingFor(
     readTypes(cluster, pluginPolicyTypes, { namespace, onForbidden: skip }),
     readConfiguration(cluster, { namespace }),
   ]);
-  return unique([...own.flat(), ...shared.filter((each) => each.namespace !== namespace)]);
+  return unique([...own.flat(), ...notReadAgain(shared, namespace)]);
 }
 
 /** As `readSelectingFor`, but it skips the types that the account may not list. */
@@ -103,7 +104,12 @@ export async function readConfigurationFor(
   readShared: () => Promise<readonly Selecting[]>,
 ): Promise<readonly Selecting[]> {
   const [shared, own] = await Promise.all([readShared(), readConfiguration(cluster, { namespace })]);
-  return unique([...own, ...shared.filter((each) => each.namespace !== namespace)]);
+  return unique([...own, ...notReadAgain(shared, namespace)]);
+}
+
+/** The objects of a namespace are read again for its own pods, except the ConfigMaps of control planes. */
+function notReadAgain(shared: readonly Selecting[], namespace: string): readonly Selecting[] {
+  return shared.filter((each) => each.namespace !== namespace || each.kind === discoveryKind);
 }
 
 export interface MeshWideOptions {

@@ -36,7 +36,7 @@ function changesOf(state: ClusterState) {
     const assigned = assignedTo(namespace);
     if (assigned === undefined) return [];
     const to = resolveTag(holds.get(namespace)?.revision ?? assigned, inventory.revisions);
-    const from = [each.injected, ...revisionsOfPods(each)].find((revision = to) => revision !== to);
+    const from = [each.injected, ...revisionsOfPods(each)].find((old) => old !== undefined && old !== to);
     if (from === undefined || !isInstalled(inventory.revisions, to)) return [];
     const isLabelled = overridingLabel(namespaceLabels?.get(namespace) ?? {}) !== undefined;
     return { workload: workloadKey(each), namespace, customInjection, from, to, isLabelled };

@@ -28,6 +28,7 @@ import {
   relabelCommand,
   reselectHint,
   revisionKey,
+  rootSuffix,
   withRevision,
 } from '../workload/index.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -126,7 +127,7 @@ function revisionStep({ namespace, to }: Change, { inventory, silent = [] }: Clu
 /** Other teams must not stop a rollback. EnvoyFilters do not stop it either, because they are often workarounds for the new version. */
 function stopsRollback(key: string, namespace: string): boolean {
   const [own, kind] = key.split('/');
-  return (own === namespace || own === controlPlaneNamespace) && kind !== 'EnvoyFilter';
+  return (own === namespace || own === controlPlaneNamespace) && kind !== 'EnvoyFilter' && !key.endsWith(rootSuffix);
 }
 
 /** `lost` are the objects that lose pods of any workload of the namespace. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { discoveryText, hiddenNamespaces, undiscovered } from './discovery.ts';
-import { lostSelections } from './lost-selection.ts';
+import { lostSelections, withoutForeign } from './lost-selection.ts';
 
 const namespaces = [
   { name: 'shop', labels: { mesh: 'all' } },
-  { name: 'istio-system', labels: {} },
+  { name: 'istio-system', labels: { 'istio.io/rev': 'a' } },
 ];
 const limited = 'discoverySelectors: [{matchLabels: {mesh: all}}]';
 const pods = { namespace: 'shop', before: {}, after: { 'istio.io/rev': 'b' } };
@@ -13,6 +13,7 @@ const pods = { namespace: 'shop', before: {}, after: { 'istio.io/rev': 'b' } };
 for (const [a, b, hidden, losesRoot] of [
   ['{}', limited, 'istio-system', true],
   ['{}', `${limited}\nrootNamespace: shop`, 'istio-system', false],
+  ['{}', limited.replace(']', ', {matchLabels: {istio.io/rev: b}}]'), 'istio-system', true],
   [limited, limited, '', false],
   [limited, '{}', '', false],
 ] as const)
@@ -29,5 +30,13 @@ for (const [a, b, hidden, losesRoot] of [
       ({ selecting }) => discoveryText(selecting.name, { namespaces: 'shop', pods: '' }).message,
     );
     assert.match(messages.join(), losesRoot ? /do not select Istio's root namespace/ : /^$/);
+    assert.deepEqual(
+      withoutForeign(
+        lost.map(({ selecting }) => selecting),
+        'shop',
+      ),
+      [],
+      'a rollback goes on',
+    );
     assert.equal(hiddenNamespaces(configMaps, { from: 'a', to: 'b' }, namespaces).join(), hidden);
   });

@@ -1,9 +1,10 @@
 // `discoverySelectors` of a revision. Its istiod ignores the Services and the configuration of other namespaces, but still injects their pods.
 import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/json.ts';
+import { versionOfRevision } from './istio-version.ts';
 import { type Labels, revisionKey } from './labels.ts';
 import { meshConfigOf, rootNamespaceOf } from './mesh-config.ts';
 import { selectableLabels } from './namespace-label.ts';
-import { discoveryKind, type Selecting } from './selecting.ts';
+import { discoveryKind, rootSuffix, type Selecting } from './selecting.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
 
 /** Empty: all namespaces. */
@@ -11,16 +12,13 @@ export function discoverySelectorsOf(configMap: JsonObject): readonly Selector[]
   return objectsAt(meshConfigOf(configMap) ?? {}, discoveryKind).map(workloadSelector);
 }
 
-/** Ends the name of a `Selecting` whose revisions ignore their root namespace. */
-const rootSuffix = ':root';
-
 /** The warning for a result of `undiscovered` with this name or key. `pods` names the pods that lose it, in these namespaces. */
 export function discoveryText(name: string, { namespaces, pods }: Readonly<Record<'namespaces' | 'pods', string>>) {
   const hidden = name.endsWith(rootSuffix) ? "Istio's root namespace" : namespaces;
   return {
     code: 'config-loses-pods',
     message: `the ${discoveryKind} in this ConfigMap do not select ${hidden}, so the Services and policies there do not apply to ${pods}`,
-    hint: `label the namespace so that the ${discoveryKind} select it, or change them`,
+    hint: `label that namespace so that the ${discoveryKind} select it, or change them`,
   };
 }
 
@@ -36,10 +34,11 @@ export function undiscovered(
 ): readonly Selecting[] {
   const meshes = configMaps.map(meshOf);
   const limited = meshes.filter(({ selectors }) => selectors.length > 0);
-  const replaced = isForMachines ? [] : meshes.map(({ revision }) => revision);
+  const revisions = meshes.map(({ revision }) => revision);
   const ignored = namespaces.flatMap((each) => {
     const now = selectableLabels(each);
-    const by = limited.filter((mesh) => ignores(mesh, labelsWith(now, mesh.revision, replaced)));
+    const isRelabelled = !isForMachines && namesRevision(now, revisions);
+    const by = limited.filter((mesh) => ignores(mesh, isRelabelled ? { ...now, [revisionKey]: mesh.revision } : now));
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });
   const groups = Map.groupBy(ignored, ({ by }) => by.map(({ name }) => name).join(','));
@@ -47,18 +46,19 @@ export function undiscovered(
     ...lostWith(name, some[0]?.by ?? []),
     namespaces: some.map(({ namespace }) => namespace),
   }));
-  const rootless = ignored.flatMap(({ namespace, by }) => by.filter(({ root }) => root === namespace));
-  return [...ofGroups, ...lostRoot(rootless, meshes)];
+  return [...ofGroups, ...lostRoot(meshes, namespaces)];
 }
 
 type Mesh = ReturnType<typeof meshOf>;
 
 /** The root namespace has the policies of all pods. istiod does not discover it by itself: pkg/kube/namespace/filter.go. */
-function lostRoot(rootless: readonly Mesh[], all: readonly Mesh[]): readonly Selecting[] {
-  const isUsual = all.every(({ revision }) => rootless.some((each) => each.revision === revision));
-  return rootless.length === 0 || isUsual
-    ? []
-    : [lostWith(rootless.map(({ name }) => name).join(',') + rootSuffix, rootless)];
+function lostRoot(all: readonly Mesh[], namespaces: Parameters<typeof undiscovered>[1]): readonly Selecting[] {
+  const rootless = all.filter((mesh) =>
+    namespaces.some((each) => each.name === mesh.root && ignores(mesh, selectableLabels(each))),
+  );
+  const allIgnoreRoot = all.every(({ revision }) => rootless.some((each) => each.revision === revision));
+  if (rootless.length === 0 || allIgnoreRoot) return [];
+  return [lostWith(rootless.map(({ name }) => name).join(',') + rootSuffix, rootless)];
 }
 
 function lostWith(name: string, by: readonly Mesh[]): Selecting {
@@ -81,12 +81,12 @@ export function hiddenNamespaces(
 }
 
 function ignores({ selectors }: Mesh, labels: Labels): boolean {
-  return !selectors.some((one) => selects(one, labels));
+  return selectors.length > 0 && !selectors.some((one) => selects(one, labels));
 }
 
-/** If the label of a namespace names a revision, its pods get another one only with another label. A revision tag can stay. */
-function labelsWith(labels: Labels, revision: string, replaced: readonly (string | undefined)[]): Labels {
-  return replaced.includes(labels[revisionKey]) ? { ...labels, [revisionKey]: revision } : labels;
+/** Then pods get another revision only with another label. A label that names a revision tag need not change. */
+function namesRevision({ [revisionKey]: label }: Labels, installed: readonly string[]): boolean {
+  return label !== undefined && (installed.includes(label) || versionOfRevision(label) !== undefined);
 }
 
 function meshOf(configMap: JsonObject) {

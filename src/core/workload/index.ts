@@ -150,7 +150,7 @@ export {
   withoutMetricsPort,
 } from './rejected-annotations.ts';
 export { changedSettings, changedSettingsText, type RevisionSettings, settingsIn } from './revision-settings.ts';
-export { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
+export { type ChangedPods, discoveryKind, type ProxyVersions, rootSuffix, type Selecting } from './selecting.ts';
 export {
   configuringTypes,
   globalPolicyTypes,

@@ -3,7 +3,7 @@ import { forTemplate, isAddedLabel } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { controlPlaneNamespace, type Labels, revisionKey } from './labels.ts';
 import { replacementTest } from './replacements.ts';
-import { type ChangedPods, discoveryKind, type ProxyVersions, type Selecting } from './selecting.ts';
+import { type ChangedPods, discoveryKind, type ProxyVersions, rootSuffix, type Selecting } from './selecting.ts';
 import { type Selector, selects } from './selector.ts';
 
 export interface LostSelection<S extends Selecting, P extends ChangedPods> {
@@ -42,7 +42,7 @@ export function isConfiguration({ kind, path, versions, limitsIstiod }: Selectin
  * stop them in the whole cluster.
  */
 export function withoutForeign(all: readonly Selecting[], namespace: string): readonly Selecting[] {
-  return all.filter((each) => each.namespace === namespace || isOfRoot(each));
+  return all.filter((each) => (each.namespace === namespace || isOfRoot(each)) && !each.name.endsWith(rootSuffix));
 }
 
 function isOfRoot({ isInRoot, namespace }: Selecting): boolean {

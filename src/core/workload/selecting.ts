@@ -15,6 +15,8 @@ export interface Selecting extends PodSelector {
 
 /** The kind of a `Selecting` from discovery.ts. Its name is that of the ConfigMaps. */
 export const discoveryKind = 'discoverySelectors';
+/** Ends that name if the revisions ignore their root namespace. That does not stop a rollback, whose cause may be a policy there. */
+export const rootSuffix = ':root';
 
 /** Pods whose revision label changes. */
 export interface ChangedPods {

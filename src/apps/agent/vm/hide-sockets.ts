@@ -11,10 +11,11 @@ import type { Folders } from './layout.ts';
  * The owner of `$0` can replace it by a link at any time too. So root resolves that path once, and writes only into `$1`.
  */
 export const coverScript = `
+[ -d "$0" ] || exit 0
 mkdir -p "$1"
 mount -t tmpfs -o mode=700 tmpfs "$1"
 cd -P "$0"
-for name in * .[!.]*; do
+for name in * .[!.]* ..?*; do
   if [ -L "$1/$name" ]; then continue
   elif [ -L "$name" ]; then ln -sT -- "$(readlink "./$name")" "$1/$name" || true; continue
   elif [ -d "$name" ]; then mkdir "$1/$name"

@@ -23,7 +23,7 @@ import { configurationRules } from '../../shared/selecting-objects.ts';
 import { usualKinds } from '../../shared/workloads.ts';
 
 export interface RightsOptions extends Pick<InstallOptions, 'kinds'> {
-  /** That of the control planes. */
+  /** The namespace of istiod. */
   readonly istioNamespace: string;
   /** Empty: the mover cannot change pods. */
   readonly ways: readonly Way[];

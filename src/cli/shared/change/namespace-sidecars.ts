@@ -50,7 +50,7 @@ export async function readFacts(cluster: ApiServer, { namespace, revision: label
   );
   const workloads = objects.map((each) => workloadFacts(each)).filter(({ isOutside }) => isOutside !== true);
   const ofPods = await readSidecars(cluster, { namespace, revision }, requested);
-  // Most of the time a CronJob has no pod that shows its revision. If nothing does, its Jobs may have had native sidecars.
+  // Most of the time a CronJob has no pod that shows its revision. If that is unknown, native sidecars are assumed.
   const cronJobs = requested === undefined ? workloads.filter(({ key }) => key.includes('/CronJob/')) : [];
   const unknown = ofPods.every(({ isDryRun }) => isDryRun) ? [{ revision: '', isNative: true }] : [];
   const ofCronJobs = cronJobs.flatMap((each) => (each.revision === undefined ? unknown : { revision: each.revision }));
