@@ -31,7 +31,7 @@ import { readGuardProblems } from './guard.ts';
 import { readNextSidecarProblems } from './next-sidecars.ts';
 import { readSnapshot } from './snapshot.ts';
 
-type Check = (cluster: ApiServer, snapshot: Snapshot, namespace?: string) => Promise<readonly Problem[]>;
+type Check = (cluster: ApiServer, snapshot: Snapshot) => Promise<readonly Problem[]>;
 const furtherChecks: readonly Check[] = [readTemplateProblems, readGatewayProblems, readProxyImageProblems];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
@@ -63,7 +63,7 @@ export async function examine(flags: ExamineFlags, io: Io): Promise<readonly Pro
 
 async function readFindings(cluster: ApiServer, snapshot: Snapshot, { namespace }: ExamineFlags) {
   const diagnosed = diagnose(snapshot, await readNextSteps(cluster, snapshot));
-  const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot, namespace)));
+  const further = await Promise.all(furtherChecks.map((check) => check(cluster, snapshot)));
   return [diagnosed, ...further, await readNextSidecarProblems(cluster, snapshot, diagnosed, namespace)].flat();
 }
 

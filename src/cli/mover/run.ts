@@ -92,7 +92,7 @@ async function printMoves(mover: Mover, io: Io): Promise<void> {
   writeProblems(await readRevisionDifferences(mover.cluster, [...ofPods, ...ofMachines]), io);
 }
 
-/** Returns the revisions between which they move. */
+/** Returns the present and the next revision of each machine. */
 async function printMachines(mover: Mover, cloud: Cloud, io: Io) {
   const sources = machineSources(mover, cloud);
   const rules = await sources.readRules();

@@ -52,7 +52,7 @@ function assignedRevisionFinder(state: ClusterState) {
   };
 }
 
-/** They differ from that of new pods after a label or a tag has changed. A Gateway has no sidecar. */
+/** Running pods keep their revisions when a label or a tag changes. A Gateway has no sidecar. */
 function revisionsOfPods({ kind, outsideMesh, running = {} }: InventoryWorkload): readonly string[] {
   return outsideMesh || kind === 'Gateway' ? [] : Object.keys(running);
 }

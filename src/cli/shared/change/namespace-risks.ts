@@ -66,10 +66,10 @@ export class NamespaceRisks {
       kinds,
       reported: new Set(ofKind.map(({ path }) => path)),
     });
-    // With few rights it is usual that a sidecar cannot be tried.
-    const isNews = ({ code, path }: Problem) =>
+    // Many accounts may not try the next sidecar. That is reported only for a namespace with Pod Security.
+    const isReported = ({ code, path }: Problem) =>
       code !== 'sidecar-rejected' || path !== undefined || enforcesPodSecurity(labels);
-    return [...ofKind, ...versionProblems(facts, changes), ...problems.filter(isNews)];
+    return [...ofKind, ...versionProblems(facts, changes), ...problems.filter(isReported)];
   }
 
   /** The settings need the long list of nodes, so they are read only if no pod shows the kind of a revision. */

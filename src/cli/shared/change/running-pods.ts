@@ -31,6 +31,7 @@ export async function readRunningPodProblems(
   { kinds, reported }: KnownKinds,
   trials: Trials,
 ): Promise<readonly Problem[]> {
+  // The last change of a namespace is kept, so those with another kind of sidecar come last.
   const sorted = [...changes, ...changes.filter((each) => changesKind(each, kinds))];
   const unique = new Map(sorted.map((each) => [`${each.namespace} ${each.to}`, each]));
   const all = await readByWorkload(
