@@ -55,7 +55,7 @@ export type Prepared =
     }
   /** The pod already has the proxy that it should get. */
   | { readonly kind: 'current' }
-  | { readonly kind: 'refused'; readonly refusal: Refusal };
+  | { readonly kind: 'refused'; readonly refusal: Refusal; readonly warnings?: readonly Problem[] };
 
 export interface Wanted {
   readonly namespace: string;

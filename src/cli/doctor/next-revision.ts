@@ -10,3 +10,13 @@ export function nextRevisionFinder({ configurations, rules }: Snapshot): (namesp
     return injectors.some(({ revision }) => revision === next) ? next : undefined;
   };
 }
+
+/** If rollouts.yml names a revision tag, no edit announces the upgrade. So each newer revision that is installed can be the next one. */
+export function possibleTagMoves({ configurations, rules, namespaces }: Snapshot) {
+  const injectors = injectorsOf(configurations);
+  const installed = [...new Set(injectors.map(({ revision }) => revision))];
+  return [...new Set(namespaces.flatMap(({ name }) => rules?.revisionOf(name) ?? []))].flatMap((desired) => {
+    const from = revisionBehind(injectors, desired);
+    return from === desired ? [] : installed.filter((to) => rules?.isNewer?.(to, from)).map((to) => ({ from, to }));
+  });
+}

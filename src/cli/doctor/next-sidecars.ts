@@ -11,7 +11,7 @@ import { entriesOf } from '../shared/cluster-objects.ts';
 import { readSidecarKinds } from '../shared/istiods.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { idleChanges } from './idle-namespaces.ts';
-import { nextRevisionFinder } from './next-revision.ts';
+import { nextRevisionFinder, possibleTagMoves } from './next-revision.ts';
 
 /** @param preferred the namespace for dry runs that the user has named */
 export async function readNextSidecarProblems(
@@ -28,7 +28,7 @@ export async function readNextSidecarProblems(
   const trials = newTrials(cluster, snapshot.namespaces, preferred);
   const { problems } = await readChangeRisks(cluster, trials, {
     changes: [...running, ...idle],
-    compared: [...running, ...idle.filter(({ isAssumed }) => !isAssumed), ...machines],
+    compared: [...running, ...idle.filter(({ isAssumed }) => !isAssumed), ...machines, ...possibleTagMoves(snapshot)],
     workloads: templateUsers(snapshot),
     kinds: running.length === 0 ? new Map() : await readSidecarKinds(cluster, snapshot.rules?.versionOf),
     reported,

@@ -15,6 +15,7 @@ export interface MoveFlags extends ClusterAccess {
   readonly parallel: number;
   /** Milliseconds. */
   readonly waitForConnections: number;
+  readonly allowConfigLoss?: true;
   readonly dryRun?: true;
   readonly config: string;
   readonly cluster?: string;
@@ -42,7 +43,11 @@ function withChoice(command: Command): Command {
     )
     .option('-l, --selector <labels>', 'only pods with these labels, as for kubectl')
     .addOption(to.conflicts('back'))
-    .option('--back', 'go back to the revision that the pods were created with');
+    .option('--back', 'go back to the revision that the pods were created with')
+    .option(
+      '--allow-config-loss',
+      'also upgrade pods to which a policy, route or filter of Istio no longer applies then',
+    );
 }
 
 function withPace(command: Command): Command {

@@ -48,14 +48,13 @@ export class Report {
   }
 
   prepared(pod: string, prepared: Prepared): void {
-    if (prepared.kind === 'moves') {
+    if (prepared.kind === 'current') return void this.#current.push(pod);
+    for (const each of prepared.warnings ?? []) this.#warn(formatProblem(problemWithAccess(each, this.#choice)));
+    if (prepared.kind === 'moves')
       this.#routes.set(pod, {
         from: revisionName(prepared.from),
         to: revisionName(prepared.move.destination.revision),
       });
-      for (const warning of prepared.warnings) this.#warn(formatProblem(problemWithAccess(warning, this.#choice)));
-    }
-    if (prepared.kind === 'current') this.#current.push(pod);
     if (prepared.kind !== 'refused') return;
     const { because, hint } = prepared.refusal;
     this.#unmoved++;

@@ -26,6 +26,7 @@ import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
+import { refuseConfigLoss } from './config-loss.ts';
 import type { MoveFlags } from './flags.ts';
 import { readHoldObstacle, readWanted } from './holds.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
@@ -115,10 +116,10 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const metrics = await readMetrics(connection, namespace);
   const stuck = await readStuckPods(connection, namespace, io.nowMs());
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
-  const candidates = await inBatches(pods, async (pod) => ({
-    pod,
-    prepared: await preparePod(connection, pod, { ...wanted, podHttp: connection.podHttp, nowMs: io.nowMs() }),
-  }));
+  const candidates = await inBatches(pods, async (pod) => {
+    const prepared = await preparePod(connection, pod, { ...wanted, podHttp: connection.podHttp, nowMs: io.nowMs() });
+    return { pod, prepared: flags.allowConfigLoss ? prepared : refuseConfigLoss({ pod, prepared }, read?.fleet) };
+  });
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);

@@ -3,7 +3,7 @@ import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
-import { forecastMoves, isUrgent, type Pending } from '../../core/progress/moves/index.ts';
+import { forecastMoves, isUrgent, type MoveRules, type Pending } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
@@ -15,15 +15,21 @@ import { table, writeLine } from '../shared/print.ts';
 /** Each row takes server-side dry runs. */
 const mostRows = 50;
 
+/** Returns the pods that have to move. */
 export async function printPods(
   context: WayContext & Pick<LeadContext, 'readRules' | 'readPending'>,
   io: Io,
-): Promise<void> {
+): Promise<readonly Pending[]> {
   const { cluster, readPending, readRules } = context;
   const mesh = await readMesh(cluster);
   const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
+  const pending = await readPending(rules);
+  await printMoves(context, rules, forecastMoves(rules, mesh?.status?.mover, pending, io.nowMs()), io);
+  return pending;
+}
+
+async function printMoves(context: WayContext, rules: MoveRules, moves: ReturnType<typeof forecastMoves>, io: Io) {
   const { ways, pace } = rules.fleet.mover;
-  const moves = forecastMoves(rules, mesh?.status?.mover, await readPending(rules), io.nowMs());
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
   const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';

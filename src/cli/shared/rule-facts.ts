@@ -17,6 +17,7 @@ export function ruleFacts(
   const { rules } = read;
   return {
     versionOf: proxyVersions(read.fleet, images).versionOf,
+    isNewer: rules.isNewer,
     isRetired: rules.isRetired,
     revisionOf: (namespace) =>
       wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,

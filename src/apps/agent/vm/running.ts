@@ -122,7 +122,8 @@ export async function fetchAdmin(
 ): Promise<FetchResult> {
   const fetchFrom = (host: string) => net.fetch({ ...request, host, port: portsOf(slot).admin });
   const first = await fetchFrom('127.0.0.1');
-  if (first.kind === 'answer') return first;
+  // After a time-out, Envoy is at the first address, and any user of the machine could listen at the second.
+  if (first.kind === 'answer' || first.problem.startsWith('no response within')) return first;
   const second = await fetchFrom('::1');
   return second.kind === 'answer' ? second : first;
 }

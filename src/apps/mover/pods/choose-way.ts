@@ -77,14 +77,17 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
   return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
 }
 
-/** `fairway move` only warns of a bridge that stays and of configuration that the pod loses, because a person reads its output. */
+/** `fairway move` only warns of a bridge that stays, because a person reads its output. */
 function warningRefusal(
   warnings: readonly Problem[],
   { isBack, mayStay }: { readonly isBack: boolean; readonly mayStay: boolean },
 ): Refusal | undefined {
   const lost = isBack ? undefined : warnings.find(({ code }) => code === 'config-loses-pods');
   if (lost !== undefined)
-    return { because: `${lost.path}: ${lost.message}`, hint: `${lost.hint}, or run \`fairway move\`` };
+    return {
+      because: `${lost.path}: ${lost.message}`,
+      hint: `${lost.hint}, or run \`fairway move --allow-config-loss\``,
+    };
   const stays = mayStay ? undefined : warnings.find(({ code }) => code === 'bridge-stays');
   return (
     stays && { because: stays.message, hint: 'restart the workload, or for a Deployment add replace to mover.ways' }

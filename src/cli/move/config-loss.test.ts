@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Prepared } from '../../apps/mover/prepare.ts';
+import { recordKey } from '../../core/sidecar/handover/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { refuseConfigLoss } from './config-loss.ts';
+
+const upgrade = { from: '1-25-2', to: '1-26-0', code: 'config-loses-pods', isRescue: false, first: '' };
+
+for (const [what, change, expected] of [
+  ['an upgrade that loses a policy', {}, 'refused'],
+  ['an upgrade with another warning', { code: 'bridge-stays' }, 'moves'],
+  ['a hold', { isRescue: true }, 'moves'],
+  ['a lower version', { to: '1-24-0' }, 'moves'],
+  ['names without versions', { from: 'stable', to: 'canary' }, 'refused'],
+  ['the return to the first revision', { from: 'canary', to: 'stable', first: 'stable' }, 'moves'],
+  ['an upgrade after a rollback', { first: '1-26-0' }, 'refused'],
+] as const)
+  test(`${what}: ${expected}`, () => {
+    const { from, to, code, isRescue, first } = { ...upgrade, ...change };
+    const record = JSON.stringify({ revision: from, image: 'a', from: { revision: first, image: 'b' } });
+    const { metadata, ...rest } = injectedPod(from);
+    const pod = { ...rest, metadata: { ...metadata, annotations: first === '' ? {} : { [recordKey]: record } } };
+    const move = { destination: { revision: to }, isRescue };
+    const prepared = { kind: 'moves', from, move, warnings: [{ code }] } as unknown as Prepared;
+    assert.equal(refuseConfigLoss({ pod, prepared }, undefined).kind, expected);
+  });
