@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { ArtifactResult, ArtifactSource } from '../../../ports/artifacts.ts';
 import { answer, fakeHost } from '../testing/fake-host.ts';
 import { runMxagent } from './commands.ts';
+import { slotPath } from './layout.ts';
 
 const onOld = JSON.stringify({ phase: { at: 'idle' }, requested: '1-25-2', serving: '1-25-2' });
 const stateFile = '/var/lib/mxagent/state.json';
@@ -253,3 +254,13 @@ test('interception rules that fail after a boot are tried again', async () => {
 function intercepts({ spawned }: ReturnType<typeof fakeHost>): readonly string[] {
   return spawned.map(({ args }) => args[2] ?? '').filter((path) => path.endsWith('intercept.sh'));
 }
+
+test('without a state file, the next revision still gets a trial beside the running proxy', async () => {
+  const { fake, start } = machine({});
+  fake.files.remove(stateFile);
+  const record = { revision: '1-25-2', pid: 4711, startTicks: 99 };
+  fake.files.write(`${slotPath({ state: '', run: '/run/mxagent' }, 0)}.json`, JSON.stringify(record));
+  void start({}, 'run');
+  await fake.advance(9000);
+  assert.ok(fake.ran.some((command) => command.includes('try 1-26-0')));
+});

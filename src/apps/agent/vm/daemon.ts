@@ -4,7 +4,6 @@ import {
   type HostEffect,
   type HostInput,
   type HostState,
-  newHost,
   reportHost,
   revisionOfRules,
   transition,
@@ -18,7 +17,7 @@ import { Proxies } from './proxies.ts';
 import { Queue } from './queue.ts';
 import { serveReport } from './report.ts';
 import { isReady } from './running.ts';
-import { readPin, readState, writeDiskError, writeState } from './state-file.ts';
+import { readPin, restoreState, writeDiskError, writeState } from './state-file.ts';
 import type { ReadTag } from './tag.ts';
 import { Trial, type TrialOptions } from './trial.ts';
 
@@ -61,7 +60,7 @@ export class Daemon {
     this.#effects = new Queue(context);
     this.#rules = new Queue(context);
     this.#servedMs = context.host.clock.nowMs();
-    this.#state = readState(context.host, options.folders) ?? newHost;
+    this.#state = restoreState(context.host, options.folders);
   }
 
   /** Continues what an earlier daemon has begun, and runs until the process ends. */

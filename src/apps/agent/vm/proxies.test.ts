@@ -6,10 +6,11 @@ import { portsOf } from './layout.ts';
 import { Proxies } from './proxies.ts';
 
 function machine() {
-  const agent = { status: 200, body: '', rejectsAt: 0 };
+  const agent = { status: 200, body: '', rejectsAt: 0, problem: '' };
   const closed: number[] = [];
   const fake = fakeHost({
     fetch: ({ path, port }) => {
+      if (agent.problem !== '') return { kind: 'failed', problem: agent.problem };
       if (path === '/drain_listeners') closed.push(port);
       const isRejected = port === agent.rejectsAt && path.includes('cds');
       return isRejected ? answer(200, 'cluster_manager.cds.update_rejected: 1\n') : answer(agent.status, agent.body);
@@ -33,7 +34,7 @@ function machine() {
   const fed: string[] = [];
   const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
   const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
-  return { proxies, running, killed, closed, fed, agent, spawned: fake.spawned };
+  return { proxies, running, killed, closed, fed, agent, spawned: fake.spawned, advance: fake.advance };
 }
 
 for (const [what, revisions, inputs] of [
@@ -102,3 +103,17 @@ test('the Envoy of a draining agent that was killed is ended', async () => {
   await setImmediate();
   assert.deepEqual([fed.at(-1), closed.includes(portsOf(0).admin)], ['drained a', true]);
 });
+
+for (const [what, problem, signals] of [
+  ['is killed if it hangs', 'no response within 5000 ms', 2],
+  ['continues if it has closed its port', 'refused', 1],
+  ['continues if it answers', '', 1],
+] as const)
+  test(`a draining agent ${what}`, async () => {
+    const { proxies, killed, agent, advance } = machine();
+    proxies.start('a');
+    await proxies.drain('a');
+    agent.problem = problem;
+    await advance(120_000);
+    assert.equal(killed.length, signals);
+  });

@@ -2,6 +2,7 @@
 import type { HostInput } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { closePorts, endOrphans } from './end-envoys.ts';
+import { killIfHung } from './hung-agent.ts';
 import { findJoiningDefect } from './joining-defect.ts';
 import { type Folders, portsOf, slotPath, slots } from './layout.ts';
 import {
@@ -170,6 +171,7 @@ export class Proxies {
 
   #watch(proxy: Watched): void {
     this.#watched.set(proxy.pid, proxy);
+    if (proxy.isDraining === true) void killIfHung(this.#host, proxy);
   }
 
   #serving(revision: string): Watched | undefined {

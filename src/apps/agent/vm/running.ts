@@ -26,6 +26,10 @@ export function findRunning(host: Host, folders: Folders): readonly Running[] {
   return readRecords(host, folders).filter((proxy) => isRunning(host, proxy));
 }
 
+export function findServing(host: Host, folders: Folders): Running | undefined {
+  return findRunning(host, folders).find(({ isDraining }) => isDraining !== true);
+}
+
 /** The slot of the proxy that started last, also if its agent has ended; -1 if none has started. */
 export function findLastSlot(host: Host, folders: Folders): number {
   return readRecords(host, folders).toSorted((a, b) => b.startTicks - a.startTicks)[0]?.slot ?? -1;
@@ -123,7 +127,11 @@ export async function fetchAdmin(
   const fetchFrom = (host: string) => net.fetch({ ...request, host, port: portsOf(slot).admin });
   const first = await fetchFrom('127.0.0.1');
   // After a time-out, Envoy is at the first address, and any user of the machine could listen at the second.
-  if (first.kind === 'answer' || first.problem.startsWith('no response within')) return first;
+  if (first.kind === 'answer' || hasTimedOut(first)) return first;
   const second = await fetchFrom('::1');
   return second.kind === 'answer' ? second : first;
+}
+
+export function hasTimedOut(result: FetchResult): boolean {
+  return result.kind === 'failed' && result.problem.startsWith('no response within');
 }

@@ -2,9 +2,10 @@
 
 import { parseObject } from '../../../core/std/json.ts';
 import { formatRfc3339 } from '../../../core/std/rfc3339.ts';
-import type { HostState } from '../../../core/vm/host/index.ts';
+import { type HostState, newHost } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { Folders } from './layout.ts';
+import { findServing } from './running.ts';
 
 const statePath = ({ state }: Folders): string => `${state}/state.json`;
 const pinPath = ({ state }: Folders): string => `${state}/pin`;
@@ -13,6 +14,12 @@ const diskErrorPath = ({ run }: Folders): string => `${run}/disk-error`;
 /** Undefined on a new machine. */
 export function readState({ files }: Host, folders: Folders): HostState | undefined {
   return parseObject(files.read(statePath(folders)) ?? '') as HostState | undefined;
+}
+
+/** If the file was removed while a proxy runs, the next revision still gets a trial, and that proxy drains. */
+export function restoreState(host: Host, folders: Folders): HostState {
+  const serving = findServing(host, folders)?.revision;
+  return readState(host, folders) ?? (serving === undefined ? newHost : { ...newHost, serving });
 }
 
 /**

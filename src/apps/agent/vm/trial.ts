@@ -11,7 +11,7 @@ import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } fro
 import { describeExit } from './describe-exit.ts';
 import { hideSockets } from './hide-sockets.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
-import { findRunning, isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
+import { findServing, isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
 
 /** A slot that no other proxy uses. */
 const trialSlot = slots.length;
@@ -80,7 +80,7 @@ export class Trial {
 const answersFile = ({ run }: Folders): string => `${run}/old-proxy.json`;
 
 async function recordOldProxy(host: Host, folders: Folders): Promise<void> {
-  const old = findRunning(host, folders).find(({ isDraining }) => isDraining !== true);
+  const old = findServing(host, folders);
   const [read, answers] = [old && readAdmin(host, old.slot), {}];
   const record = (path: string) => read?.(path, (text) => Object.assign(answers, { [path]: text }));
   await Promise.allSettled(oldProxyPaths.map(async (path) => await record(path)));
