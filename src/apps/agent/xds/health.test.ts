@@ -110,3 +110,15 @@ test('an Envoy that never gets ready is reported after the limit for its start, 
   assert.deepEqual([stuck.reported, draining.reported], [['- no configuration'], ['+']]);
   for (const each of [stuck, draining]) each.end();
 });
+
+for (const [what, startLimitMs, expected] of [
+  ['joins another one probes at once', 0, ['+']],
+  ['starts alone waits for the initial delay', 10_000, []],
+] as const)
+  test(`a proxy that ${what}`, async () => {
+    const host = fakeHost({ fetch: () => answer(200) });
+    const probe = { initialDelaySeconds: 60, httpGet: { port: 8080 } };
+    const { reported } = watched(host, probe, () => true, { waitsForEnvoy: true, startLimitMs });
+    await host.advance(1000);
+    assert.deepEqual(reported, expected);
+  });

@@ -46,11 +46,16 @@ export function watchHealth(options: HealthOptions): () => void {
     if (toReport !== undefined) changed(toReport);
     cancelCheck = host.clock.after(Math.max(0, startedMs + policy.periodMs - host.clock.nowMs()), () => void check());
   };
-  cancelCheck = host.clock.after(policy.initialDelayMs, () => void check());
+  cancelCheck = host.clock.after(initialDelayMs(options), () => void check());
   return () => {
     isStopped = true;
     cancelCheck();
   };
+}
+
+/** The application has not restarted if another proxy serves, and istiod ignores that proxy's reports from now on. */
+function initialDelayMs({ policy, waitsForEnvoy, startLimitMs }: HealthOptions): number {
+  return waitsForEnvoy && startLimitMs === 0 ? 0 : policy.initialDelayMs;
 }
 
 async function checkHealth(envoy: Readiness, options: HealthOptions): Promise<Health> {

@@ -20,7 +20,7 @@ export const xdsRows = {
   }),
   healthStartLimitMs: duration('0s', {
     env: 'FAIRWAY_HEALTH_START_LIMIT',
-    doc: 'with `FAIRWAY_HEALTH_AFTER_READY`, an Envoy that has never been ready after this time counts as unhealthy; 0: no limit',
+    doc: 'with `FAIRWAY_HEALTH_AFTER_READY`, an Envoy that has never been ready after this time counts as unhealthy; 0: another proxy serves, so there is no limit, and the probe has no initial delay',
   }),
   proxyConfigXds: bool('false', {
     env: 'PROXY_CONFIG_XDS_AGENT',

@@ -153,6 +153,17 @@ test('beside another proxy, the listeners close after the minimum drain and befo
   assert.deepEqual(trace.slice(1, 4), ['10 /drain_listeners?graceful', '15 /drain_listeners', '16 count connections']);
 });
 
+test('beside another proxy, an earlier /drain does not use up the drain', () => {
+  const beside = proxyPolicy({ ...settings, drainOutbound: true, waitForApp: false });
+  const { trace } = simulateProxy(beside, {
+    inputs: [
+      [10, { kind: 'drain' }],
+      [100, { kind: 'terminate' }],
+    ],
+  });
+  assert.ok(trace.includes('105 /drain_listeners'), trace.join());
+});
+
 test('the guard does not use up the drain of an application that closes its ports at SIGTERM', () =>
   assert.deepEqual(proxyPolicy({ ...settings, guardMs: 7000 }).app, { kind: 'ports', ports: [8080], afterMs: 12_000 }));
 

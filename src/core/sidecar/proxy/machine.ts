@@ -118,7 +118,8 @@ function preStopDrain(policy: ProxyPolicy, state: PreStopDrain, input: ProxyInpu
   if (input.kind !== 'terminate') return [state, []];
   const waitsForWork = policy.exitOnZero !== 'off' && policy.enabled['finish-after-drain'];
   if (!waitsForWork) return closeStatus(policy, stopEnvoy(policy, 'drained-before', nowMs));
-  const { deadlineStartMs } = state;
+  // On a virtual machine, /drain begins no grace period, and the proxy can serve for days after it.
+  const deadlineStartMs = policy.closesListeners ? nowMs : state.deadlineStartMs;
   return closeStatus(policy, startTerminationDrain(policy, { deadlineStartMs, nowMs, drainPath: undefined }));
 }
 
