@@ -17,3 +17,6 @@ test('only new findings about the next revision are reported for the end of hold
     ['warning after the hold has ended: b-2 rejects db: Pod "z" is invalid'],
   );
 });
+
+test('a hold does not hide that the next revision has other settings', () =>
+  assert.equal(afterHolds([], [{ code: 'revision-differs', severity: 'warning', message: 'a to b' }]).length, 1));

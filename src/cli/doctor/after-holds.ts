@@ -7,6 +7,7 @@ const codes: readonly string[] = [
   'gateway-revision',
   'init-without-network',
   'proxy-stops-first',
+  'revision-differs',
   'selector-loses-pods',
   'sidecar-kind',
   'sidecar-rejected',

@@ -1,7 +1,8 @@
 // Checks whether the running pods will work with their revision in rollouts.yml.
-import type { Snapshot } from '../../core/admission/injectors/index.ts';
+import { injectorsOf, matching, type Snapshot } from '../../core/admission/injectors/index.ts';
 import { machinesOf } from '../../core/rollout/inventory/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
+import { selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { machineChanges } from '../shared/change/machine-changes.ts';
 import { readChangeRisks } from '../shared/change/risks.ts';
@@ -50,12 +51,25 @@ function changesOf(snapshot: Snapshot, reported: ReadonlySet<string | undefined>
   return { changes, kept: [...kept.values()] };
 }
 
-function templateUsers(snapshot: Snapshot) {
+/** A workload without running pods, such as a CronJob, is compared with the revision of its template, or else with any other one. */
+export function templateUsers(snapshot: Snapshot) {
+  const injectors = injectorsOf(snapshot.configurations);
+  const labels = new Map(snapshot.namespaces.map((each) => [each.name, selectableLabels(each)]));
   const nextRevisionOf = nextRevisionFinder(snapshot);
   const running = new Map(snapshot.proxies.map(({ workload, revision }) => [workload, revision]));
-  const ofPods = (snapshot.templatePods ?? []).map((each) => ({ ...each, key: each.workload, isOutside: false }));
-  return [...snapshot.workloads, ...ofPods].flatMap(({ key, namespace, customInjection, isOutside }) => {
-    const to = customInjection === undefined || isOutside === true ? undefined : nextRevisionOf(namespace);
-    return to === undefined ? [] : { workload: key, namespace, customInjection, from: running.get(key), to };
-  });
+  const ofPods = (snapshot.templatePods ?? []).map((each) => ({
+    ...each,
+    key: each.workload,
+    isOutside: false,
+    podLabels: each.labels,
+  }));
+  return [...snapshot.workloads, ...ofPods].flatMap(
+    ({ key, namespace, customInjection, isOutside, podLabels = {} }) => {
+      const to = customInjection === undefined || isOutside === true ? undefined : nextRevisionOf(namespace);
+      if (to === undefined) return [];
+      const others = [...matching(injectors, labels.get(namespace) ?? {}, podLabels), ...injectors];
+      const from = running.get(key) ?? others.find(({ revision }) => revision !== to)?.revision;
+      return { workload: key, namespace, customInjection, from, to };
+    },
+  );
 }

@@ -4,6 +4,7 @@ import type { JsonObject } from '../../core/std/json.ts';
 import {
   controlPlaneNamespace,
   discoverySelectorsOf,
+  type LabelChange,
   revisionKey,
   rootNamespaceOf,
   type Selecting,
@@ -21,14 +22,14 @@ interface ControlPlanes {
 }
 
 /** What the account may not read is left out. */
-export async function readControlPlanes(cluster: ApiServer, isForMachines = false): Promise<ControlPlanes> {
+export async function readControlPlanes(cluster: ApiServer, label?: LabelChange): Promise<ControlPlanes> {
   const own = await readOwnNamespaces(cluster);
   const configMaps = await readMeshConfigMaps(cluster, own);
   const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
   const namespaces = isLimited ? await namespacesOf(cluster).catch(noneIfForbidden) : [];
   return {
     roots: [...new Set([...own, ...configMaps.flatMap((each) => rootNamespaceOf(each) ?? [])])],
-    discovery: undiscovered(configMaps, namespaces, isForMachines),
+    discovery: undiscovered(configMaps, namespaces, label),
   };
 }
 

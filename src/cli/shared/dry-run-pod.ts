@@ -1,7 +1,16 @@
 // Creates pods by server-side dry run, to see which revision and sidecar they get, and whether a namespace accepts them.
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { asObject, isObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from '../../core/std/json.ts';
+import {
+  asObject,
+  isObject,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  parseObject,
+  textAt,
+  textsAt,
+} from '../../core/std/json.ts';
 import {
   injectionStatusKey,
   injectKey,
@@ -46,20 +55,24 @@ export async function dryRunPod(cluster: ApiServer, namespace: string, labels: L
 }
 
 /**
- * The containers of a pod that this revision has injected, with only the fields that admission checks.
+ * The containers and volumes of a pod that this revision has injected, with only the fields that admission checks.
  * Returns the API server's message if the pod is rejected, and undefined if the pod gets another revision.
  */
 export async function dryRunSidecar(
   cluster: ApiServer,
   namespace: string,
   revision: string,
+  annotations?: Labels,
 ): Promise<Sidecar | string | undefined> {
   const { status, body } = await create(cluster, namespace, {
     labels: { [revisionKey]: revision },
-    annotations: pastKrispr,
+    annotations: { ...pastKrispr, ...annotations },
   });
   if (status !== 201) return reasonOf({ status, body });
-  if (!hasRevision(body, { namespace, revision })) return undefined;
+  return hasRevision(body, { namespace, revision }) ? sidecarIn(body) : undefined;
+}
+
+function sidecarIn(body: unknown): Sidecar {
   const checked = (list: string) =>
     objectsAt(objectAt(asObject(body), 'spec'), list).map((each): JsonObject => {
       const { name, image, securityContext, restartPolicy } = each;
@@ -69,7 +82,10 @@ export async function dryRunSidecar(
         : ({ name, image, resources, securityContext, restartPolicy } as JsonObject);
     });
   const { [injectionStatusKey]: injection = '' } = textsAt(objectAt(asObject(body), 'metadata'), 'annotations');
-  return { initContainers: checked('initContainers'), containers: checked('containers'), injection };
+  // Other webhooks may add their volumes only in this namespace.
+  const own = [parseObject(injection)?.['volumes']].flat();
+  const volumes = objectsAt(objectAt(asObject(body), 'spec'), 'volumes').filter(({ name }) => own.includes(name));
+  return { initContainers: checked('initContainers'), containers: checked('containers'), volumes, injection };
 }
 
 /** The sleep of the shutdown guard, and the grace period with it. */
@@ -129,6 +145,7 @@ export async function dryRunTemplate(
 export interface Sidecar {
   readonly initContainers: readonly JsonObject[];
   readonly containers: readonly JsonObject[];
+  readonly volumes?: readonly JsonObject[];
   readonly securityContext?: JsonObject;
   /** Not a part of the spec: the injector's annotation, by which policies recognize injected pods. */
   readonly injection?: string;

@@ -40,7 +40,7 @@ export async function readAdoptions(
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
   const [selecting, silent, sidecarKinds] = await Promise.all([
-    readSelecting(cluster),
+    readSelecting(cluster, undefined, 'removed'),
     readSilentRevisions(cluster),
     readSidecarKinds(cluster, facts.rules?.versionOf),
   ]);

@@ -6,6 +6,7 @@ import {
   configuringTypes,
   discoveryKind,
   globalPolicyTypes,
+  type LabelChange,
   listPath,
   type ObjectType,
   pluginPolicyTypes,
@@ -58,9 +59,13 @@ export function configurationRules(): Role['rules'] {
 type OnForbidden = (type: ObjectType) => void;
 
 /** In all namespaces. */
-export async function readSelecting(cluster: ApiServer, onForbidden?: OnForbidden): Promise<readonly Selecting[]> {
+export async function readSelecting(
+  cluster: ApiServer,
+  onForbidden?: OnForbidden,
+  label?: LabelChange,
+): Promise<readonly Selecting[]> {
   const [{ roots, discovery }, ...lists] = await Promise.all([
-    readControlPlanes(cluster),
+    readControlPlanes(cluster, label),
     readTypes(cluster, selectingTypes, { onForbidden }),
     readTypes(cluster, otherPolicies, { onForbidden: onForbidden ?? skip }),
     readConfiguration(cluster, { onForbidden }),
@@ -121,7 +126,7 @@ export interface MeshWideOptions {
 /** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
 export async function readMeshWide(cluster: ApiServer, options: MeshWideOptions = {}): Promise<readonly Selecting[]> {
   const { onUnread, isForMachines } = options;
-  const { roots, discovery } = await readControlPlanes(cluster, isForMachines);
+  const { roots, discovery } = await readControlPlanes(cluster, isForMachines === true ? 'kept' : 'replaced');
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = skip;
   const lists = [

@@ -40,3 +40,15 @@ for (const [a, b, hidden, losesRoot] of [
     );
     assert.equal(hiddenNamespaces(configMaps, { from: 'a', to: 'b' }, namespaces).join(), hidden);
   });
+
+for (const [label, expected] of [
+  ['replaced', ''],
+  ['kept', 'shop'],
+  ['removed', 'shop'],
+] as const)
+  test(`a revision that discovers only its own label ignores [${expected}] if the old label is ${label}`, () => {
+    const data = { mesh: 'discoverySelectors: [{matchLabels: {istio.io/rev: 1-26-0}}]' };
+    const configMap = { metadata: { name: 'istio', labels: { 'istio.io/rev': '1-26-0' } }, data };
+    const lost = undiscovered([configMap], [{ name: 'shop', labels: { 'istio.io/rev': '1-25-2' } }], label);
+    assert.equal(lost.flatMap((each) => each.namespaces).join(), expected);
+  });

@@ -3,7 +3,7 @@ import { type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../std/jso
 import { versionOfRevision } from './istio-version.ts';
 import { type Labels, revisionKey } from './labels.ts';
 import { meshConfigOf, rootNamespaceOf } from './mesh-config.ts';
-import { selectableLabels } from './namespace-label.ts';
+import { selectableLabels, withoutOverriding } from './namespace-label.ts';
 import { discoveryKind, rootSuffix, type Selecting } from './selecting.ts';
 import { type Selector, selects, workloadSelector } from './selector.ts';
 
@@ -22,22 +22,24 @@ export function discoveryText(name: string, { namespaces, pods }: Readonly<Recor
   };
 }
 
+/** What happens to the revision label of a namespace. It is kept for machines, and `adopt` removes it. */
+export type LabelChange = 'replaced' | 'kept' | 'removed';
+
 /**
  * For each set of revisions that ignore the same namespaces: the configuration that pods lose when they get one of these revisions.
  * @param configMaps those of the control planes
- * @param isForMachines machines change their revision while their namespace keeps its labels
  */
 export function undiscovered(
   configMaps: readonly JsonObject[],
   namespaces: readonly { readonly name: string; readonly labels: Labels }[],
-  isForMachines = false,
+  label: LabelChange = 'replaced',
 ): readonly Selecting[] {
   const meshes = configMaps.map(meshOf);
   const limited = meshes.filter(({ selectors }) => selectors.length > 0);
   const revisions = meshes.map(({ revision }) => revision);
   const ignored = namespaces.flatMap((each) => {
-    const now = selectableLabels(each);
-    const isRelabelled = !isForMachines && namesRevision(now, revisions);
+    const now = label === 'removed' ? withoutOverriding(selectableLabels(each)) : selectableLabels(each);
+    const isRelabelled = label === 'replaced' && namesRevision(now, revisions);
     const by = limited.filter((mesh) => ignores(mesh, isRelabelled ? { ...now, [revisionKey]: mesh.revision } : now));
     return by.length === 0 ? [] : [{ namespace: each.name, by }];
   });

@@ -14,7 +14,7 @@ export { boundPath, isEnvoyFilter, machineGroupKey, mayBeBound } from './bound-c
 export { selectorsByRevision } from './by-revision.ts';
 export { closedListeners } from './closed-listeners.ts';
 export { customInjectionOf } from './custom-injection.ts';
-export { discoverySelectorsOf, discoveryText, hiddenNamespaces, undiscovered } from './discovery.ts';
+export { discoverySelectorsOf, discoveryText, hiddenNamespaces, type LabelChange, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
 export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';

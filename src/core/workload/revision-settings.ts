@@ -18,7 +18,7 @@ import { meshConfigOf } from './mesh-config.ts';
 
 /** Addresses of the revision itself, telemetry, and what other checks compare. */
 const ignoredOfMesh =
-  /^meshConfig\.(?:accessLog|enableTracing|enablePrometheusMerge|discoverySelectors|serviceScopeConfigs|defaultProviders|defaultConfig\.(?:discoveryAddress|image|tracing|proxyStatsMatcher|concurrency))/;
+  /^meshConfig\.(?:accessLog|enableTracing|enablePrometheusMerge|discoverySelectors|serviceScopeConfigs|defaultProviders|defaultConfig\.(?:discoveryAddress|tracing|proxyStatsMatcher|concurrency))/;
 
 /** Names of the revision itself, telemetry, tuning, and what the charts of only some versions set. */
 const ignoredVariables =

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listServer } from '../testing/list-server.ts';
-import { newDifferenceReader } from './revision-differences.ts';
+import { newDifferenceReader, withDifferences } from './revision-differences.ts';
 
 type Installed = Partial<Record<'mesh' | 'values' | 'env', object>>;
 
@@ -44,6 +44,7 @@ const rows: readonly (readonly [from: Installed, to: Installed, expected: RegExp
     /RetryPolicy, values.global.hub$/,
   ],
   [{ values: { global: { tag: '1-fairway' } } }, { values: { global: { tag: '2' } } }, /: values.global.tag$/],
+  [{}, { mesh: { defaultConfig: { image: { imageType: 'distroless' } } } }, /defaultConfig.image/],
   [limited, limited, /^$/],
   [limited, {}, /^$/],
 ];
@@ -61,4 +62,6 @@ for (const [from, to, expected] of rows)
     const problems = [...(await read(changes)), ...(await read(changes))];
     assert.ok(problems.length <= 1);
     assert.match(problems[0]?.message ?? '', expected);
+    const snapshot = await withDifferences(cluster, new Map(['a', 'b'].map((name) => [name, {} as never])));
+    assert.equal(snapshot.get('b')?.differsFrom !== undefined, problems.length > 0, 'a snapshot has them too');
   });

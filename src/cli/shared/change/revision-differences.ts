@@ -26,17 +26,11 @@ const warning = { code: 'revision-differs', severity: 'warning' } as const;
 export async function readRevisionDifferences(cluster: ApiServer, all: readonly Change[]): Promise<readonly Problem[]> {
   const changes = new Map(all.filter(({ from, to }) => from !== to).map((each) => [keyOf(each), each]));
   if (changes.size === 0) return [];
-  const configMaps = await readMeshConfigMaps(cluster);
-  const settings = await readSettings(cluster, configMaps);
-  const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
-  const namespaces = isLimited ? await namespacesOf(cluster).catch(noneIfForbidden) : [];
+  const { settings, hiddenBy } = await readRevisions(cluster);
   return [...changes.values()].flatMap((change) => {
     const [from, to] = [settings.get(change.from), settings.get(change.to)];
     if (from === undefined || to === undefined) return [];
-    return [
-      ...settingsWarning(change, changedSettings({ from, to })),
-      ...discoveryWarning(change, hiddenNamespaces(configMaps, change, namespaces)),
-    ];
+    return [...settingsWarning(change, changedSettings({ from, to })), ...discoveryWarning(change, hiddenBy(change))];
   });
 }
 
@@ -45,10 +39,12 @@ export async function withDifferences(
   cluster: ApiServer,
   revisions: ClusterInventory['revisions'],
 ): Promise<ClusterInventory['revisions']> {
-  const settings = await readSettings(cluster, await readMeshConfigMaps(cluster));
+  const { settings, hiddenBy } = await readRevisions(cluster);
   const compared = Array.from(revisions, ([name, facts]) => {
-    const changedFrom = (old: string) =>
-      changedSettings({ from: settings.get(old) ?? {}, to: settings.get(name) ?? {} });
+    const changedFrom = (old: string) => [
+      ...changedSettings({ from: settings.get(old) ?? {}, to: settings.get(name) ?? {} }),
+      ...(settings.has(old) && hiddenBy({ from: old, to: name }).length > 0 ? ['meshConfig.discoverySelectors'] : []),
+    ];
     const found = [...revisions.keys()]
       .map((old) => [old, changedFrom(old)] as const)
       .filter(([, paths]) => paths.length > 0);
@@ -68,6 +64,14 @@ export function newDifferenceReader(cluster: ApiServer): (changes: readonly Chan
 }
 
 const keyOf = ({ from, to }: Change): string => `${from} ${to}`;
+
+async function readRevisions(cluster: ApiServer) {
+  const configMaps = await readMeshConfigMaps(cluster);
+  const settings = await readSettings(cluster, configMaps);
+  const isLimited = configMaps.some((each) => discoverySelectorsOf(each).length > 0);
+  const namespaces = isLimited ? await namespacesOf(cluster).catch(noneIfForbidden) : [];
+  return { settings, hiddenBy: (change: Change) => hiddenNamespaces(configMaps, change, namespaces) };
+}
 
 /** By revision. */
 async function readSettings(cluster: ApiServer, configMaps: readonly JsonObject[]) {

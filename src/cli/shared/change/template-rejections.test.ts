@@ -7,7 +7,7 @@ import { newTrials, spareNamespaces } from './trials.ts';
 const customInjection = { 'inject.istio.io/templates': 'sidecar,spire' };
 const named = (name: string) => ({ name, labels: {} });
 const injected = (revision: string) => ({
-  metadata: { annotations: { 'sidecar.istio.io/status': JSON.stringify({ revision }) } },
+  metadata: { annotations: { 'sidecar.istio.io/status': JSON.stringify({ revision, volumes: ['socket'] }) } },
 });
 
 for (const [what, rejecting, labelled, severities, message = 'requested template "spire" not found'] of [
@@ -55,3 +55,29 @@ for (const [rejecting, workloads] of [
 
 test('the namespace of the control plane is tried also if many others come before it', () =>
   assert.deepEqual(spareNamespaces([...'abcdef'.split(''), 'istio-system'].map(named)).join(), 'a,b,c,d,istio-system'));
+
+test('a volume of the next template counts where Pod Security forbids it', async () => {
+  const strict = { 'pod-security.kubernetes.io/enforce': 'baseline' };
+  const labels = { open: {}, strict, 'strict-old': { ...strict, 'istio.io/rev': 'a-1' } };
+  const send: ApiServer['send'] = ({ path, body }) => {
+    const text = JSON.stringify(body);
+    const volumes = /b-2.*spire|hostPath/.test(text) ? [{ name: 'socket', hostPath: {} }] : [];
+    const created = { status: 201, body: { ...injected(text.includes('b-2') ? 'b-2' : 'a-1'), spec: { volumes } } };
+    const isForbidden = volumes.length > 0 && path.includes('strict');
+    return Promise.resolve(isForbidden ? { status: 403, body: { message: 'violates PodSecurity' } } : created);
+  };
+  const trials = newTrials(
+    { send },
+    Object.entries(labels).map(([name, own]) => ({ name, labels: own })),
+  );
+  for (const name of ['strict', 'strict-old']) {
+    const users = ['open', name].map((namespace) => ({
+      workload: namespace,
+      namespace,
+      customInjection,
+      from: 'a-1',
+      to: 'b-2',
+    }));
+    assert.deepEqual((await readTemplateRejections({ send }, users, trials)).workloads, [name]);
+  }
+});

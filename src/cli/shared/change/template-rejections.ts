@@ -2,9 +2,9 @@
 // names the list of containers that it is in, and that differs between classic and native sidecars.
 import type { Problem } from '../../../core/std/errors.ts';
 import { listNames } from '../../../core/std/list-names.ts';
-import { type Labels, revisionKey, revisionName, templatesKey } from '../../../core/workload/index.ts';
+import { type Labels, templatesKey } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { dryRunPod, pastKrispr } from '../dry-run-pod.ts';
+import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel } from '../dry-run-pod.ts';
 import { inBatches } from '../in-batches.ts';
 import { isUnlabelled, type Trials } from './trials.ts';
 
@@ -27,6 +27,7 @@ export interface TemplateRejections {
 
 /** A missing template, or one for the other kind of sidecar. Other errors count only if the present revision accepts the pod, because the dry-run pod lacks the workload's volumes and annotations. */
 const ownFailure = /Duplicate value: "istio-proxy"|\]\.image: Required value|requested template/;
+const podSecurity = 'violates PodSecurity';
 
 export async function readTemplateRejections(
   cluster: ApiServer,
@@ -34,7 +35,9 @@ export async function readTemplateRejections(
   trials: Trials,
 ): Promise<TemplateRejections> {
   const custom = users.filter(({ customInjection }) => customInjection !== undefined);
-  const groups = Map.groupBy(custom, ({ customInjection, from, to }) => JSON.stringify([customInjection, from, to]));
+  const groups = Map.groupBy(custom, ({ customInjection, from, to, namespace }) =>
+    JSON.stringify([customInjection, from, to, podSecurityLevel(trials.labels.get(namespace) ?? {})]),
+  );
   const results = await inBatches([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
     const user = group[0] as TemplateUser;
@@ -47,24 +50,27 @@ export async function readTemplateRejections(
   return { workloads: results.flatMap((each) => each.workloads), problems: results.flatMap((each) => each.problems) };
 }
 
-type Found = Awaited<ReturnType<typeof dryRunPod>> | { readonly kind: 'untried' };
+type Found = { readonly kind: 'created' | 'untried' } | { readonly kind: 'rejected'; readonly message: string };
 
 async function isHarmless(found: Found, { from, to }: TemplateUser, tryWith: (revision: string) => Promise<Found>) {
   if (found.kind !== 'rejected') return found.kind === 'created';
   if (ownFailure.test(found.message)) return false;
-  const isOfTemplate = / denied the request| is invalid/.test(found.message);
+  const isOfTemplate = / denied the request| is invalid/.test(found.message) || found.message.includes(podSecurity);
   return !isOfTemplate || from === undefined || from === to || (await tryWith(from)).kind !== 'created';
 }
 
-/** Uses the first namespace in which the revision injects a pod without these templates. */
+/** Uses the first namespace in which the revision injects a pod without these templates. Only the Pod Security of the workload's namespace counts. */
 async function tryTemplates(cluster: ApiServer, user: TemplateUser, trials: Trials): Promise<Found> {
-  const labels = { [revisionKey]: user.to };
   const [own, others] = [user.namespace, trials.namespacesFor(user.to)];
   // The injector that the label of its own namespace names may hang.
   for (const namespace of new Set(isUnlabelled(trials, own) ? [own, ...others] : [...others, own])) {
-    const plain = await dryRunPod(cluster, namespace, labels, pastKrispr);
-    if (plain.kind === 'created' && plain.injected !== undefined && revisionName(plain.injected) === user.to)
-      return await dryRunPod(cluster, namespace, labels, { ...pastKrispr, ...user.customInjection });
+    if (typeof (await dryRunSidecar(cluster, namespace, user.to)) !== 'object') continue;
+    const sidecar = await dryRunSidecar(cluster, namespace, user.to, user.customInjection);
+    if (typeof sidecar === 'string' && namespace !== own && sidecar.includes(podSecurity)) continue;
+    if (typeof sidecar === 'string') return { kind: 'rejected', message: sidecar };
+    const isUnchecked = sidecar !== undefined && namespace !== own && enforcesPodSecurity(trials.labels.get(own) ?? {});
+    const message = isUnchecked ? await dryRunWith(cluster, own, sidecar) : undefined;
+    return message?.includes(podSecurity) === true ? { kind: 'rejected', message } : { kind: 'created' };
   }
   return { kind: 'untried' };
 }
