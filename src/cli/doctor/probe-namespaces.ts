@@ -8,7 +8,7 @@ import {
 import { UsageError } from '../../core/std/errors.ts';
 import { overridingLabel } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { enforcesPodSecurity } from '../shared/dry-run-pod.ts';
+import { enforcesPodSecurity } from '../shared/pod-security.ts';
 import { namespacesForPods } from '../shared/trial-namespaces.ts';
 import { tryPods, withUntested } from './probes.ts';
 

@@ -12,6 +12,7 @@ for (const [what, change, expected] of [
   ['an upgrade with another warning', { code: 'bridge-stays' }, 'moves'],
   ['a hold', { isRescue: true }, 'moves'],
   ['a lower version', { to: '1-24-0' }, 'moves'],
+  ['an earlier build of the same version', { from: '1-26-0-b', to: '1-26-0-a' }, 'moves'],
   ['names without versions', { from: 'stable', to: 'canary' }, 'refused'],
   ['the return to the first revision', { from: 'canary', to: 'stable', first: 'stable' }, 'moves'],
   ['an upgrade after a rollback', { first: '1-26-0' }, 'refused'],
@@ -23,5 +24,5 @@ for (const [what, change, expected] of [
     const pod = { ...rest, metadata: { ...metadata, annotations: first === '' ? {} : { [recordKey]: record } } };
     const move = { destination: { revision: to }, isRescue };
     const prepared = { kind: 'moves', from, move, warnings: [{ code }] } as unknown as Prepared;
-    assert.equal(refuseConfigLoss({ pod, prepared }, undefined).kind, expected);
+    assert.equal(refuseConfigLoss({ pod, prepared }).kind, expected);
   });

@@ -196,12 +196,3 @@ function labelsOf(pod: unknown, path: string) {
 function reasonOf({ status, body }: ClusterResponse): string {
   return textAt(asObject(body), 'message') ?? `HTTP ${status}`;
 }
-
-/** Pod Security rejects the sidecars of a revision that is installed without Istio's CNI plugin. */
-export function enforcesPodSecurity(namespaceLabels: Labels): boolean {
-  return podSecurityLevel(namespaceLabels) !== 'privileged';
-}
-
-export function podSecurityLevel(namespaceLabels: Labels): string {
-  return namespaceLabels['pod-security.kubernetes.io/enforce'] ?? 'privileged';
-}

@@ -26,8 +26,11 @@ export function findRunning(host: Host, folders: Folders): readonly Running[] {
   return readRecords(host, folders).filter((proxy) => isRunning(host, proxy));
 }
 
+/** The older one while a new proxy joins. */
 export function findServing(host: Host, folders: Folders): Running | undefined {
-  return findRunning(host, folders).find(({ isDraining }) => isDraining !== true);
+  return findRunning(host, folders)
+    .toSorted((a, b) => a.startTicks - b.startTicks)
+    .find(({ isDraining }) => isDraining !== true);
 }
 
 /** The slot of the proxy that started last, also if its agent has ended; -1 if none has started. */

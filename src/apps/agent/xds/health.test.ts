@@ -118,7 +118,8 @@ for (const [what, startLimitMs, expected] of [
   test(`a proxy that ${what}`, async () => {
     const host = fakeHost({ fetch: () => answer(200) });
     const probe = { initialDelaySeconds: 60, httpGet: { port: 8080 } };
-    const { reported } = watched(host, probe, () => true, { waitsForEnvoy: true, startLimitMs });
+    let checks = 0;
+    const { reported } = watched(host, probe, () => checks++ > 0, { waitsForEnvoy: true, startLimitMs });
     await host.advance(1000);
     assert.deepEqual(reported, expected);
   });

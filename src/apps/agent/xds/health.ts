@@ -27,6 +27,8 @@ export interface HealthOptions {
   readonly changed: (health: Health) => void;
 }
 
+const envoyPollMs = 1000;
+
 /** Returns the function that stops it. */
 export function watchHealth(options: HealthOptions): () => void {
   const { host, policy, changed } = options;
@@ -44,7 +46,8 @@ export function watchHealth(options: HealthOptions): () => void {
     state = next;
     if (isStopped) return;
     if (toReport !== undefined) changed(toReport);
-    cancelCheck = host.clock.after(Math.max(0, startedMs + policy.periodMs - host.clock.nowMs()), () => void check());
+    const dueMs = startedMs + (isWaiting ? envoyPollMs : policy.periodMs);
+    cancelCheck = host.clock.after(Math.max(0, dueMs - host.clock.nowMs()), () => void check());
   };
   cancelCheck = host.clock.after(initialDelayMs(options), () => void check());
   return () => {

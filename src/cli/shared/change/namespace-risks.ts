@@ -18,10 +18,10 @@ import {
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { namespacesOf } from '../cluster-objects.ts';
-import { enforcesPodSecurity } from '../dry-run-pod.ts';
 import { readSidecarKinds } from '../istiods.ts';
 import { readLabelUsers } from '../label-users.ts';
 import { noneIfForbidden } from '../list-objects.ts';
+import { enforcesPodSecurity } from '../pod-security.ts';
 import { type Facts, kindsOf, readFacts, type SeenSidecar, type Target } from './namespace-sidecars.ts';
 import { readChangeRisks } from './risks.ts';
 import { changesKind } from './running-pods.ts';

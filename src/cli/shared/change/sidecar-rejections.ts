@@ -6,9 +6,10 @@ import { asObject, valueAt } from '../../../core/std/json.ts';
 import { listNames } from '../../../core/std/list-names.ts';
 import { admitHint, injectionStatusKey } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { dryRunWith, enforcesPodSecurity, podSecurityLevel, type Sidecar } from '../dry-run-pod.ts';
+import { dryRunWith, type Sidecar } from '../dry-run-pod.ts';
 import { inBatches } from '../in-batches.ts';
 import { list, noneIfForbidden } from '../list-objects.ts';
+import { enforcesPodSecurity, podSecurityLevel } from '../pod-security.ts';
 import { readGrowth } from './sidecar-growth.ts';
 import { isInjectorFailure, missingRight, type RevisionChange, type Trials } from './trials.ts';
 

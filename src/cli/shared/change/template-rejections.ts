@@ -4,8 +4,9 @@ import type { Problem } from '../../../core/std/errors.ts';
 import { listNames } from '../../../core/std/list-names.ts';
 import { type Labels, templatesKey } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { dryRunSidecar, dryRunWith, enforcesPodSecurity, podSecurityLevel } from '../dry-run-pod.ts';
+import { dryRunSidecar, dryRunWith } from '../dry-run-pod.ts';
 import { inBatches } from '../in-batches.ts';
+import { enforcesPodSecurity, podSecurityLevel } from '../pod-security.ts';
 import { isUnlabelled, type Trials } from './trials.ts';
 
 export interface TemplateUser {

@@ -8,7 +8,8 @@ import {
   revisionKey,
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { dryRunSidecar, enforcesPodSecurity, type Sidecar } from '../dry-run-pod.ts';
+import { dryRunSidecar, type Sidecar } from '../dry-run-pod.ts';
+import { enforcesPodSecurity } from '../pod-security.ts';
 
 /** The revisions of a namespace's pods; not tags. */
 export type RevisionChange = Readonly<Record<'namespace' | 'from' | 'to', string>>;

@@ -6,7 +6,7 @@ export { hiddenDefault } from './hidden-default.ts';
 export type { LatePair } from './late.ts';
 export { hasLaterLock } from './later-lock.ts';
 export { lostPodWarnings } from './lost-pods.ts';
-export { isLowerVersion, isNewer } from './lower-version.ts';
+export { isLowerVersion, isNewer, isOlder } from './lower-version.ts';
 export type { Move } from './moves.ts';
 export { type NextLock, nextLock } from './next-lock.ts';
 export { movementOf, type StuckWorkload, shadowedBy, stuckAmong, tagTest } from './obstacles.ts';
