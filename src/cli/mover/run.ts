@@ -20,7 +20,6 @@ import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { configurationsOf } from '../shared/cluster-objects.ts';
 import type { ClusterRulesFlags } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
-import { readMeshConfigMaps } from '../shared/control-planes.ts';
 import { processElector } from '../shared/elector.ts';
 import type { Io } from '../shared/io.ts';
 import { list, metadataOnly } from '../shared/list-objects.ts';
@@ -115,16 +114,8 @@ async function serve(mover: Mover, flags: MoverFlags, io: Io): Promise<void> {
   const { port, close } = await serveMetrics(mover.metrics, flags.metricsPort);
   mover.log.info({ port }, 'serving metrics');
   while (!mover.caches.isSynced() && !stop.aborted) await server.sleep(100);
-  void warnOfUnreadMesh(mover);
   await (flags.dryRun === true ? repeatDryRun(server, flags, io) : lead(server, flags));
   await close();
-}
-
-/** The passes report a cluster that does not answer. */
-async function warnOfUnreadMesh({ cluster, log }: Mover): Promise<void> {
-  if ((await readMeshConfigMaps(cluster).catch(() => undefined))?.length !== 0) return;
-  const hint = 'name the namespace of istiod with --istio-namespace or mover.istioNamespace when you install the mover';
-  log.warn({ hint }, 'cannot read a mesh configuration, so discoverySelectors are not checked');
 }
 
 async function repeatDryRun(server: Server, { interval }: MoverFlags, io: Io): Promise<void> {
