@@ -5,6 +5,7 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { apply, clusterDown, kubectl, newNamespace } from '../cluster/kube.ts';
 import { client, revisions, startMesh } from '../mesh/support/cluster.ts';
 import { endOfLoad } from '../mesh/support/load.ts';
+import { idleTimeoutOf } from '../move/support/manifests.ts';
 import { RunningMove } from '../move/support/running-move.ts';
 import { startWorkloads } from '../move/support/running-workloads.ts';
 
@@ -15,8 +16,7 @@ let connection: Connection;
 before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
-  const spec = { host: name, trafficPolicy: { connectionPool: { http: { idleTimeout: '2s' } } } };
-  apply({ apiVersion: 'networking.istio.io/v1', kind: 'DestinationRule', metadata: { name, namespace }, spec });
+  apply(idleTimeoutOf(name, namespace));
   await startWorkloads({ namespace, revision: older }, [
     { name, kind: 'Deployment', sidecar: 'native', traffic: 'kept connections', env: { DELAY_MS: '3000' } },
   ]);

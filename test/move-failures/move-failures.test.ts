@@ -5,6 +5,7 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { isPodReady, rollOutPolicy } from '../../src/core/sidecar/handover/index.ts';
 import { apply, clusterDown, kubectl, newNamespace, runRig, runRigBeside, until } from '../cluster/kube.ts';
 import { envoys, forgetClient, podsOf, revisions, startMesh } from '../mesh/support/cluster.ts';
+import { idleTimeoutOf } from '../move/support/manifests.ts';
 import { podsIn, startLoads, startWorkloads, untilReady } from '../move/support/running-workloads.ts';
 import { type Workload } from '../move/support/workloads.ts';
 import { namespace, Scene } from './scene.ts';
@@ -44,14 +45,8 @@ before(async () => {
   connection = await startMesh();
   await newNamespace(namespace);
   apply(...rollOutPolicy('fairway-move-roll-outs', {}));
-  // With a second replica, connections to the moving pod can be idle (docs/reference/move.md, "Idle connections").
-  const spec = { host: 'scaled', trafficPolicy: { connectionPool: { http: { idleTimeout: '2s' } } } };
-  apply({
-    apiVersion: 'networking.istio.io/v1',
-    kind: 'DestinationRule',
-    metadata: { name: 'scaled', namespace },
-    spec,
-  });
+  // With a second replica, connections to the moving pod can be idle.
+  apply(idleTimeoutOf('scaled', namespace));
   await startWorkloads({ namespace, revision: older }, workloads);
   await startLoads(namespace, workloads, { pace: 0.2 });
 });

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Connection } from '../../src/adapters/kube/connect.ts';
-import { clusterDown, fairway, kubectl, newNamespace } from '../cluster/kube.ts';
+import { apply, clusterDown, fairway, kubectl, newNamespace } from '../cluster/kube.ts';
 import { type Pod, proxyOf, type Revision, revisions, startMesh, useAgent } from '../mesh/support/cluster.ts';
+import { idleTimeoutOf } from './support/manifests.ts';
 import { podsIn, startLoads, startWorkloads, stopLoads } from './support/running-workloads.ts';
 import { everyKind } from './support/workloads.ts';
 
@@ -22,6 +23,8 @@ before(async () => {
   useAgent('fairway', newer);
   await newNamespace(namespace);
   await newNamespace(callers);
+  // On a busy node, slow responses make callers use the spare connections of their pools.
+  apply(...everyKind.map(({ name }) => idleTimeoutOf(name, namespace)));
 });
 after(() => {
   useAgent('istio', newer);

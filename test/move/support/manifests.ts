@@ -14,6 +14,15 @@ export function serviceOf({ name, traffic }: Workload): KubeObject {
   return { ...typed('v1', 'Service', name), spec: { selector: { app: name }, ports } };
 }
 
+/** Lets the proxies of callers close idle connections before a moved proxy ends (docs/reference/move.md, "Idle connections"). */
+export function idleTimeoutOf(service: string, namespace: string): KubeObject {
+  return {
+    ...typed('networking.istio.io/v1', 'DestinationRule', service),
+    metadata: { name: service, namespace },
+    spec: { host: service, trafficPolicy: { connectionPool: { http: { idleTimeout: '2s' } } } },
+  };
+}
+
 export const typed = (apiVersion: string, kind: string, name: string): KubeObject => ({
   apiVersion,
   kind,
