@@ -5,7 +5,7 @@ import { recordKey } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { refuseConfigLoss } from './config-loss.ts';
 
-const upgrade = { from: '1-25-2', to: '1-26-0', code: 'config-loses-pods', isRescue: false, first: '' };
+const upgrade = { from: '1-25-2', to: '1-26-0', code: 'config-loses-pods', isRescue: false, first: '', begun: '' };
 
 for (const [what, change, expected] of [
   ['an upgrade that loses a policy', {}, 'refused'],
@@ -16,10 +16,13 @@ for (const [what, change, expected] of [
   ['names without versions', { from: 'stable', to: 'canary' }, 'refused'],
   ['the return to the first revision', { from: 'canary', to: 'stable', first: 'stable' }, 'moves'],
   ['an upgrade after a rollback', { first: '1-26-0' }, 'refused'],
+  ['an unfinished move to the same revision', { first: '1-25-2', begun: '1-26-0' }, 'moves'],
+  ['an unfinished move to another revision', { first: '1-25-2', begun: '1-25-3' }, 'refused'],
 ] as const)
   test(`${what}: ${expected}`, () => {
-    const { from, to, code, isRescue, first } = { ...upgrade, ...change };
-    const record = JSON.stringify({ revision: from, image: 'a', from: { revision: first, image: 'b' } });
+    const { from, to, code, isRescue, first, begun } = { ...upgrade, ...change };
+    const unfinished = begun === '' ? {} : { revision: begun, call: 'c' };
+    const record = JSON.stringify({ revision: from, image: 'a', from: { revision: first, image: 'b' }, ...unfinished });
     const { metadata, ...rest } = injectedPod(from);
     const pod = { ...rest, metadata: { ...metadata, annotations: first === '' ? {} : { [recordKey]: record } } };
     const move = { destination: { revision: to }, isRescue };
