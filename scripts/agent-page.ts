@@ -43,7 +43,7 @@ Port 15020, or \`statusPort\` of ProxyConfig; 0 turns it off.
 |---|---|---|
 | \`/healthz/ready\` | all | 200 when Envoy has its configuration and is live; 503 with the reason before that, and after SIGTERM. \`/drain\` does not change it |
 | \`/metrics\`, \`/stats/prometheus\` | all, or this machine with \`METRICS_LOCALHOST_ACCESS_ONLY\` | metrics of the agent, Envoy and the application, one after the other, with gzip or zstd on request; at most 25 requests per second from each address |
-| \`/app-health/…\`, \`/app-lifecycle/…\` | all | the result of the application's own probe or hook, which the agent calls from 127.0.0.6 |
+| \`/app-health/…\`, \`/app-lifecycle/…\` | all | the result of the application's own probe or hook, which the agent calls from 127.0.0.6; after a redirect, only its status |
 | \`POST /drain\` | this machine | drains inbound connections, and keeps listening until SIGTERM; for the preStop hook of a native sidecar |
 | \`POST /quitquitquit\` | this machine | stops Envoy at once; for a job that has finished |
 | \`POST /reconnect\` | this machine | connects to the control plane again, and registers a virtual machine there. Envoy keeps its configuration |

@@ -60,7 +60,12 @@ async function probeHttp(
   probe: HttpProbe,
   request: ServerRequest,
 ): Promise<ServerResponse> {
-  const response = await followRedirects(host.net.fetch, {
+  let requests = 0;
+  const send = (each: HttpRequest) => {
+    requests++;
+    return host.net.fetch(each);
+  };
+  const response = await followRedirects(send, {
     ...targetOf(options, probe.port, probe.timeoutMs),
     method: 'GET',
     path: probe.path,
@@ -71,6 +76,8 @@ async function probeHttp(
   });
   if (response.kind === 'failed') return { status: 500, body: `${response.problem}\n` };
   if (response.status >= 300 && response.status < 400) return { status: 200, body: '' };
+  // Headers such as Host and X-Forwarded-Prefix let any client choose the target of a redirect, which it could then read without mutual TLS.
+  if (requests > 1) return { status: response.status, body: '' };
   const type = response.headers['content-type'];
   return {
     status: response.status,

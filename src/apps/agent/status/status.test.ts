@@ -142,6 +142,15 @@ for (const [host, expected] of Object.entries({ '10.0.0.7:80/secret?': 400, 'a@b
     assert.deepEqual([status, requests.length], [expected, expected === 400 ? 0 : 1]);
   });
 
+test('a client that chooses the target of a redirect gets only its status', async () => {
+  const application = ({ port, headers }: HttpRequest) =>
+    port === 8080 ? answer(301, '', { location: `http://${String(headers?.['host'])}/` }) : answer(403, 'secret');
+  const { status, body } = await probe({ httpGet: { port: 8080 } }, application, {
+    headers: { host: '10.0.0.7:9090' },
+  });
+  assert.deepEqual([status, body], [403, '']);
+});
+
 const redirects: readonly (readonly [what: string, location: string, status: number, requests: number])[] = [
   ['to the same host is followed', '/other', 204, 2],
   ['to another port of the host is followed', 'http://10.0.0.7:9090/other', 204, 2],
