@@ -18,7 +18,7 @@ import { endAgent, failAfterTrial, failInTrial, isServed } from './faults.ts';
 
 /** istiod removes an entry 10 s after its proxy has disconnected. */
 const removalMs = 15_000;
-const probe = { tcpSocket: { port: ports.app }, periodSeconds: 1 };
+const probe = { tcpSocket: { port: ports.app }, periodSeconds: 1, failureThreshold: 8 };
 const entries = '/apis/networking.istio.io/v1/namespaces/shop/workloadentries';
 
 /** The tag, what mxagent logs, and the istiods that take the entry over. */
@@ -74,8 +74,12 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await endAgent({ site, mesh, machine });
   await sleep(removalMs);
   assert.equal(list().items.map(summarize).join(), healthyAt('1-32-0'));
+  // The drain is shorter than the probe needs to fail.
+  machine.setTag('1-31-0');
+  await eventually('the new proxy has joined', () => machine.report().joined === '1-31-0');
   machine.app?.kill();
-  await eventually('the entry is not healthy', () => list().items.map(summarize).join().endsWith(' False'));
+  await machine.serves('1-31-0');
+  assert.match(list().items.map(summarize).join(), / False$/);
 });
 
 /** Adds a listener on the machine's address, which the network namespace of a trial lacks. */

@@ -104,6 +104,28 @@ test('the Envoy of a draining agent that was killed is ended', async () => {
   assert.deepEqual([fed.at(-1), closed.includes(portsOf(0).admin)], ['drained a', true]);
 });
 
+for (const [timing, waitMs] of [
+  [{}, 11_000],
+  [{ failureThreshold: 3 }, 31_000],
+  [{ failureThreshold: 2, periodSeconds: 1, timeoutSeconds: 5 }, 15_000],
+  [{ failureThreshold: 1000 }, 600_000],
+] as const)
+  test(`with the probe ${JSON.stringify(timing)}, a change ends ${waitMs} ms after the old proxy`, async () => {
+    const { proxies, running, fed, agent, advance } = machine();
+    const readinessProbe = { tcpSocket: { port: 80 }, ...timing };
+    agent.body = JSON.stringify({ node: { metadata: { PROXY_CONFIG: { readinessProbe } } } });
+    for (const revision of ['a', 'b']) proxies.start(revision);
+    await proxies.poll();
+    await proxies.drain('a');
+    running[0] = 2;
+    await proxies.poll();
+    await setImmediate();
+    await advance(waitMs - 1);
+    assert.equal(fed.at(-1), 'ready b');
+    await advance(1);
+    assert.equal(fed.at(-1), 'drained a');
+  });
+
 for (const [what, problem, signals] of [
   ['is killed if it hangs', 'no response within 5000 ms', 2],
   ['continues if it has closed its port', 'refused', 1],

@@ -1,6 +1,7 @@
 // Starts, watches and ends the proxies of this machine, as the state machine of core/vm/host requests.
 import type { HostInput } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
+import { awaitProbes } from './await-probes.ts';
 import { closePorts, endOrphans } from './end-envoys.ts';
 import { killIfHung } from './hung-agent.ts';
 import { findJoiningDefect } from './joining-defect.ts';
@@ -103,7 +104,7 @@ export class Proxies {
   async drain(revision: string): Promise<void> {
     if (this.stop(revision)) return;
     const draining = [...this.#watched.values()].find((each) => each.revision === revision);
-    if (draining === undefined) return this.#feed({ kind: 'drained', revision });
+    if (draining === undefined) return void this.#reportDrained(revision);
     // An earlier daemon may have been killed before it sent the signal. A second one would end the drain.
     if (await isReady(this.#host, draining.slot)) this.#host.processes.kill(draining.pid, 'SIGTERM');
   }
@@ -134,12 +135,20 @@ export class Proxies {
       this.#watched.delete(proxy.pid);
       if (isDraining) this.#registerServing();
       if (isDraining && this.hasReady()) endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
-      this.#feed(isDraining ? { kind: 'drained', revision } : { kind: 'exited', revision, because: 'its agent ended' });
+      if (isDraining) void this.#reportDrained(revision);
+      else this.#feed({ kind: 'exited', revision, because: 'its agent ended' });
     } else if (!isDraining) {
       const readiness = await readReadiness(this.#host, proxy.slot);
       if (readiness === 'ending') this.#replace(proxy);
       else if (!proxy.isReported) await this.#examine(proxy, readiness === 'ready');
     }
+  }
+
+  /** The old proxy accepts connections during its shortest drain, so only later probes show whether the application works with the new one. */
+  async #reportDrained(revision: string): Promise<void> {
+    const successor = [...this.#watched.values()].find(({ isDraining }) => isDraining !== true);
+    if (successor !== undefined) await awaitProbes(this.#host, successor);
+    this.#feed({ kind: 'drained', revision });
   }
 
   /** Another process has sent SIGTERM. The proxy closes its ports soon, but may run for minutes. A second signal would end its drain. */

@@ -44,6 +44,11 @@ export function healthPolicyOf(proxyConfig: JsonObject): HealthPolicy | undefine
   };
 }
 
+/** The longest time from the failure of an application until the agent reports it. A probe that times out delays the next one. */
+export function slowestFailureMs({ failureThreshold, periodMs, timeoutMs }: HealthPolicy): number {
+  return failureThreshold * Math.max(periodMs, timeoutMs) + timeoutMs;
+}
+
 function positive(value: unknown): number | undefined {
   return typeof value === 'number' && value > 0 ? value : undefined;
 }

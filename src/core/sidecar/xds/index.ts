@@ -1,5 +1,12 @@
 // Public API of the xDS proxy's model: the agent's own requests and responses, the connection to istiod, a VM's health.
-export { type HealthCheck, type HealthPolicy, healthPolicyOf, healthTransition, unknownHealth } from './health.ts';
+export {
+  type HealthCheck,
+  type HealthPolicy,
+  healthPolicyOf,
+  healthTransition,
+  slowestFailureMs,
+  unknownHealth,
+} from './health.ts';
 export {
   extensionConfigType,
   nameTableType,

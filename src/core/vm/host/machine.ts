@@ -9,7 +9,7 @@
 // - staged: the version is complete on the disk, and nothing of it runs
 // - testing: the new proxy loads its configuration where no connection of a client reaches it
 // - joining: the new proxy listens on the same ports as the old one; when it is ready, the interception rules change
-// - draining: the old proxy has closed its ports and waits for its connections
+// - draining: the old proxy has closed its ports and waits for its connections; then the machine's probe gets the time to fail
 //
 // The old proxy serves until the new one has proved twice that it works. If the new one ends while the old one drains,
 // the old revision starts once more.
