@@ -1,7 +1,14 @@
 // Forwards the kubelet's probes and hooks to the application, from an address whose connections are not intercepted.
 // Behaves towards the application as the kubelet does. Source: Istio's pilot/cmd/pilot-agent/status/server.go.
 import type { AppProbe } from '../../../core/sidecar/proxy/index.ts';
-import type { Host, HttpRequest, RequestHandler, ServerRequest, ServerResponse } from '../../../ports/host.ts';
+import type {
+  FetchResult,
+  Host,
+  HttpRequest,
+  RequestHandler,
+  ServerRequest,
+  ServerResponse,
+} from '../../../ports/host.ts';
 import { probeSource } from '../addresses.ts';
 import { followRedirects } from '../redirects.ts';
 import { limitClients } from './limit-clients.ts';
@@ -60,12 +67,7 @@ async function probeHttp(
   probe: HttpProbe,
   request: ServerRequest,
 ): Promise<ServerResponse> {
-  let requests = 0;
-  const send = (each: HttpRequest) => {
-    requests++;
-    return host.net.fetch(each);
-  };
-  const response = await followRedirects(send, {
+  const first: HttpRequest = {
     ...targetOf(options, probe.port, probe.timeoutMs),
     method: 'GET',
     path: probe.path,
@@ -73,11 +75,19 @@ async function probeHttp(
     tls: probe.tls,
     maxBytes: maxBodyBytes,
     http2: options.http2,
-  });
+  };
+  // Headers such as Host and X-Forwarded-Prefix let any client choose the target of a redirect, which it could then read without mutual TLS.
+  const send = (each: HttpRequest) => (each === first ? host.net.fetch(each) : host.net.fetch(each).then(withoutBody));
+  return responseOf(await followRedirects(send, first));
+}
+
+function withoutBody(response: FetchResult): FetchResult {
+  return response.kind === 'failed' ? response : { ...response, body: new Uint8Array() };
+}
+
+function responseOf(response: FetchResult): ServerResponse {
   if (response.kind === 'failed') return { status: 500, body: `${response.problem}\n` };
   if (response.status >= 300 && response.status < 400) return { status: 200, body: '' };
-  // Headers such as Host and X-Forwarded-Prefix let any client choose the target of a redirect, which it could then read without mutual TLS.
-  if (requests > 1) return { status: response.status, body: '' };
   const type = response.headers['content-type'];
   return {
     status: response.status,

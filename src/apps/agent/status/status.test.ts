@@ -148,7 +148,7 @@ test('a client that chooses the target of a redirect gets only its status', asyn
   const { status, body } = await probe({ httpGet: { port: 8080 } }, application, {
     headers: { host: '10.0.0.7:9090' },
   });
-  assert.deepEqual([status, body], [403, '']);
+  assert.deepEqual([status, body], [403, new Uint8Array()]);
 });
 
 const redirects: readonly (readonly [what: string, location: string, status: number, requests: number])[] = [

@@ -5,7 +5,8 @@ import { awaitProbes } from './await-probes.ts';
 import { closePorts, endOrphans } from './end-envoys.ts';
 import { killIfHung } from './hung-agent.ts';
 import { findJoiningDefect } from './joining-defect.ts';
-import { type Folders, portsOf, slotPath, slots } from './layout.ts';
+import { type Folders, slotPath, slots } from './layout.ts';
+import { register, registerServing } from './register.ts';
 import {
   fetchAdmin,
   findLastSlot,
@@ -56,7 +57,7 @@ export class Proxies {
 
   /** Whether all proxies drain, or none runs. */
   areClosed(): boolean {
-    return [...this.#watched.values()].every(({ isDraining }) => isDraining);
+    return this.#open().length === 0;
   }
 
   /** Where the proxy of a revision runs that does not drain. */
@@ -68,7 +69,7 @@ export class Proxies {
   start(revision: string): void {
     const present = this.#serving(revision);
     if (present !== undefined) {
-      this.#register(present);
+      register(this.#host, present);
       return this.#watch({ ...present, isReported: false });
     }
     if (this.#unusedSlots().length < 3) this.#endOldestDrain();
@@ -79,26 +80,6 @@ export class Proxies {
     });
     if (proxy === undefined) this.#feed({ kind: 'exited', revision, because: 'it cannot be started' });
     else this.#watch({ ...proxy, sinceMs: this.#host.clock.nowMs(), isReported: false });
-  }
-
-  /**
-   * A new proxy that has failed may have registered the machine at its own control plane, which then removes the WorkloadEntry
-   * after 10 s, unless another proxy connects again.
-   */
-  #register({ slot }: Running): void {
-    const to = { host: '127.0.0.1', port: portsOf(slot).status, path: '/reconnect' };
-    void this.#host.net.fetch({ ...to, method: 'POST', timeoutMs: 2000 });
-  }
-
-  /**
-   * istiod closes each connection after 30 minutes, so a draining proxy may have connected again and taken the WorkloadEntry back. The second
-   * request is for an istiod that notices the end of that proxy late, and then ignores the first one.
-   */
-  #registerServing(): void {
-    for (const delayMs of [0, 3000])
-      this.#host.clock.after(delayMs, () => {
-        for (const each of this.#watched.values()) if (each.isDraining !== true) this.#register(each);
-      });
   }
 
   async drain(revision: string): Promise<void> {
@@ -133,7 +114,7 @@ export class Proxies {
       const mayWait = !isDraining && !(proxy.isReported && this.#watched.size > 1);
       if (mayWait && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
       this.#watched.delete(proxy.pid);
-      if (isDraining) this.#registerServing();
+      if (isDraining) registerServing(this.#host, () => this.#open());
       if (isDraining && this.hasReady()) endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
       if (isDraining) void this.#reportDrained(revision);
       else this.#feed({ kind: 'exited', revision, because: 'its agent ended' });
@@ -146,7 +127,7 @@ export class Proxies {
 
   /** The old proxy accepts connections during its shortest drain, so only later probes show whether the application works with the new one. */
   async #reportDrained(revision: string): Promise<void> {
-    const successor = [...this.#watched.values()].find(({ isDraining }) => isDraining !== true);
+    const [successor] = this.#open();
     if (successor !== undefined) await awaitProbes(this.#host, successor);
     this.#feed({ kind: 'drained', revision });
   }
@@ -175,7 +156,12 @@ export class Proxies {
   }
 
   #ready(): Watched | undefined {
-    return [...this.#watched.values()].find((each) => each.isReported && each.isDraining !== true);
+    return this.#open().find(({ isReported }) => isReported);
+  }
+
+  /** The proxies that do not drain. */
+  #open(): readonly Watched[] {
+    return [...this.#watched.values()].filter(({ isDraining }) => isDraining !== true);
   }
 
   #watch(proxy: Watched): void {
@@ -184,7 +170,7 @@ export class Proxies {
   }
 
   #serving(revision: string): Watched | undefined {
-    return [...this.#watched.values()].find((each) => each.revision === revision && each.isDraining !== true);
+    return this.#open().find((each) => each.revision === revision);
   }
 
   #unusedSlots(): readonly number[] {
