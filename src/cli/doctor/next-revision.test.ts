@@ -1,18 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Snapshot } from '../../core/admission/injectors/index.ts';
+import { isLowerVersion } from '../../core/rollout/plan/index.ts';
 import { injectorOf, injectors } from '../testing/mesh-objects.ts';
 import { possibleTagMoves } from './next-revision.ts';
 
 for (const [desired, expected] of [
-  ['default', [{ from: '1-25-2', to: '1-26-0' }]],
+  ['default', ['1-26-0', 'canary'].map((to) => ({ from: '1-25-2', to }))],
   ['1-25-2', []],
 ] as const)
   test(`the possible moves of a tag if rollouts.yml names ${desired}`, () => {
     const snapshot = {
-      configurations: [...injectors, injectorOf('1-24-0'), injectorOf('1-26-0')],
+      configurations: [...injectors, ...['1-24-0', '1-26-0', 'canary'].map((each) => injectorOf(each))],
       namespaces: [{ name: 'shop', labels: {} }],
-      rules: { revisionOf: () => desired, isNewer: (a: string, b: string) => a > b },
+      rules: { revisionOf: () => desired, isLowerVersion: (a: string, b: string) => isLowerVersion(a, b, undefined) },
     };
     assert.deepEqual(possibleTagMoves(snapshot as unknown as Snapshot), expected);
   });

@@ -11,12 +11,13 @@ export function nextRevisionFinder({ configurations, rules }: Snapshot): (namesp
   };
 }
 
-/** If rollouts.yml names a revision tag, no edit announces the upgrade. So each newer revision that is installed can be the next one. */
+/** If rollouts.yml names a revision tag, no edit announces the upgrade. So each installed revision can be the next one, unless it is known to be older. */
 export function possibleTagMoves({ configurations, rules, namespaces }: Snapshot) {
   const injectors = injectorsOf(configurations);
   const installed = [...new Set(injectors.map(({ revision }) => revision))];
   return [...new Set(namespaces.flatMap(({ name }) => rules?.revisionOf(name) ?? []))].flatMap((desired) => {
     const from = revisionBehind(injectors, desired);
-    return from === desired ? [] : installed.filter((to) => rules?.isNewer?.(to, from)).map((to) => ({ from, to }));
+    const others = installed.filter((to) => to !== from && rules?.isLowerVersion?.(to, from) !== true);
+    return from === desired ? [] : others.map((to) => ({ from, to }));
   });
 }

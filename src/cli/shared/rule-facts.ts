@@ -5,6 +5,7 @@ import { type ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import type { ReadRules } from '../../core/admission/review/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { wantedRevision } from '../../core/rollout/hold/index.ts';
+import { isLowerVersion } from '../../core/rollout/plan/index.ts';
 import { isUnassigned } from '../../core/rollout/reach/index.ts';
 
 /** The part of the rules that findings need. `images` are those of the control planes, by revision. */
@@ -17,7 +18,7 @@ export function ruleFacts(
   const { rules } = read;
   return {
     versionOf: proxyVersions(read.fleet, images).versionOf,
-    isNewer: rules.isNewer,
+    isLowerVersion: (revision, than) => isLowerVersion(revision, than, read.fleet),
     isRetired: rules.isRetired,
     revisionOf: (namespace) =>
       wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,

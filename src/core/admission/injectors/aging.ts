@@ -70,7 +70,7 @@ export interface RuleFacts {
   /** Whether rollouts.yml could give the namespace a revision by its exact name, but does not. */
   readonly isUnassigned: (namespace: string) => boolean;
   readonly versionOf: (revision: string) => string | undefined;
-  readonly isNewer?: (revision: string, than: string) => boolean;
+  readonly isLowerVersion?: (revision: string, than: string) => boolean;
   readonly ageLimitMs: (namespace: string, revision: string) => number;
   readonly labelsUnlabelled: (namespace: string) => boolean;
 }
