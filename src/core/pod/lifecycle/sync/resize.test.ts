@@ -49,6 +49,14 @@ test('the resizePolicy of a changed resource determines whether the container re
   assert.equal(resizeAction(container, size(both), size({ ...both, memory: '2Gi' })), 'restart');
 });
 
+for (const [resources, qos] of [
+  [{}, 'Burstable'],
+  [{ limits: {} }, 'Burstable'],
+  [{ limits: { cpu: '1', memory: '1Gi' } }, 'Guaranteed'],
+] as const)
+  test(`a pod with the resources ${JSON.stringify(resources)} and a container with a request is ${qos}`, () =>
+    assert.equal(qosOf({ resources, containers: [{ name: 'a', resources: { requests: { cpu: '50m' } } }] }), qos));
+
 test('deferred resizes are sorted by growth, priority, QoS class and waiting time', () => {
   const one = (name: string, more: Partial<DeferredResize>) => ({
     name,

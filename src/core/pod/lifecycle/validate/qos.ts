@@ -8,13 +8,11 @@ const counted = ['cpu', 'memory'];
 
 /** Guaranteed: each container has limits for cpu and memory, and equal requests. BestEffort: no container has requests or limits. */
 export function qosOf(spec: Fields): Qos {
-  const podResources = object(spec, 'resources');
-  const all =
-    podResources === undefined
-      ? [...items(spec, 'initContainers', ''), ...items(spec, 'containers', '')].map(
-          ([, item]) => object(item, 'resources') ?? {},
-        )
-      : [podResources];
+  const ofPod = object(spec, 'resources') ?? {};
+  // Empty resources of the pod are ignored since Kubernetes 1.37 (PodLevelResourcesFixKubeletQOSClass).
+  const isSet = ['requests', 'limits'].some((kind) => Object.keys(object(ofPod, kind) ?? {}).length > 0);
+  const containers = [...items(spec, 'initContainers', ''), ...items(spec, 'containers', '')];
+  const all = isSet ? [ofPod] : containers.map(([, item]) => object(item, 'resources') ?? {});
   const amounts = all.map((resources) => ({
     requests: amountsOf(resources, 'requests'),
     limits: amountsOf(resources, 'limits'),
