@@ -14,7 +14,7 @@ for (const [name, owner, isRead] of rows)
   test(`the selector of a ReplicaSet ${name} is ${isRead ? 'read' : 'not read'}`, () => {
     const index = ownerIndex([]);
     const read: unknown[] = [];
-    const standalone = { add: (listed: unknown) => void read.push(listed), remove: () => {}, stop: async () => {} };
+    const standalone = { add: (listed: unknown) => void read.push(listed), update: () => {}, remove: () => {} };
     const ownerReferences = owner === undefined ? [] : [{ ...owner, name: 'web', uid: 'o', controller: true }];
     const metadata = { name: 'web-1', uid: 'u', creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences };
     ownerSink(type, { index, standalone, changed: () => {} }).put({ metadata });
@@ -34,7 +34,7 @@ for (const order of [
   test(`the selector of an adopted ReplicaSet is read once and kept, if the ${order[0]} arrives first`, () => {
     const index = ownerIndex([]);
     const read: OwnerRecord[] = [];
-    const standalone = { add: (listed: OwnerRecord) => void read.push(listed), remove: () => {}, stop: async () => {} };
+    const standalone = { add: (listed: OwnerRecord) => void read.push(listed), update: () => {}, remove: () => {} };
     const putAll = () => {
       for (const kind of order)
         for (const object of kind === 'Deployment' ? [deployment] : [1, 2, 3].map(replicaSetOf))
@@ -55,7 +55,7 @@ for (const order of [
 
 test('a ReplicaSet of another namespace is not a deploy of the Deployment that it names', () => {
   const index = ownerIndex([]);
-  const standalone = { add: () => {}, remove: () => {}, stop: async () => {} };
+  const standalone = { add: () => {}, update: () => {}, remove: () => {} };
   const put = (kind: string, object: object) =>
     ownerSink({ ...type, kind }, { index, standalone, changed: () => {} }).put(object);
   put('Deployment', deployment);

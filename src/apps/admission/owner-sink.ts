@@ -2,11 +2,11 @@
 import { type OwnerIndex, type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
 import type { Sink } from '../../ports/cluster.ts';
-import type { Standalone } from './standalone.ts';
+import { type Standalone, withKnownSelector } from './standalone.ts';
 
 interface Options {
   readonly index: OwnerIndex;
-  readonly standalone: Pick<Standalone, 'add' | 'remove'>;
+  readonly standalone: Pick<Standalone, 'add' | 'update' | 'remove'>;
   readonly changed: () => void;
 }
 
@@ -16,12 +16,10 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
       const record = ownerRecord({ group, kind }, object);
       if (record === undefined) return;
       if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
-      const known = index.get(record.uid);
-      // The watch does not deliver the selector of a ReplicaSet. Selectors cannot change, so one that was read stays.
-      const selects = kind === 'ReplicaSet' && known?.selectsRevision === true;
-      if (!index.put(selects ? { ...record, selectsRevision: true } : record)) return;
-      standalone.remove(record.uid);
-      if (kind === 'ReplicaSet' || known === undefined)
+      const isNewOwner = kind !== 'ReplicaSet' && index.get(record.uid) === undefined;
+      standalone.update(record);
+      if (!index.put(kind === 'ReplicaSet' ? withKnownSelector(index, record) : record)) return;
+      if (kind === 'ReplicaSet' || isNewOwner)
         for (const adopted of adoptedReplicaSets(index, record)) standalone.add(adopted);
       changed();
     },

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type OwnerRecord, ownerIndex } from '../../core/admission/review/index.ts';
 import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
+import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
 const type = { group: 'apps', kind: 'ReplicaSet', namespace: 'shop', createdMs: 0 };
@@ -35,3 +36,47 @@ test('ReplicaSets without an owner are read a few at a time, and again after an 
   assert.equal(most, 10);
   await standalone.stop();
 });
+
+const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'web', controller: true };
+
+for (const [what, ownersAt] of [
+  ['stamp', () => []],
+  ['owner', (count: number) => (count % 2 === 0 ? [deployment] : [])],
+] as const)
+  test(`a ReplicaSet whose ${what} changes all the time is read once, and the index has its latest record`, async (t) => {
+    const index = ownerIndex([]);
+    let [count, requests] = [0, 0];
+    const change = () => {
+      const annotations = { 'fairway.dev/stamped-at': new Date(++count * 1000).toISOString() };
+      const own = { name: 'r', uid: 'r', namespace: 'shop', creationTimestamp: '2026-01-01T00:00:00Z' };
+      const metadata = { ...own, annotations, ownerReferences: ownersAt(count) };
+      sink.put({ metadata });
+      return metadata;
+    };
+    const read = Promise.withResolvers<void>();
+    const send = (): Promise<ClusterResponse> => {
+      if (++requests > 1) read.reject(new Error('it is read again'));
+      const metadata = change();
+      change();
+      return Promise.resolve({ status: 200, body: { metadata, spec: { selector: { 'istio.io/rev': 'a' } } } });
+    };
+    const log = { debug: assert.fail, info: assert.fail, warn: assert.fail, error: assert.fail };
+    const standalone = startStandalone({ index, cluster: { send }, log, changed: read.resolve });
+    t.after(standalone.stop);
+    const watched = {
+      group: 'apps',
+      version: 'v1',
+      plural: 'replicasets',
+      kind: 'ReplicaSet',
+      what: 'metadata',
+    } as const;
+    const sink = ownerSink(watched, { index, standalone, changed: () => {} });
+    change();
+    assert.equal(standalone.hasReadFirst(), false);
+    await read.promise;
+    for (let i = 0; i < 3; i++) {
+      assert.partialDeepStrictEqual(index.get('r'), { selectsRevision: true, stamp: { atMs: count * 1000 } });
+      change();
+    }
+    assert.equal(standalone.hasReadFirst(), true);
+  });

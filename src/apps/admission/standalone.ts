@@ -1,13 +1,15 @@
 // Reads ReplicaSets that have no Deployment, or that a Deployment has adopted. They have selectors of their own, but the
-// watch delivers only metadata of ReplicaSets.
+// watch delivers only metadata of ReplicaSets. A selector cannot change, so it is read once, however often a tenant changes the rest.
 import { type OwnerIndex, type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { startLoop } from './loop.ts';
 
 export interface Standalone {
-  /** Adds a ReplicaSet to the index as soon as it is read. Until then, the age of its pods is unknown. */
+  /** Adds a ReplicaSet to the index as soon as its selector is read. Until then, the age of its pods is unknown. */
   readonly add: (listed: OwnerRecord) => void;
+  /** Replaces the record of a ReplicaSet whose selector is not read yet. Ignores all others. */
+  readonly update: (listed: OwnerRecord) => void;
   readonly remove: (uid: string) => void;
   /** Whether the ReplicaSets that were pending at the first call have been read. Later ones are ignored, because a busy cluster always has some. */
   readonly hasReadFirst: () => boolean;
@@ -27,25 +29,42 @@ interface Options {
 const atOnce = 10;
 const retryMs = 5000;
 
+interface Reads {
+  /** The latest records of the watch, by uid. */
+  readonly pending: Map<string, OwnerRecord>;
+  readonly done: Set<string>;
+}
+
 export function startStandalone(options: Options): Standalone {
-  /** Not read yet, by uid. */
-  const pending = new Map<string, OwnerRecord>();
+  const reads: Reads = { pending: new Map(), done: new Set() };
+  const { pending, done } = reads;
   let hasFailed = false;
   const onError = (error: unknown): void => {
     hasFailed = true;
     options.log.warn({ error: String(error) }, 'cannot read all ReplicaSets without a Deployment; trying again');
   };
-  const loop = startLoop(() => readAll(pending, options), { intervalMs: retryMs }, onError);
+  const loop = startLoop(() => readAll(reads, options), { intervalMs: retryMs }, onError);
   return {
     add: (listed) => {
+      if (done.has(listed.uid)) return put(withKnownSelector(options.index, listed), options);
+      if (!pending.has(listed.uid)) loop.trigger();
       pending.set(listed.uid, listed);
-      loop.trigger();
     },
-    remove: (uid) => void pending.delete(uid),
+    update: (listed) => void (pending.has(listed.uid) && pending.set(listed.uid, listed)),
+    remove: (uid) => void (pending.delete(uid) || done.delete(uid)),
     hasReadFirst: firstReadTest(pending),
     hasFailed: () => hasFailed,
     stop: loop.stop,
   };
+}
+
+/** Adds the selector that was read earlier to a record of the watch. */
+export function withKnownSelector(index: OwnerIndex, listed: OwnerRecord): OwnerRecord {
+  return index.get(listed.uid)?.selectsRevision === true ? { ...listed, selectsRevision: true } : listed;
+}
+
+function put(record: OwnerRecord, { index, changed }: Options): void {
+  if (index.put(record)) changed();
 }
 
 function firstReadTest(pending: ReadonlyMap<string, unknown>): () => boolean {
@@ -57,14 +76,17 @@ function firstReadTest(pending: ReadonlyMap<string, unknown>): () => boolean {
 }
 
 /** @throws Error if a request fails. The others are sent all the same. */
-async function readAll(pending: Map<string, OwnerRecord>, { cluster, index, changed }: Options): Promise<void> {
-  const isPending = (listed: OwnerRecord): boolean => pending.get(listed.uid) === listed;
+async function readAll({ pending, done }: Reads, { cluster, index, changed }: Options): Promise<void> {
   const read = async (listed: OwnerRecord): Promise<void> => {
-    if (!isPending(listed)) return;
+    if (!pending.has(listed.uid)) return;
     const record = await readReplicaSet(cluster, listed);
-    if (!isPending(listed)) return;
+    const latest = pending.get(listed.uid);
+    if (latest === undefined) return;
     pending.delete(listed.uid);
-    if (record?.uid === listed.uid) index.put(record);
+    if (record?.uid === listed.uid) {
+      done.add(listed.uid);
+      index.put(record.selectsRevision === true ? { ...latest, selectsRevision: true } : latest);
+    }
     changed();
   };
   const all = [...pending.values()];
