@@ -47,3 +47,11 @@ for (const [title, answers, expected] of [
     bridges.remove('u');
     assert.equal((await bridges.read(cluster)).size, 0);
   });
+
+test('many changed pods of one namespace do not delay those of another', async () => {
+  const bridges = new CrashedBridges();
+  for (let i = 0; i < 3000; i++) bridges.put({ metadata: { ...metadata, namespace: 'noisy', uid: `n${i}` } });
+  bridges.put({ metadata });
+  const cluster = clusterOf(...Array.from({ length: 20 }, () => podWith(ended)));
+  assert.deepEqual([...(await bridges.read(cluster))], ['u']);
+});

@@ -9,13 +9,15 @@ import { sendTo } from '../pod-client.ts';
 /** Further pods wait for the next call. */
 const readsAtOnce = 20;
 
+type ChangedPod = Pick<IndexedObject['metadata'], 'uid' | 'namespace' | 'name'>;
+
 export class CrashedBridges {
-  /** The paths of the pods with a bridge that have changed since they were read, by uid. */
-  readonly #changed = new Map<string, string>();
+  /** The pods with a bridge that have changed since they were read, by uid. */
+  readonly #changed = new Map<string, ChangedPod>();
   readonly #crashed = new Set<string>();
 
   put({ metadata: { uid, namespace, name, annotations } }: IndexedObject): void {
-    if (annotations?.[moverKey] !== undefined) this.#changed.set(uid, `/api/v1/namespaces/${namespace}/pods/${name}`);
+    if (annotations?.[moverKey] !== undefined) this.#changed.set(uid, { uid, namespace, name });
     else this.remove(uid);
   }
 
@@ -26,18 +28,30 @@ export class CrashedBridges {
 
   /** Returns the uids of the pods. */
   async read(cluster: Cluster): Promise<ReadonlySet<string>> {
-    const reads = [...this.#changed.entries().take(readsAtOnce)].map(async ([uid, path]) => {
-      this.#changed.delete(uid);
-      try {
-        const pod = await sendTo<Pod>(cluster, { method: 'GET', path });
-        if (pod?.metadata.uid === uid && hasLostBridge(pod)) this.#crashed.add(uid);
-        else this.#crashed.delete(uid);
-      } catch (error) {
-        // Without the right to read the pod, the mover cannot move it either.
-        if (error instanceof TransientError) this.#changed.set(uid, path);
-      }
-    });
+    const reads = inTurns(this.#changed.values())
+      .slice(0, readsAtOnce)
+      .map(async (changed) => {
+        const { uid, namespace, name } = changed;
+        const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
+        this.#changed.delete(uid);
+        try {
+          const pod = await sendTo<Pod>(cluster, { method: 'GET', path });
+          if (pod?.metadata.uid === uid && hasLostBridge(pod)) this.#crashed.add(uid);
+          else this.#crashed.delete(uid);
+        } catch (error) {
+          // Without the right to read the pod, the mover cannot move it either.
+          if (error instanceof TransientError) this.#changed.set(uid, changed);
+        }
+      });
     await Promise.all(reads);
     return this.#crashed;
   }
+}
+
+/** Namespaces take turns, because a tenant can annotate and change any number of its pods. */
+function inTurns(pods: Iterable<ChangedPod>): readonly ChangedPod[] {
+  return [...Map.groupBy(pods, ({ namespace }) => namespace).values()]
+    .flatMap((own) => own.slice(0, readsAtOnce).map((pod, turn) => ({ pod, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ pod }) => pod);
 }
