@@ -15,9 +15,9 @@ export function ownerSink({ group, kind }: WatchedType, { index, standalone, cha
     put: (object) => {
       const record = ownerRecord({ group, kind }, object);
       if (record === undefined) return;
+      standalone.update(record);
       if (kind === 'ReplicaSet' && !hasDeployment(record)) return standalone.add(record);
       const isNewOwner = kind !== 'ReplicaSet' && index.get(record.uid) === undefined;
-      standalone.update(record);
       if (!index.put(kind === 'ReplicaSet' ? withKnownSelector(index, record) : record)) return;
       if (kind === 'ReplicaSet' || isNewOwner)
         for (const adopted of adoptedReplicaSets(index, record)) standalone.add(adopted);

@@ -47,8 +47,9 @@ export function startStandalone(options: Options): Standalone {
   return {
     add: (listed) => {
       if (done.has(listed.uid)) return put(withKnownSelector(options.index, listed), options);
-      if (!pending.has(listed.uid)) loop.trigger();
+      if (pending.has(listed.uid)) return;
       pending.set(listed.uid, listed);
+      loop.trigger();
     },
     update: (listed) => void (pending.has(listed.uid) && pending.set(listed.uid, listed)),
     remove: (uid) => void (pending.delete(uid) || done.delete(uid)),

@@ -18,7 +18,7 @@ export function ruleFacts(
   const { rules } = read;
   return {
     versionOf: proxyVersions(read.fleet, images).versionOf,
-    isLowerVersion: (revision, than) => isLowerVersion(revision, than, read.fleet),
+    isLowerVersion: (revision, than) => isLowerVersion(revision, than, read.fleet, images),
     isRetired: rules.isRetired,
     revisionOf: (namespace) =>
       wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,

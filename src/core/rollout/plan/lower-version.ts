@@ -6,10 +6,16 @@ import { compareRevisions } from '../spec/index.ts';
  * Whether a change to `revision` is a rollback, which may ignore windows and freezes. The versions of Istio decide. If they are equal or
  * unknown, only numbers such as `2-6` in the names count. `compareRevisions` also orders `canary` and `stable`, or `1-2` and `1-2-rc1`,
  * which says nothing about their age.
+ * @param images the proxy images of the control planes, by revision
  */
-export function isLowerVersion(revision: string, than: string, fleet: Pick<Fleet, 'revisions'> | undefined): boolean {
+export function isLowerVersion(
+  revision: string,
+  than: string,
+  fleet: Pick<Fleet, 'revisions'> | undefined,
+  images?: ReadonlyMap<string, string>,
+): boolean {
   const names = [revision, than];
-  const versions = names.map(proxyVersions(fleet).versionOf);
+  const versions = names.map(proxyVersions(fleet, images).versionOf);
   return (orderOf(versions) || orderOf(names.map((name) => /(?<!\d)\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
 }
 
