@@ -76,7 +76,8 @@ async function probeHttp(
     maxBytes: maxBodyBytes,
     http2: options.http2,
   };
-  // Headers such as Host and X-Forwarded-Prefix let any client choose the target of a redirect, which it could then read without mutual TLS.
+  // Headers such as Host and X-Forwarded-Prefix let any client choose the target of a redirect.
+  // The client could then read that page without mutual TLS.
   const send = (each: HttpRequest) => (each === first ? host.net.fetch(each) : host.net.fetch(each).then(withoutBody));
   return responseOf(await followRedirects(send, first));
 }

@@ -4,17 +4,18 @@ import { healthPolicyOf, slowestFailureMs } from '../../../core/sidecar/xds/inde
 import { asObject, parseObject, valueAt } from '../../../core/std/json.ts';
 import type { Host } from '../../../ports/host.ts';
 import { pause } from '../pause.ts';
-import { type Running, readAdmin } from './running.ts';
+import { fetchAdmin, hasTimedOut, type Running } from './running.ts';
 
 /** mxrc reports an update after 30 minutes, and a drain can take 10. */
 const longestWaitMs = 600_000;
 
-/** Returns at once if the proxy has no readiness probe, or does not answer. */
+/** Returns at once if the proxy has no readiness probe. An Envoy that hangs is asked again. */
 export async function awaitProbes(host: Host, { slot }: Running): Promise<void> {
-  let info = '';
-  await readAdmin(host, slot)('/server_info', (text) => {
-    info = text;
-  }).catch(() => undefined);
-  const policy = healthPolicyOf(asObject(valueAt(parseObject(info), ['node', 'metadata', 'PROXY_CONFIG'])));
-  if (policy !== undefined) await pause(host, Math.min(slowestFailureMs(policy), longestWaitMs));
+  const endMs = host.clock.nowMs() + longestWaitMs;
+  const read = () => fetchAdmin(host, slot, { method: 'GET', path: '/server_info', timeoutMs: 10_000 });
+  let response = await read();
+  while (hasTimedOut(response) && host.clock.nowMs() < endMs) response = await pause(host, 1000).then(read);
+  const info = response.kind === 'answer' ? parseObject(new TextDecoder().decode(response.body)) : undefined;
+  const policy = healthPolicyOf(asObject(valueAt(info, ['node', 'metadata', 'PROXY_CONFIG'])));
+  if (policy !== undefined) await pause(host, Math.min(slowestFailureMs(policy), endMs - host.clock.nowMs()));
 }

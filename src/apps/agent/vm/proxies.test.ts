@@ -104,6 +104,22 @@ test('the Envoy of a draining agent that was killed is ended', async () => {
   assert.deepEqual([fed.at(-1), closed.includes(portsOf(0).admin)], ['drained a', true]);
 });
 
+/** The proxy of `a` has ended, and that of `b` serves. */
+async function afterDrain(timing: object, problem = '') {
+  const scene = machine();
+  const { proxies, running, agent } = scene;
+  const readinessProbe = { tcpSocket: { port: 80 }, ...timing };
+  agent.body = JSON.stringify({ node: { metadata: { PROXY_CONFIG: { readinessProbe } } } });
+  for (const revision of ['a', 'b']) proxies.start(revision);
+  await proxies.poll();
+  await proxies.drain('a');
+  running[0] = 2;
+  agent.problem = problem;
+  await proxies.poll();
+  await setImmediate();
+  return scene;
+}
+
 for (const [timing, waitMs] of [
   [{}, 11_000],
   [{ failureThreshold: 3 }, 31_000],
@@ -111,20 +127,28 @@ for (const [timing, waitMs] of [
   [{ failureThreshold: 1000 }, 600_000],
 ] as const)
   test(`with the probe ${JSON.stringify(timing)}, a change ends ${waitMs} ms after the old proxy`, async () => {
-    const { proxies, running, fed, agent, advance } = machine();
-    const readinessProbe = { tcpSocket: { port: 80 }, ...timing };
-    agent.body = JSON.stringify({ node: { metadata: { PROXY_CONFIG: { readinessProbe } } } });
-    for (const revision of ['a', 'b']) proxies.start(revision);
-    await proxies.poll();
-    await proxies.drain('a');
-    running[0] = 2;
-    await proxies.poll();
-    await setImmediate();
+    const { fed, advance } = await afterDrain(timing);
     await advance(waitMs - 1);
     assert.equal(fed.at(-1), 'ready b');
     await advance(1);
     assert.equal(fed.at(-1), 'drained a');
   });
+
+test('a change does not end while the new Envoy hangs, but after ten minutes', async () => {
+  const { fed, advance } = await afterDrain({}, 'no response within 10000 ms');
+  await advance(599_000);
+  assert.equal(fed.at(-1), 'ready b');
+  await advance(1000);
+  assert.equal(fed.at(-1), 'drained a');
+});
+
+test('the wait of a change that has failed does not end the next one', async () => {
+  const { proxies, fed, advance } = await afterDrain({});
+  proxies.stop('b');
+  proxies.start('a');
+  await advance(60_000);
+  assert.equal(fed.at(-1), 'ready b');
+});
 
 for (const [what, problem, signals] of [
   ['is killed if it hangs', 'no response within 5000 ms', 2],

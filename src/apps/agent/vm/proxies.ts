@@ -129,7 +129,8 @@ export class Proxies {
   async #reportDrained(revision: string): Promise<void> {
     const [successor] = this.#open();
     if (successor !== undefined) await awaitProbes(this.#host, successor);
-    this.#feed({ kind: 'drained', revision });
+    // Otherwise that change is over, and this input could end a later one.
+    if (this.#open()[0]?.pid === successor?.pid) this.#feed({ kind: 'drained', revision });
   }
 
   /** Another process has sent SIGTERM. The proxy closes its ports soon, but may run for minutes. A second signal would end its drain. */

@@ -11,7 +11,7 @@
 // - joining: the new proxy listens on the same ports as the old one; when it is ready, the interception rules change
 // - draining: the old proxy has closed its ports and waits for its connections; then the machine's probe gets the time to fail
 //
-// The old proxy serves until the new one has proved twice that it works. If the new one ends while the old one drains,
+// The old proxy serves until the new one has proved twice that it works. If the new one ends in the phase `draining`,
 // the old revision starts once more.
 import { revisionNameProblem } from '../../std/revision-name.ts';
 import { dueAtMs, type HostInput, type HostPolicy, type HostState, hasNewProxy, isAt, type Phase } from './state.ts';

@@ -7,9 +7,9 @@ export const reportPort = 15_199;
 export interface HostReport {
   /** The last valid tag, or the pin. */
   readonly requested?: string | undefined;
-  /** Changes when the old proxy has drained. */
+  /** Changes at the end of the phase `draining`. */
   readonly serving?: string | undefined;
-  /** The revision that gets all new connections while the old proxy drains. */
+  /** The revision that gets all new connections in the phase `draining`. */
   readonly joined?: string | undefined;
   /** False from the start of a download until the change has ended or failed. */
   readonly isIdle: boolean;

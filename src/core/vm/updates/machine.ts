@@ -89,7 +89,7 @@ export function updateStartOf({ tags }: CloudMachine) {
   return { atMs: parseTimestamp(time) ?? 0, wasHealthy, isRollback: words.includes('rollback') };
 }
 
-/** Enough for a download, two starts and a drain. */
+/** Enough for a download, two starts, a drain and the probes after it. */
 const longestUpdateMs = 30 * 60_000;
 
 export function isOverdue(machine: Machine, nowMs: number): boolean {
