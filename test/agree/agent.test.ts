@@ -175,7 +175,8 @@ test("as Istio's agent: probes of the application", timeLimit, async (t) => {
   const app = await startApp(t);
   const env = { ISTIO_KUBE_APP_PROBERS: JSON.stringify(probers(app)) };
   const [theirs, ours] = await Promise.all(both.map(async (who) => probed(await startAgent(t, who, { env }), app)));
-  assert.deepEqual(ours, theirs);
+  // An intended difference: after a redirect, Fairway's agent returns no body.
+  assert.deepEqual(ours, { ...theirs, [`/app-health/http${paths.indexOf('/same')}/livez`]: [200, ''] });
 });
 
 /** The status and the request that the application received, for each probe. */
