@@ -2,6 +2,7 @@
 import type { Plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { markdownCode as code, markdownText as escape } from '../../core/std/escape-markdown.ts';
+import { inTurns } from '../../core/std/in-turns.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { headline } from './headline.ts';
 import {
@@ -83,17 +84,15 @@ function lowerCase(head: readonly string[]): readonly string[] {
 
 /** The findings, folded if there are many. */
 export function problemList(all: readonly Problem[]): string {
-  const lines = (all.length > openRows ? inTurns(all) : all).slice(0, maximumRows).map(problemLine);
+  const lines = (all.length > openRows ? sortFindings(all) : all).slice(0, maximumRows).map(problemLine);
   const more = all.length > maximumRows ? [`- … and ${all.length - maximumRows} more, which are in the log`] : [];
   return folded(pluralize(all.length, 'finding'), [...lines, ...more].join('\n'), all.length);
 }
 
 /** Errors come first. The codes take turns, so that a list that is cut still has findings of each. */
-function inTurns(all: readonly Problem[]): readonly Problem[] {
-  return [...Map.groupBy(all, (each) => each.code).values()]
-    .flatMap((some) => some.map((problem, turn) => ({ problem, turn, rank: problem.severity === 'error' ? 0 : 1 })))
-    .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
-    .map(({ problem }) => problem);
+function sortFindings(all: readonly Problem[]): readonly Problem[] {
+  const rankOf = ({ severity }: Problem): number => (severity === 'error' ? 0 : 1);
+  return inTurns(all, (each) => each.code).toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 function problemLine({ severity, file, line, path, message, hint }: Problem): string {

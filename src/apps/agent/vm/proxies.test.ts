@@ -134,7 +134,7 @@ for (const [timing, waitMs] of [
     assert.equal(fed.at(-1), 'drained a');
   });
 
-test('a change does not end while the new Envoy hangs, but after ten minutes', async () => {
+test('a change waits at most ten minutes for a new Envoy that hangs', async () => {
   const { fed, advance } = await afterDrain({}, 'no response within 10000 ms');
   await advance(599_000);
   assert.equal(fed.at(-1), 'ready b');

@@ -129,7 +129,7 @@ export class Proxies {
   async #reportDrained(revision: string): Promise<void> {
     const [successor] = this.#open();
     if (successor !== undefined) await awaitProbes(this.#host, successor);
-    // Otherwise that change is over, and this input could end a later one.
+    // If another proxy serves now, the change has already ended. The input could then end a later change too early.
     if (this.#open()[0]?.pid === successor?.pid) this.#feed({ kind: 'drained', revision });
   }
 

@@ -2,6 +2,7 @@
 import type { IndexedObject } from '../../../core/progress/moves/index.ts';
 import { hasLostBridge, type Pod } from '../../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../../core/std/errors.ts';
+import { inTurns } from '../../../core/std/in-turns.ts';
 import { moverKey } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { sendTo } from '../pod-client.ts';
@@ -28,7 +29,8 @@ export class CrashedBridges {
 
   /** Returns the uids of the pods. */
   async read(cluster: Cluster): Promise<ReadonlySet<string>> {
-    const reads = inTurns(this.#changed.values())
+    // Namespaces take turns, because a tenant can annotate and change any number of its pods.
+    const reads = inTurns(this.#changed.values(), ({ namespace }) => namespace)
       .slice(0, readsAtOnce)
       .map(async (changed) => {
         const { uid, namespace, name } = changed;
@@ -46,12 +48,4 @@ export class CrashedBridges {
     await Promise.all(reads);
     return this.#crashed;
   }
-}
-
-/** Namespaces take turns, because a tenant can annotate and change any number of its pods. */
-function inTurns(pods: Iterable<ChangedPod>): readonly ChangedPod[] {
-  return [...Map.groupBy(pods, ({ namespace }) => namespace).values()]
-    .flatMap((own) => own.slice(0, readsAtOnce).map((pod, turn) => ({ pod, turn })))
-    .sort((a, b) => a.turn - b.turn)
-    .map(({ pod }) => pod);
 }
