@@ -56,3 +56,19 @@ test('nothing is written into the target of a link that replaces the folder mean
   const { status } = spawnSync('unshare', ['--mount', 'sh', '-ec', script, join(root, 'app/sockets'), staging]);
   assert.deepEqual([status, readdirSync(join(root, 'private/sockets'))], [0, []]);
 });
+
+for (const [kind, create, target] of [
+  ['folder', 'mkdir', 'private'],
+  ['file', 'touch', 'private/key'],
+])
+  test(`a trial does not see the target of a link that replaces a ${kind} meanwhile`, (t) => {
+    const root = mkdtempSync(join(tmpdir(), 'hide-sockets-'));
+    t.after(() => rmSync(root, { recursive: true }));
+    for (const name of ['sockets', 'private']) mkdirSync(join(root, name));
+    writeFileSync(join(root, 'private/key'), 'secret');
+    const swap = `[ "$2" != --rbind ] || { rm -r entry; ln -s ../${target} entry; }`;
+    const script = `${create} "$0/entry"; mount() { ${swap}; command mount "$@"; }${coverScript}; find "$0" -type f -exec cat {} +`;
+    const args = ['--mount', 'sh', '-ec', script, join(root, 'sockets'), staging];
+    const { status, stdout } = spawnSync('unshare', args, { encoding: 'utf8' });
+    assert.deepEqual([status, stdout], [0, '']);
+  });

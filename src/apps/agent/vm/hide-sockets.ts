@@ -9,6 +9,7 @@ import type { Folders } from './layout.ts';
  * /tmp, files are left out too, because there can be thousands. The entries can disappear at any time.
  *
  * The owner of `$0` can replace it by a link at any time too. So root resolves that path once, and writes only into `$1`.
+ * The same goes for an entry: `mount` follows a link and `stat` does not, so a mount of another file is undone.
  */
 export const coverScript = `
 [ -d "$0" ] || exit 0
@@ -22,7 +23,8 @@ for name in * .[!.]* ..?*; do
   elif [ -f "$name" ] && [ ! -k . ]; then touch "$1/$name"
   else continue
   fi
-  mount --no-canonicalize --rbind "./$name" "$1/$name" || [ ! -e "$name" ]
+  mount --no-canonicalize --rbind "./$name" "$1/$name" || { [ ! -e "$name" ]; continue; }
+  [ "$(stat -c %d:%i "./$name")" = "$(stat -c %d:%i "$1/$name")" ] || umount --lazy "$1/$name"
 done
 chown --reference=. "$1"
 chmod --reference=. "$1"
