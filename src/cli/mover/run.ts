@@ -44,7 +44,6 @@ export interface MoverFlags extends ClusterAccess, ClusterRulesFlags {
 interface Mover extends Inputs {
   readonly cluster: Connection;
   readonly cloud: Cloud | undefined;
-  readonly log: Log;
   readonly metrics: MoverMetrics;
 }
 

@@ -16,16 +16,18 @@ import { type HostReport, reportPort } from '../../core/vm/host/index.ts';
 import { parseReport, type UpdateRules, type WorkloadEntry } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import type { Log } from '../../ports/log.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
 import { entriesOf } from '../shared/cluster-objects.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import { cleanUp } from './clean-up.ts';
-import { ownerFinder } from './owners.ts';
+import { OwnerFinder } from './owners.ts';
 import type { MoverRules } from './rules.ts';
 
 export interface Inputs {
   readonly cluster: Cluster;
   readonly caches: Caches;
+  readonly log: Log;
   readonly readRules: () => MoverRules;
   readonly nowMs: () => number;
 }
@@ -35,14 +37,14 @@ type PodSources = Pick<
   'isServed' | 'readSelecting' | 'readMetrics' | 'readStuck' | 'readPending' | 'readProgress' | 'cleanUp'
 >;
 
-export function podSources({ cluster, caches, readRules, nowMs }: Inputs): PodSources {
-  const withOwners = ownerFinder(cluster);
+export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): PodSources {
+  const owners = new OwnerFinder({ cluster, log, nowMs });
   let labelled = new Map<string, string | undefined>();
   return {
     isServed: (revision) => caches.served().has(revision),
     readPending: async (rules) => {
       const crashed = await caches.bridges.read(cluster);
-      const pending = await withOwners(pendingPods(caches.pods.groups(), rules, caches.tags(), crashed));
+      const pending = await owners.withOwners(pendingPods(caches.pods.groups(), rules, caches.tags(), crashed));
       return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
     },
     readSelecting: revisionSelectors(cluster, nowMs),
