@@ -40,3 +40,17 @@ test('a file that cannot be written is written later; unchanged files are not wr
   await host.advance(600_000);
   assert.equal(writes.length, 5, 'no writes after the stop');
 });
+
+for (const failing of ['key.pem', 'cert-chain.pem'])
+  test(`the old key and the old chain stay together if ${failing} cannot be written`, () => {
+    const files = { '/out/key.pem': 'old key', '/out/cert-chain.pem': 'old chain' };
+    const host = fakeHost({ files });
+    const write: typeof host.files.write = (path, content) =>
+      path.endsWith(failing) ? `${path}: no space left` : host.files.write(path, content);
+    const secret = { kind: 'pair', chain: 'C', key: 'K' } as const;
+    const secrets = { get: (name: string) => (name === 'default' ? { name, version: '1', secret } : undefined) };
+    const log = logTo(host, { json: false, level: 'info' });
+    const context = { host: { ...host, files: { ...host.files, write } }, log };
+    outputCertificates({ folder: '/out', mode: 0o600 }, secrets, context).write();
+    assert.partialDeepStrictEqual(Object.fromEntries(host.written), files);
+  });

@@ -28,21 +28,19 @@ export function outputCertificates(output: OutputFolder, secrets: Secrets, conte
 
 /**
  * Replaces each file atomically, the key first, as Istio's agent does. Returns false if a file could not be written.
+ * The old key stays with the old chain, because a VM whose token has expired needs a pair that matches.
  */
 function writeFiles({ folder, mode }: OutputFolder, secrets: Secrets, { host, log }: Context): boolean {
-  const pair = secrets.get(workloadName)?.secret;
-  const roots = secrets.get(rootsName)?.secret;
-  const files: (readonly [name: string, text: string])[] = [];
-  if (pair?.kind === 'pair') files.push(['key.pem', pair.key], ['cert-chain.pem', pair.chain]);
-  if (roots?.kind === 'roots') files.push(['root-cert.pem', roots.pem]);
-  let isComplete = true;
-  for (const [name, text] of files) {
+  const write = (name: string, text: string): boolean => {
     const path = `${folder}/${name}`;
-    if (host.files.read(path) === text) continue;
-    const problem = host.files.write(path, text, { mode });
-    if (problem === undefined) continue;
-    log('error', 'cannot write a certificate file', { path, problem });
-    isComplete = false;
-  }
-  return isComplete;
+    const problem = host.files.read(path) === text ? undefined : host.files.write(path, text, { mode });
+    if (problem !== undefined) log('error', 'cannot write a certificate file', { path, problem });
+    return problem === undefined;
+  };
+  const [pair, roots] = [secrets.get(workloadName)?.secret, secrets.get(rootsName)?.secret];
+  const oldKey = host.files.read(`${folder}/key.pem`);
+  const hasPair = pair?.kind !== 'pair' || (write('key.pem', pair.key) && write('cert-chain.pem', pair.chain));
+  if (!hasPair && oldKey !== undefined) write('key.pem', oldKey);
+  const hasRoots = roots?.kind !== 'roots' || write('root-cert.pem', roots.pem);
+  return hasPair && hasRoots;
 }
