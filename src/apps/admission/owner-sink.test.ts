@@ -64,3 +64,13 @@ test('a ReplicaSet of another namespace is not a deploy of the Deployment that i
   const { newestRolloutMs } = index.ownersOf({ ...type, name: 'web-3', uid: 'u3' }, () => 0);
   assert.equal(newestRolloutMs, Date.parse('2026-01-03'));
 });
+
+test('a ReplicaSet that waits to be read gets each later record, also one with a Deployment', () => {
+  const updates: (string | undefined)[] = [];
+  const update = ({ controller }: OwnerRecord) => void updates.push(controller?.kind);
+  const standalone = { add: () => {}, update, remove: () => {} };
+  const sink = ownerSink(type, { index: ownerIndex([]), standalone, changed: () => {} });
+  for (const owners of [[], ownerReferences, []])
+    sink.put({ metadata: { ...replicaSetOf(1).metadata, ownerReferences: owners } });
+  assert.deepEqual(updates, [undefined, 'Deployment', undefined]);
+});

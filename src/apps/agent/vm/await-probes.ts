@@ -1,7 +1,7 @@
 // A change of the proxy ends only when the machine's probe could have failed with the new proxy. Otherwise mxrc would update the next
 // machine while a broken one still counts as healthy.
+import { runningProxyConfig } from '../../../core/sidecar/proxy/index.ts';
 import { healthPolicyOf, slowestFailureMs } from '../../../core/sidecar/xds/index.ts';
-import { asObject, parseObject, valueAt } from '../../../core/std/json.ts';
 import type { Host } from '../../../ports/host.ts';
 import { pause } from '../pause.ts';
 import { fetchAdmin, hasTimedOut, type Running } from './running.ts';
@@ -15,7 +15,7 @@ export async function awaitProbes(host: Host, { slot }: Running): Promise<void> 
   const read = () => fetchAdmin(host, slot, { method: 'GET', path: '/server_info', timeoutMs: 10_000 });
   let response = await read();
   while (hasTimedOut(response) && host.clock.nowMs() < endMs) response = await pause(host, 1000).then(read);
-  const info = response.kind === 'answer' ? parseObject(new TextDecoder().decode(response.body)) : undefined;
-  const policy = healthPolicyOf(asObject(valueAt(info, ['node', 'metadata', 'PROXY_CONFIG'])));
+  const info = response.kind === 'answer' ? new TextDecoder().decode(response.body) : '';
+  const policy = healthPolicyOf(runningProxyConfig(info));
   if (policy !== undefined) await pause(host, Math.min(slowestFailureMs(policy), endMs - host.clock.nowMs()));
 }

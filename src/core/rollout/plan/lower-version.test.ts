@@ -23,6 +23,12 @@ for (const [from, to, isRollback] of rows)
   test(`${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback`, () =>
     assert.equal(isLowerVersion(to, from, fleet), isRollback));
 
+test('the images of the control planes order revisions whose names have no version', () => {
+  const images = new Map(Object.entries({ green: 'p:1.25.2', blue: 'p:1.26.0' }));
+  assert.equal(isLowerVersion('green', 'blue', fleet, images), true);
+  assert.equal(isLowerVersion('blue', 'green', fleet, images), false);
+});
+
 test('a name without a number is neither older nor newer in a report', () => {
   const changes = [
     ['canary', '1-27-0'],

@@ -1,7 +1,7 @@
 // The state of a proxy, from Envoy's admin port.
 import { detachText } from '../../std/detach.ts';
-import { type JsonValue, parseObject, valueAt } from '../../std/json.ts';
-import { checkReadiness, noLatches, parseStats } from '../proxy/index.ts';
+import { textAt } from '../../std/json.ts';
+import { checkReadiness, noLatches, parseStats, runningProxyConfig } from '../proxy/index.ts';
 
 export interface EnvoyFacts {
   /** Whether it has its configuration and has started. */
@@ -143,6 +143,5 @@ export function readConnections(text: string, before = 0): number {
 
 /** The control plane that an Envoy uses, from the answer to `/server_info`. */
 export function controlPlaneOf(text: string): string | undefined {
-  const address = valueAt<JsonValue>(parseObject(text), ['node', 'metadata', 'PROXY_CONFIG', 'discoveryAddress']);
-  return typeof address === 'string' ? address : undefined;
+  return textAt(runningProxyConfig(text), 'discoveryAddress');
 }

@@ -45,5 +45,6 @@ export {
   shuttingDown,
 } from './readiness.ts';
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
+export { runningProxyConfig } from './server-info.ts';
 export { connectionTables, countOutbound, needsSendQueues, readSendQueues } from './sockets.ts';
 export { countActive, countQuery, type OwnListeners, parseStats, type Reading, trafficPorts } from './stats.ts';
