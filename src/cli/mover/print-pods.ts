@@ -7,6 +7,7 @@ import { forecastMoves, isUrgent, type MoveRules, type Pending } from '../../cor
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
@@ -38,7 +39,7 @@ async function printMoves(context: WayContext, rules: MoveRules, moves: ReturnTy
     const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
     const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
     const what = [workloadKey(pending), String(pending.pods.size), route];
-    rows.push([time, ...what, await wayOf(context, pending, ways)]);
+    rows.push([time, ...what, await wayOf(context, pending, ways).catch(laterIfTransient)]);
   }
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
   if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more`);
@@ -64,6 +65,12 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
   return choice.kind === 'replace' && !hasPreStop(pod)
     ? 'replace: can lose requests without a preStop hook'
     : choice.kind;
+}
+
+/** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */
+function laterIfTransient(error: unknown): string {
+  if (error instanceof TransientError) return `later: ${error.message}`;
+  throw error;
 }
 
 function hasPreStop({ spec }: Pod): boolean {
