@@ -220,6 +220,7 @@ test('pods that start, end, are static or have too little memory do not move', (
   const cases: readonly (readonly [Partial<Pod>, RegExp | undefined])[] = [
     [{}, undefined],
     [{ spec: { initContainers: [], containers: [{ name: 'istio-proxy', envFrom: [{}] }] } }, /envFrom/],
+    [{ spec: { initContainers: [], containers: [{ name: 'istio-proxy', command: ['sh', '-c'] }] } }, /own command/],
     [
       {
         spec: {

@@ -65,6 +65,7 @@ export interface Container {
   readonly lifecycle?: {
     readonly preStop?: { readonly sleep?: { readonly seconds: number }; readonly httpGet?: object };
   };
+  readonly command?: readonly string[];
   readonly envFrom?: readonly object[];
   readonly env?: readonly Variable[];
   readonly volumeMounts?: readonly {

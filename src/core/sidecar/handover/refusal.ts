@@ -97,14 +97,20 @@ const portAnnotations = [
   ['proxy.istio.io/config', /^(?![ \t]*#).*?\b(?:status_?port|proxy_?admin_?port)["']? *:/im],
 ] as const;
 
-/** Without these files or variables the bridge would get ready, but might lose requests. */
+/** Without these files or variables the bridge might get ready, and lose requests. A command can set both. */
 function settingsRefusal(pod: Pod): Refusal | undefined {
-  const { volumeMounts = [], envFrom = [] } = proxyOf(pod) ?? {};
+  const { volumeMounts = [], envFrom = [], command = [] } = proxyOf(pod) ?? {};
   const hint = 'restart the pod instead';
   if (envFrom.length > 0) return { because: 'its proxy has envFrom, which the second proxy would lack', hint };
+  if (command.length > 0 && !isAgentProgram(command))
+    return { because: 'its proxy has its own command, which the second proxy would lack', hint };
   const mount = volumeMounts.find(({ subPath, subPathExpr }) => (subPath ?? subPathExpr) !== undefined);
   return mount && { because: `its proxy mounts ${mount.mountPath} with a subPath, which a second proxy cannot`, hint };
 }
+
+/** The entry point of the proxy's image, which a bridge runs. */
+const isAgentProgram = (command: readonly string[]): boolean =>
+  /^(?:\/usr\/local\/bin\/)?pilot-agent$/.test(command.join(' '));
 
 /**
  * The bridge has its own folders for sockets. Without the socket of an SDS server such as SPIRE's, it would get ready with a certificate of istiod.
