@@ -3,7 +3,7 @@ import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt } from '../../core/std/json.ts';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
-import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
+import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { Pager } from '../shared/pager.ts';
 import { bodyOf } from './pod-client.ts';
 
@@ -21,7 +21,7 @@ const maxListMiB = 64;
 const maxObjectKiB = 64;
 
 /** Empty if the cluster does not serve the type. Throws as `sendTo` does. */
-export async function listAt<T>(cluster: Cluster, path: string, keep: Keep<T>): Promise<readonly T[]> {
+export async function listAt<T>(cluster: ApiServer, path: string, keep: Keep<T>): Promise<readonly T[]> {
   const request = { method: 'GET', path } as const;
   const objects: T[] = [];
   let bytes = 0;
@@ -43,7 +43,7 @@ export async function listAt<T>(cluster: Cluster, path: string, keep: Keep<T>): 
 }
 
 /** As `listAt`, but empty if the API server refuses the request. */
-export async function listIfAllowed<T>(cluster: Cluster, path: string, keep: Keep<T>): Promise<readonly T[]> {
+export async function listIfAllowed<T>(cluster: ApiServer, path: string, keep: Keep<T>): Promise<readonly T[]> {
   try {
     return await listAt(cluster, path, keep);
   } catch (error) {
@@ -59,7 +59,7 @@ function checkedBytes(kept: unknown, title: string): number {
 }
 
 /** Most lists need only one request. */
-async function readPages(cluster: Cluster, request: ClusterRequest, take: (page: ClusterResponse) => string) {
+async function readPages(cluster: ApiServer, request: ClusterRequest, take: (page: ClusterResponse) => string) {
   try {
     await cluster.send({ ...request, ...pageLimits(Number.POSITIVE_INFINITY) }).then(take);
   } catch (error) {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { gatewayNameKey, losingNamespace, managedGatewayKey } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import { readLabelUsers } from './label-users.ts';
+import { noneIfForbidden } from './list-objects.ts';
 
 test('a Gateway belongs to istiod if istiod has created its Deployment, whatever its class is called', async () => {
   const gateways = ['istio', 'internal', 'nginx'].map((name) => ({
@@ -68,3 +69,15 @@ for (const [resource, spec, isLost] of [
     const { selections } = await readLabelUsers({ send }, [{ name: 'shop', labels: before }]);
     assert.equal(losingNamespace(selections, { before, after }).length, Number(isLost));
   });
+
+test('a forbidden list can be skipped, and the others still count', async () => {
+  const before = { 'istio.io/rev': 'a' };
+  const spec = { podSelector: {}, ingress: [{ from: [{ namespaceSelector: { matchLabels: before } }] }] };
+  const items = [{ metadata: { namespace: 'db', name: 'from-mesh' }, spec }];
+  const send = ({ path }: ClusterRequest) =>
+    Promise.resolve({ status: path.includes('/networking.k8s.io/') ? 200 : 403, body: { items } });
+  const namespaces = [{ name: 'shop', labels: before }];
+  await assert.rejects(readLabelUsers({ send }, namespaces), /HTTP 403/);
+  const { selections } = await readLabelUsers({ send }, namespaces, noneIfForbidden);
+  assert.equal(losingNamespace(selections, { before, after: {} }).length, 1);
+});

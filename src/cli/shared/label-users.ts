@@ -22,11 +22,18 @@ import { listIfServed, type Named, noneIfForbidden } from './list-objects.ts';
 const gatewayApi = '/apis/gateway.networking.k8s.io/v1';
 const gatewaysPath = `${gatewayApi}/gateways`;
 
-/** Reads nothing if none of the namespaces has a label that could change. */
-export async function readLabelUsers(cluster: ApiServer, namespaces: AdoptionFacts['namespaces']) {
+/**
+ * Reads nothing if none of the namespaces has a label that could change.
+ * @param onError may return a list instead of one that has failed
+ */
+export async function readLabelUsers(
+  cluster: ApiServer,
+  namespaces: AdoptionFacts['namespaces'],
+  onError?: typeof noneIfForbidden,
+) {
   const isNeeded = namespaces.some(({ labels }) => overridingLabel(labels) !== undefined);
   const read = async (path: string) =>
-    isNeeded ? ((await listIfServed<JsonObject & Named>(cluster, path)) ?? []) : [];
+    isNeeded ? ((await listIfServed<JsonObject & Named>(cluster, path).catch(onError)) ?? []) : [];
   const [configMaps, policies, gateways, deployments] = await Promise.all([
     read(`/api/v1/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`),
     read('/apis/networking.k8s.io/v1/networkpolicies'),

@@ -93,7 +93,9 @@ export class NamespaceRisks {
       (await readTaggedRevision(this.#cluster, requested).catch(ignoreRefusal)) === revision
     )
       return [];
-    this.#labelUsers ??= readLabelUsers(this.#cluster, [{ name: path, labels: before }]).catch(ignoreRefusal);
+    this.#labelUsers ??= readLabelUsers(this.#cluster, [{ name: path, labels: before }], noneIfForbidden).catch(
+      ignoreRefusal,
+    );
     const objects = losingNamespace((await this.#labelUsers)?.selections ?? [], {
       before,
       after: withRevision(before, revision),
