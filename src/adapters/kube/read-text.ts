@@ -1,13 +1,12 @@
 // Reads the body of an answer whose sender is not trusted to be brief.
-import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { countPassedBytes } from '../node/garbage.ts';
 
 /** @throws RangeError if the body is longer than the limit */
-export async function readText(response: Readable, maxBytes: number): Promise<string> {
+export async function readText(response: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
+  for await (const chunk of response) {
     length += chunk.length;
     if (length > maxBytes) throw new RangeError(`the response is longer than ${maxBytes} bytes`);
     chunks.push(chunk);

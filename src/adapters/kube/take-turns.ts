@@ -1,18 +1,16 @@
 // Shares the event loop among the connections to pods, which can send data without end.
+import { TurnQueue } from './turn-queue.ts';
 
 /** Calls one function in each turn of the event loop, and takes the namespaces in turn. */
 export function takeTurns(): (namespace: string, resume: () => void) => void {
-  const waiting = new Map<string, (() => void)[]>();
+  const waiting = new TurnQueue<() => void>();
   const next = (): void => {
-    const [namespace, queue] = waiting.entries().next().value as [string, (() => void)[]];
-    const resume = queue.shift();
-    waiting.delete(namespace);
-    if (queue.length > 0) waiting.set(namespace, queue);
-    if (waiting.size > 0) setImmediate(next);
+    const resume = waiting.shift();
+    if (!waiting.isEmpty) setImmediate(next);
     resume?.();
   };
   return (namespace, resume) => {
-    if (waiting.size === 0) setImmediate(next);
-    waiting.set(namespace, [...(waiting.get(namespace) ?? []), resume]);
+    if (waiting.isEmpty) setImmediate(next);
+    waiting.push(namespace, resume);
   };
 }

@@ -10,7 +10,6 @@ import {
 } from 'node:http';
 import { Agent, request as secureRequest } from 'node:https';
 import { pipeline, type Readable } from 'node:stream';
-import { StringDecoder } from 'node:string_decoder';
 import { createGunzip } from 'node:zlib';
 import { TransientError } from '../../core/std/errors.ts';
 import { nestsBeyond } from '../../core/std/nesting.ts';
@@ -19,6 +18,8 @@ import { failure } from '../node/failure.ts';
 import { slowLinks } from '../node/slow-links.ts';
 import { emptyManagedFields } from './empty-managed-fields.ts';
 import { hintFor } from './failure-hint.ts';
+import { ReadBudget } from './read-budget.ts';
+import { readLines } from './read-lines.ts';
 import { readText } from './read-text.ts';
 import { responseTo } from './response-to.ts';
 
@@ -49,17 +50,15 @@ export type StreamEnd =
   | { readonly kind: 'closed' }
   | { readonly kind: 'failed'; readonly status?: number; readonly retryAfterMs?: number; readonly message: string };
 
-/** etcd stores at most 1.5 MiB per object, and API servers write `<` as six characters. */
-const maxLineLength = 12 * 2 ** 20;
 const maxBodyBytes = 256 * 2 ** 20;
 const defaultTimeoutMs = 30_000;
 /** TCP keep-alive detects a dead server while no data is sent. */
-const keepAliveMs = 15_000;
+const agentOptions = { ...slowLinks, keepAlive: true, keepAliveMsecs: 15_000 };
 
 export function transport(server: Server): Transport {
   const plain = server.url.protocol === 'http:';
-  const agentOptions = { ...slowLinks, keepAlive: true, keepAliveMsecs: keepAliveMs };
   const agent = plain ? new PlainAgent(agentOptions) : new Agent(agentOptions);
+  const budget = new ReadBudget();
   let isOpen = true;
   const open: Open = (request, options, signal) => {
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
@@ -69,7 +68,7 @@ export function transport(server: Server): Transport {
     return responseTo(start, signal, () => isOpen);
   };
   return {
-    send: (request) => sendOnce(open, request, server),
+    send: (request) => sendOnce(open, request, server, budget),
     stream: (request, listener) => {
       const abort = new AbortController();
       void readStream(async () => open(request, await server.options(), abort.signal), listener, abort.signal);
@@ -84,7 +83,7 @@ export function transport(server: Server): Transport {
 
 type Open = (request: TransportRequest, options: RequestOptions, signal: AbortSignal) => Promise<IncomingMessage>;
 
-async function sendOnce(open: Open, request: TransportRequest, server: Server): ReturnType<Transport['send']> {
+async function sendOnce(open: Open, request: TransportRequest, server: Server, budget: ReadBudget) {
   const timeoutMs = request.timeoutMs ?? defaultTimeoutMs;
   let signal: AbortSignal | undefined;
   try {
@@ -92,7 +91,8 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server): 
     // A login in a browser takes longer than a request may.
     signal = AbortSignal.timeout(timeoutMs);
     const response = await open(request, acceptingGzip(options), signal);
-    const text = await readText(decompressed(response), request.maxBytes ?? maxBodyBytes);
+    const chunks = budget.limit(decompressed(response), namespaceOf(request.path), signal);
+    const text = await readText(chunks, request.maxBytes ?? maxBodyBytes);
     const after = retryAfter(response);
     return {
       status: response.statusCode ?? 0,
@@ -107,6 +107,9 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server): 
     });
   }
 }
+
+/** Empty for requests that concern the whole cluster. */
+const namespaceOf = (path: string): string => /\/namespaces\/([^/?]+)\//.exec(path)?.[1] ?? '';
 
 /** API servers compress responses above 128 KiB. A list then has a tenth of its size or less, which matters for a remote cluster. */
 function acceptingGzip(options: RequestOptions): RequestOptions {
@@ -145,19 +148,6 @@ async function readStream(
     end({ kind: 'closed' });
   } catch (cause) {
     end({ kind: 'failed', message: failure(cause).problem });
-  }
-}
-
-async function readLines(response: IncomingMessage, take: (line: string) => void): Promise<void> {
-  const decoder = new StringDecoder('utf8');
-  let rest = '';
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    // Only the new text is searched. Otherwise a line of megabytes, which a tenant can write, would take seconds.
-    const [first, ...others] = decoder.write(chunk).split('\n');
-    const lines = [rest + first, ...others];
-    rest = lines.pop() ?? '';
-    if (rest.length > maxLineLength) throw new Error(`a line is longer than ${maxLineLength} characters`);
-    for (const line of lines) if (line !== '') take(line);
   }
 }
 

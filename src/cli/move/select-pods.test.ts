@@ -83,3 +83,16 @@ for (const [label, isForMachines, expected] of [
     for (const namespace of ['shop', 'istio-system'])
       assert.equal((await read(namespace)).map(({ name }) => name).join(), expected);
   });
+
+test('pods that begin to move at the same time share one read of their namespace', async () => {
+  let reads = 0;
+  const send = ({ path }: { readonly path: string }) => {
+    if (path.includes('/namespaces/shop/replicasets')) reads++;
+    return Promise.resolve({ status: 200, body: { items: [] } });
+  };
+  const read = revisionSelectors({ send, follow: () => assert.fail() }, () => 0);
+  await Promise.all(['shop', 'shop', 'cart', 'shop'].map((namespace) => read(namespace)));
+  assert.equal(reads, 1);
+  await read('shop');
+  assert.equal(reads, 2);
+});

@@ -122,5 +122,12 @@ export function revisionSelectors(cluster: Cluster, nowMs: () => number, options
       throw error;
     });
   };
-  return async (namespace) => await read(cluster, namespace, readShared);
+  // Pods that begin to move at the same time share one read of their namespace.
+  const running = new Map<string, ReturnType<ReadSelectors>>();
+  return (namespace) => {
+    const objects =
+      running.get(namespace) ?? read(cluster, namespace, readShared).finally(() => running.delete(namespace));
+    running.set(namespace, objects);
+    return objects;
+  };
 }
