@@ -200,9 +200,7 @@ async function podsOf(cluster: ApiServer, { metadata, spec }: Workload): Promise
     const [own, status] = [objectAt(asObject(pod), 'metadata'), objectAt(asObject(pod), 'status')];
     return { metadata: leanMetadata(own), status: { conditions: leanConditions(status) } } as unknown as Pod;
   });
-  return pods.filter(({ metadata: { ownerReferences = [] } }) =>
-    ownerReferences.some(({ kind, controller }) => controller === true && kind === 'StatefulSet'),
-  );
+  return pods.filter((pod) => ownerOf(pod)?.kind === 'StatefulSet' && ownerOf(pod)?.name === metadata.name);
 }
 
 function setFacts({ metadata, spec = {}, status = {} }: Workload, pods: readonly Pod[]): StatefulSetFacts {
