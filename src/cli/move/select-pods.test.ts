@@ -96,3 +96,19 @@ test('pods that begin to move at the same time share one read of their namespace
   await read('shop');
   assert.equal(reads, 2);
 });
+
+test('the lists of all namespaces are read again 10 s after a read has ended, or after it has failed', async () => {
+  let [nowMs, reads] = [0, 0];
+  const send = ({ path }: { readonly path: string }) => {
+    const isCounted = path.startsWith('/apis/networking.k8s.io/v1/networkpolicies');
+    if (isCounted) [nowMs, reads] = [nowMs + 30_000, reads + 1];
+    return Promise.resolve({ status: isCounted && reads === 1 ? 500 : 200, body: { items: [] } });
+  };
+  const read = revisionSelectors({ send, follow: () => assert.fail() }, () => nowMs);
+  await assert.rejects(read('shop'), /HTTP 500/);
+  for (const expected of [2, 2, 3]) {
+    await read('shop');
+    assert.equal(reads, expected);
+    nowMs += 6000;
+  }
+});

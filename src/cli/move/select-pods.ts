@@ -113,14 +113,16 @@ export type ReadSelectors = (namespace: string) => Promise<readonly Selecting[]>
 /** Returns a function that reads the selectors and configuration that may lose pods of a namespace when their revision changes. */
 export function revisionSelectors(cluster: Cluster, nowMs: () => number, options: MeshWideOptions = {}): ReadSelectors {
   const read = options.isForMachines === true ? readConfigurationFor : readSelectingFor;
-  let last: { readonly untilMs: number; readonly objects: ReturnType<typeof readMeshWide> } | undefined;
+  let [meshWide, untilMs] = [Promise.resolve<readonly Selecting[]>([]), Number.NEGATIVE_INFINITY];
   const readShared = (): ReturnType<typeof readMeshWide> => {
-    if (last === undefined || nowMs() >= last.untilMs)
-      last = { untilMs: nowMs() + meshWideLifeMs, objects: readMeshWide(cluster, options) };
-    return last.objects.catch((error: unknown) => {
-      last = undefined;
-      throw error;
-    });
+    if (nowMs() < untilMs) return meshWide;
+    // The time counts from the end of a read, so that slow reads do not overlap.
+    [meshWide, untilMs] = [readMeshWide(cluster, options), Number.POSITIVE_INFINITY];
+    meshWide.then(
+      () => (untilMs = nowMs() + meshWideLifeMs),
+      () => (untilMs = nowMs()),
+    );
+    return meshWide;
   };
   // Pods that begin to move at the same time share one read of their namespace.
   const running = new Map<string, ReturnType<ReadSelectors>>();
