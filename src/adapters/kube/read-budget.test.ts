@@ -47,3 +47,16 @@ test('an answer that is too long or has timed out passes its turn on', async () 
     ['rejected', 'rejected', 'fulfilled'],
   );
 });
+
+test('an answer that waits for a stalled one ends at its own time-out', async () => {
+  const { budget, answer, read } = setUp();
+  const stalled = budget.limit(answer(50 * perMiB), 'a', new AbortController().signal)[Symbol.asyncIterator]();
+  for (let i = 0; i < 40 * perMiB; i++) await stalled.next();
+  const timeout = new AbortController();
+  const [ended, later] = [read('b', perMiB, timeout.signal), read('c', perMiB)];
+  for (let i = 0; i < 10; i++) await nextTurn();
+  timeout.abort();
+  await assert.rejects(ended);
+  await stalled.return?.();
+  await later;
+});

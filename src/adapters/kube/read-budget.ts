@@ -10,7 +10,7 @@ const shortBytes = 128 * 2 ** 10;
 export class ReadBudget {
   #bytes = 0;
   #isTurnTaken = false;
-  readonly #waiting = new TurnQueue<() => void>();
+  readonly #waiting = new TurnQueue<{ readonly resume: () => void; readonly signal: AbortSignal }>();
 
   /** Passes the chunks on, and counts them until the last one. Namespaces take turns, so that one cannot delay the others for long. */
   async *limit(chunks: AsyncIterable<Buffer>, namespace: string, signal: AbortSignal): AsyncIterable<Buffer> {
@@ -21,9 +21,8 @@ export class ReadBudget {
         this.#bytes += chunk.length;
         yield chunk;
         if (hasTurn || bytes <= shortBytes || this.#bytes <= sharedBytes) continue;
-        await this.#takeTurn(namespace);
+        await this.#takeTurn(namespace, signal);
         hasTurn = true;
-        signal.throwIfAborted();
       }
     } finally {
       this.#bytes -= bytes;
@@ -31,16 +30,19 @@ export class ReadBudget {
     }
   }
 
-  #takeTurn(namespace: string): Promise<void> {
-    return new Promise((resume) => {
-      this.#waiting.push(namespace, resume);
+  #takeTurn(namespace: string, signal: AbortSignal): Promise<void> {
+    return new Promise((resume, reject) => {
+      signal.throwIfAborted();
+      signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+      this.#waiting.push(namespace, { resume, signal });
       if (!this.#isTurnTaken) this.#passTurn();
     });
   }
 
   #passTurn(): void {
-    const resume = this.#waiting.shift();
-    this.#isTurnTaken = resume !== undefined;
-    resume?.();
+    let next = this.#waiting.shift();
+    while (next?.signal.aborted === true) next = this.#waiting.shift();
+    this.#isTurnTaken = next !== undefined;
+    next?.resume();
   }
 }

@@ -12,61 +12,65 @@ interface Context {
   readonly cluster: ApiServer;
   readonly log: Pick<Log, 'warn'>;
   readonly nowMs: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
 }
 
-const listsAtOnce = 5;
-/** A list ends with the first page that arrives after this time. */
-const longestListMs = 5000;
-/** The next list of a namespace waits this many times as long as the last one took. */
-const restFactor = 20;
+const awaitedAtOnce = 5;
+/** A slower list continues in the background. */
+const longestWaitMs = 2000;
+const mostLists = 10;
+/** The next list of a namespace begins after this many times the wait for the last one. */
+const restFactor = 10;
 const retryMs = 10_000;
 
 export class OwnerFinder {
   readonly #context: Context;
   /** The controllers of the ReplicaSets with pending pods, by `keyOf`. Undefined: not read yet. */
   #owners = new Map<string, Owner | undefined>();
-  /** By namespace. */
+  /** By namespace. Infinity while a list is running. */
   readonly #nextListMs = new Map<string, number>();
+  #lists = 0;
 
   constructor(context: Context) {
     this.#context = context;
   }
 
-  /** Replaces each ReplicaSet by its controller. */
+  /** Replaces each ReplicaSet by its controller, or sets `isOwnerUnread`. */
   async withOwners(pending: readonly Pending[]): Promise<readonly Pending[]> {
+    const { nowMs, sleep } = this.#context;
     const sets = pending.filter(isReplicaSet);
     this.#owners = new Map(sets.map(keyOf).map((key) => [key, this.#owners.get(key)]));
-    for (const [namespace, atMs] of this.#nextListMs)
-      if (atMs <= this.#context.nowMs()) this.#nextListMs.delete(namespace);
+    for (const [namespace, atMs] of this.#nextListMs) if (atMs <= nowMs()) this.#nextListMs.delete(namespace);
     const unread = sets.filter((set) => this.#isUnread(set) && !this.#nextListMs.has(set.namespace));
     const queue = Map.groupBy(unread, ({ namespace }) => namespace).entries();
     const work = async (): Promise<void> => {
-      for (const [namespace, wanted] of queue) await this.#read(namespace, wanted);
+      for (const [namespace, wanted] of queue)
+        if (this.#lists < mostLists) await Promise.race([this.#read(namespace, wanted), sleep(longestWaitMs)]);
     };
-    await Promise.all(Array.from({ length: listsAtOnce }, work));
-    const ownerOfSet = (set: Pending): Owner => this.#owners.get(keyOf(set)) ?? likelyOwner(set);
+    await Promise.all(Array.from({ length: awaitedAtOnce }, work));
+    const ownerOfSet = (set: Pending) => this.#owners.get(keyOf(set)) ?? ({ isOwnerUnread: true } as const);
     return pending.map((each) => (isReplicaSet(each) ? { ...each, ...ownerOfSet(each) } : each));
   }
 
   #isUnread(set: Pending): boolean {
-    return this.#owners.get(keyOf(set)) === undefined;
+    return this.#owners.has(keyOf(set)) && this.#owners.get(keyOf(set)) === undefined;
   }
 
   async #read(namespace: string, wanted: readonly Pending[]): Promise<void> {
     const { cluster, log, nowMs } = this.#context;
     const beganMs = nowMs();
-    const nextListMs = (): number => nowMs() + restFactor * (nowMs() - beganMs);
+    this.#nextListMs.set(namespace, Number.POSITIVE_INFINITY);
+    this.#lists++;
     try {
-      await list(cluster, `/apis/apps/v1/namespaces/${namespace}/replicasets`, metadataOnly, (set) => {
-        this.#keep(set as Named);
-        if (nowMs() - beganMs > longestListMs) throw new Error(`the list takes more than ${longestListMs / 1000} s`);
-      });
+      const path = `/apis/apps/v1/namespaces/${namespace}/replicasets`;
+      await list(cluster, path, metadataOnly, (set) => this.#keep(set as Named));
       for (const set of wanted) if (this.#isUnread(set)) this.#owners.set(keyOf(set), {});
-      this.#nextListMs.set(namespace, nextListMs());
+      this.#nextListMs.set(namespace, nowMs() + restFactor * Math.min(nowMs() - beganMs, longestWaitMs));
     } catch (err) {
-      log.warn({ err, namespace }, 'cannot list the ReplicaSets, so their names show the workloads');
-      this.#nextListMs.set(namespace, nextListMs() + retryMs);
+      log.warn({ err, namespace }, 'cannot list the ReplicaSets, so their pods wait');
+      this.#nextListMs.set(namespace, nowMs() + retryMs);
     }
+    this.#lists--;
   }
 
   #keep(set: Named): void {
@@ -74,12 +78,6 @@ export class OwnerFinder {
     if (this.#owners.has(key))
       this.#owners.set(key, owner === undefined ? {} : { kind: owner.kind, name: owner.name ?? '', uid: owner.uid });
   }
-}
-
-/** A Deployment names its ReplicaSets `NAME-HASH`. With that name, a workload whose move has failed stays stopped. */
-function likelyOwner({ name }: Pending): Owner {
-  const [, deployment] = /^(.+)-[a-z\d]{6,10}$/.exec(name) ?? [];
-  return deployment === undefined ? {} : { kind: 'Deployment', name: deployment, uid: undefined };
 }
 
 const isReplicaSet = ({ kind }: Pending): boolean => kind === 'ReplicaSet';

@@ -1,6 +1,7 @@
 // What the mover reads: the rules, the cluster, and the virtual machines.
 import { get, type IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readText } from '../../adapters/kube/read-text.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import type { Caches } from '../../apps/mover/pods/caches.ts';
@@ -38,7 +39,7 @@ type PodSources = Pick<
 >;
 
 export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): PodSources {
-  const owners = new OwnerFinder({ cluster, log, nowMs });
+  const owners = new OwnerFinder({ cluster, log, nowMs, sleep: (ms) => sleep(ms, undefined, { ref: false }) });
   let labelled = new Map<string, string | undefined>();
   return {
     isServed: (revision) => caches.served().has(revision),

@@ -28,7 +28,7 @@ export function outputCertificates(output: OutputFolder, secrets: Secrets, conte
 
 /**
  * Replaces each file atomically, the key first, as Istio's agent does. Returns false if a file could not be written.
- * The old key stays with the old chain, because a VM whose token has expired needs a pair that matches.
+ * If the chain fails, it tries to restore the old key, because a VM whose token has expired needs a pair that matches.
  */
 function writeFiles({ folder, mode }: OutputFolder, secrets: Secrets, { host, log }: Context): boolean {
   const write = (name: string, text: string): boolean => {

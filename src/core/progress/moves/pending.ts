@@ -29,6 +29,8 @@ export interface Pending {
   readonly kind: string;
   readonly name: string;
   readonly uid?: string | undefined;
+  /** The pods belong to a ReplicaSet whose controller is not known yet, so any stop of the namespace may be theirs. */
+  readonly isOwnerUnread?: true;
   /** Names by uid. */
   readonly pods: ReadonlyMap<string, string>;
   readonly from: string;

@@ -539,3 +539,12 @@ test('a hold or a rollback takes a pod that `fairway move` has only labelled wit
     ['a held', 'back rollback'],
   );
 });
+
+test('pods whose workload is not known yet do not move, and its stop stays', () => {
+  const cluster = new Cluster({}, ['shop/web/0']);
+  cluster.pass();
+  cluster.end(failed);
+  const unread = cluster.pending.map((each) => ({ ...each, name: 'web-1', isOwnerUnread: true as const }));
+  const [{ stops }, moves] = nextMoves(cluster.rules, cluster.schedule, unread, cluster.nowMs + dayMs);
+  assert.deepEqual([stops.map(({ name }) => name), moves], [['web'], []]);
+});

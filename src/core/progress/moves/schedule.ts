@@ -113,8 +113,9 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
     }
   for (const key of finished) tried.delete(key);
   const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
+  const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
   const applies = (stop: Stop): boolean =>
-    workloads.has(stopKey(stop)) && (isFailure(stop) || !begun.has(stopKey(stop)));
+    (workloads.has(stopKey(stop)) || unread.has(stop.namespace)) && (isFailure(stop) || !begun.has(stopKey(stop)));
   return { ...schedule, tried, stops: schedule.stops.filter(applies) };
 }
 
@@ -125,7 +126,7 @@ function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[
   const beginMs = beginTimes(rules, schedule, pending, nowMs);
   const triedOf = (uid: string, of: Pending) => lastTry(schedule, uid, of);
   const ranked = pending.flatMap((each) => {
-    if (beginMs(each) > nowMs) return [];
+    if (beginMs(each) > nowMs || (each.isOwnerUnread && !each.hasCrashed)) return [];
     const [uid, name] =
       each.pods.entries().find(([id]) => mayBegin(id) && triedOf(id, each) === undefined) ??
       each.pods.entries().find(([id]) => mayBegin(id) && (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
