@@ -175,6 +175,26 @@ test('pods keep a label that a Service selects, or that the unknown selector of 
   assert.deepEqual(await labelsOf(pods), ['b-2', 'b-2', 'a-1', 'a-1', 'b-2']);
 });
 
+/** The labels of pods with a-1 and without a label, in a namespace that is opted in. The namespace's labels are removed afterwards. */
+async function labelsWithNamespaceLabel(label: string): Promise<readonly (string | undefined)[]> {
+  kubectl(['label', 'namespace', 'opted', label]);
+  try {
+    await becomes(pod('opted', 'a-1'), label.endsWith('b-2') ? 'b-2' : 'a-1');
+    return await labelsOf([pod('opted', 'a-1'), pod('opted')]);
+  } finally {
+    kubectl(['label', 'namespace', 'opted', label.replace(/=.*/, '-')]);
+    await becomes(pod('opted', 'a-1'), 'b-2');
+  }
+}
+
+async function checkNamespaceLabels(): Promise<void> {
+  assert.deepEqual(await labelsWithNamespaceLabel('istio.io/rev=a-1'), ['a-1', 'b-2']);
+  assert.deepEqual(await labelsWithNamespaceLabel('istio-injection=enabled'), ['a-1', 'b-2']);
+  assert.deepEqual(await labelsWithNamespaceLabel('istio.io/rev=b-2'), ['b-2', 'b-2']);
+}
+
+test('pods keep their label while their namespace requests another revision', checkNamespaceLabels);
+
 const rows = {
   namespace: ['shop', 'excluded', 'opted', 'ahead', 'mist', 'twin', 'istio-system'],
   revision: [undefined, '', 'a-1', 'b-2', 'gone', 'lost', 'stable'],
@@ -310,6 +330,7 @@ test('every pod gets the same label as from the webhook with remutateAfter: 0', 
   );
   assert.deepEqual(differences, []);
   assert.ok(new Set(byPolicy).size > 4, 'too few different results');
+  await checkNamespaceLabels();
   kubectl(['delete', 'mutatingwebhookconfiguration', 'fairway-1-krispr']);
   await stopReplicas();
 });

@@ -3,7 +3,15 @@
 // that injectors read the new label. Ages and warnings are not supported, because expressions cannot read other
 // objects. This file creates the policy, its binding, and the definition of the tables.
 import { localConfigKey } from '../../rollout/mutate/index.ts';
-import { dataplaneModeKey, injectedKeys, injectKey, operatingSystemKeys, revisionKey } from '../../workload/index.ts';
+import {
+  dataplaneModeKey,
+  defaultRevision,
+  injectedKeys,
+  injectionKey,
+  injectKey,
+  operatingSystemKeys,
+  revisionKey,
+} from '../../workload/index.ts';
 import { requestingSuffix, tableLabel, tableLabelValue } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
@@ -169,7 +177,11 @@ const conditions: readonly KubeObject[] = [
   },
 ];
 
+const namespaceLabel = (key: string): string => `namespaceObject.metadata.?labels[?"${key}"]`;
+/** As `requestedByNamespace`. It is part of the patch, because match conditions cannot read the namespace. */
+const requested = `(${namespaceLabel(injectionKey)}.hasValue() ? "${defaultRevision}" : ${namespaceLabel(revisionKey)}.orValue(${desired}))`;
+
 /** A JSON patch, because an apply configuration rejects pods whose lists contain a key twice, which the API allows. */
-const patch = `has(object.metadata.labels)
+const patch = `${label} != "" && ${requested} != ${desired} ? [] : has(object.metadata.labels)
   ? [JSONPatch{op: "add", path: "/metadata/labels/" + jsonpatch.escapeKey("${revisionKey}"), value: ${desired}}]
   : [JSONPatch{op: "add", path: "/metadata/labels", value: {"${revisionKey}": ${desired}}}]`;

@@ -47,6 +47,22 @@ const rows: readonly Row[] = [
   ['a tie keeps even a retired label', { label: '1-20-0', namespace: 'tied', days: 90 }, 'leave unresolved !'],
   ['no injector serves the new one', { label: '1-23-4', namespace: 'ahead', days: 90 }, 'leave wanted-unserved !'],
   ['already on it, but it is retired', { label: '1-27-0', namespace: 'ahead' }, 'leave wanted-unserved !'],
+  [
+    'the namespace requests the old revision',
+    { label: '1-23-4', requested: '1-23-4', days: 90 },
+    'leave namespace-label',
+  ],
+  ['the namespace requests the new revision', { label: '1-23-4', requested: '1-24-5', days: 90 }, 'label age 1-24-5'],
+  [
+    'the namespace has a label, but may soon lose it',
+    { label: '1-20-0', requested: '1-23-4' },
+    'label retired 1-24-5 !',
+  ],
+  [
+    'no label, opted in, in a namespace with a label',
+    { label: undefined, namespace: 'opted-in', requested: 'default' },
+    'label unlabelled 1-24-5',
+  ],
   ['a tag', { label: 'stable', days: 90 }, 'leave tag'],
   ['retired, deployed just now', { label: '1-20-0', days: 0 }, 'label retired 1-24-5 !'],
   ['served by no injector, deployed just now', { label: '1-19-0', days: 0 }, 'label unserved 1-24-5 !'],

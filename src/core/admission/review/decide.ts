@@ -8,6 +8,7 @@
 //   the label is the current revision, and served     keep
 //   the label is a revision tag                       keep
 //   no injector serves the current revision           keep, with a warning
+//   the namespace's label requests another revision   keep a served label, although a hold or a rule below would change it
 //   only the injector of its label selects the pod    keep, with a warning, although a hold or a rule below would change it
 //   an owner or a Service selects by the label        keep, with a warning, although a rule below would change it
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
@@ -126,6 +127,9 @@ function leave(because: LeaveReason, note?: string): Verdict {
 }
 
 function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Verdict {
+  // The proxy would not change, but the policies that select the old label would lose the pod.
+  const { label, requested = revision } = pod;
+  if (requested !== revision && label !== undefined && isServed(label, context)) return leave('namespace-label');
   if (pod.isInjected?.() === true && !pod.isInjected(revision))
     return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
   const selection = selectionOf(pod, context.selectors);

@@ -3,7 +3,14 @@
 import { type Holds } from '../../rollout/hold/index.ts';
 import { outsideMesh, type PatchOperation, type Subject } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import { brokenAgentReason, limitName, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
+import {
+  brokenAgentReason,
+  limitName,
+  requestedByNamespace,
+  revisionKey,
+  textMap,
+  versionOfRevision,
+} from '../../workload/index.ts';
 import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
@@ -86,6 +93,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       label: label === '' ? undefined : label,
       labels,
       isOutside,
+      requested: requestedByNamespace(context.namespaceLabels(namespace) ?? {}),
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),

@@ -30,7 +30,7 @@ export function changeOf(
       ? 'rejected'
       : provenKinds?.of(origin, revisionBehind(revision)));
   if (verdict.kind === 'leave') {
-    const isUsual = verdict.because === 'current' || verdict.because === 'young';
+    const isUsual = ['current', 'young', 'namespace-label'].includes(verdict.because);
     return keepEarlierKind(subject, label, context, isUsual ? lastKind(label) : undefined);
   }
   const { patch, warnings } = labelPod(subject, verdict.revision, context);
