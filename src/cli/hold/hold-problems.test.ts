@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { listServer } from '../shared/testing/list-server.ts';
 import { readHoldProblems } from './hold-problems.ts';
 
 const policy = { metadata: { name: 'deny', namespace: 'shop', labels: { 'istio.io/rev': 'b-2' } } };
@@ -120,3 +121,10 @@ for (const isInTemplate of [true, false])
       isInTemplate,
     );
   });
+
+test('new pods do not follow a hold if a Service selects them by their revision', async () => {
+  const service = { metadata: { name: 'web', namespace: 'shop' }, spec: { selector: { 'istio.io/rev': 'b-2' } } };
+  const cluster = listServer({ services: [service], pods: [injectedPod('b-2')] }) as Cluster;
+  const problems = await readHoldProblems(cluster, { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' });
+  assert.match(problems.find(({ code }) => code === 'hold-ignored')?.message ?? '', /shop\/Service\/web/);
+});

@@ -44,7 +44,17 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...(await readKeptAgents(cluster, pods, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
   ];
-  return [...(await readLostObjects(cluster, pods, hold)), ...ignoring];
+  const lost = await readLostObjects(cluster, pods, hold);
+  return [...lost, ...serviceProblems(lost, hold), ...ignoring];
+}
+
+/** Krispr keeps the label of pods that a Service selects by it. */
+function serviceProblems(lost: readonly Problem[], { namespace }: Hold): readonly Problem[] {
+  const services = lost.flatMap(({ path = '' }) => (path.startsWith(`${namespace}/Service/`) ? path : []));
+  if (services.length === 0) return [];
+  const message = `new pods of ${listNames(services)} do not follow the hold, because they are selected by the label ${revisionKey}`;
+  const hint = 'remove that label from the selector';
+  return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
 }
 
 /** The objects that select these pods only with their present revision. */

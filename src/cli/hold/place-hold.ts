@@ -1,18 +1,10 @@
 // Writes a hold and checks that it takes effect. An owner cannot read webhook configurations or Krispr's rules, so the
 // checks create pods by dry run.
 import { namesInjector } from '../../core/admission/injectors/index.ts';
-import {
-  activeHolds,
-  describeHold,
-  type Hold,
-  holdConfigMap,
-  holdName,
-  latestEndMs,
-  releaseCommand,
-} from '../../core/rollout/hold/index.ts';
+import { activeHolds, describeHold, type Hold, releaseCommand } from '../../core/rollout/hold/index.ts';
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
-import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { asObject, type JsonObject, objectAt, textAt, textsAt } from '../../core/std/json.ts';
+import { UsageError } from '../../core/std/errors.ts';
+import { objectAt, textsAt } from '../../core/std/json.ts';
 import {
   overridingLabel,
   relabelHint,
@@ -20,11 +12,11 @@ import {
   revisionKey,
   revisionName,
 } from '../../core/workload/index.ts';
-import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
-import { sendRequest } from '../shared/send-request.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
+import { deleteHold, send, writeHold } from './write-hold.ts';
 
 interface Clock {
   readonly nowMs: number;
@@ -45,7 +37,7 @@ export async function placeHold(cluster: ApiServer, hold: Hold, clock: Clock): P
   await checkInjection(cluster, hold);
   if ((await readSilentRevisions(cluster)).includes(revision))
     throw notRunning(revision, 'its control plane has no ready pod');
-  await writeHold(cluster, hold, stored[0]);
+  await writeHold(cluster, hold, { stored: stored[0], isActive: active !== undefined }, clock.sleep);
   const pod = await waitForEffect(cluster, hold, clock);
   if (pod.kind === 'rejected') return `the hold is not checked, because a dry-run pod was rejected: ${pod.message}`;
   if (pod.injected === revision) return undefined;
@@ -111,18 +103,6 @@ async function isServed(cluster: ApiServer, { namespace, revision }: Target): Pr
   return pod.kind === 'created' && pod.injected !== undefined && revisionName(pod.injected) === revision;
 }
 
-/** A ConfigMap that is too old for the new end is recreated. */
-async function writeHold(cluster: ApiServer, hold: Hold, stored: unknown): Promise<void> {
-  const [path, body] = [configMapsPath(hold.namespace), holdConfigMap(hold)];
-  const isReused = stored !== undefined && hold.untilMs <= latestEndMs(stored);
-  if (stored !== undefined && !isReused) await deleteHold(cluster, hold.namespace);
-  await send(cluster, isReused ? { method: 'PUT', path: `${path}/${holdName}`, body } : { method: 'POST', path, body });
-}
-
-export async function deleteHold(cluster: ApiServer, namespace: string): Promise<void> {
-  await send(cluster, { method: 'DELETE', path: `${configMapsPath(namespace)}/${holdName}` });
-}
-
 const pauseMs = 250;
 const maxWaitMs = 10_000;
 
@@ -139,16 +119,4 @@ async function waitForEffect(cluster: ApiServer, { namespace, revision }: Hold, 
 export async function tryPod(cluster: ApiServer, namespace: string, label: string) {
   const pod = await dryRunPod(cluster, namespace, { [revisionKey]: label });
   return pod.kind === 'rejected' || pod.injected === undefined ? pod : { ...pod, injected: revisionName(pod.injected) };
-}
-
-function configMapsPath(namespace: string): string {
-  return `/api/v1/namespaces/${namespace}/configmaps`;
-}
-
-async function send(cluster: ApiServer, request: ClusterRequest): Promise<JsonObject> {
-  const { status, body } = await sendRequest(cluster, request);
-  if (status < 300) return asObject(body);
-  const message = `${request.method} ${request.path}: ${textAt(asObject(body), 'message') ?? `HTTP ${status}`}`;
-  if (status === 409 || status === 429 || status >= 500) throw new TransientError(message, { hint: 'try again' });
-  throw new UsageError(message, { hint: 'name a namespace in which you have the role `edit` with -n' });
 }

@@ -25,8 +25,9 @@ import { loadFleetFile } from '../shared/rollout-files.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readHoldProblems } from './hold-problems.ts';
 import { readNewPodProblems } from './new-pods.ts';
-import { deleteHold, placeHold } from './place-hold.ts';
+import { placeHold } from './place-hold.ts';
 import { readReleaseWarnings } from './release-warnings.ts';
+import { deleteHold } from './write-hold.ts';
 
 export interface HoldFlags extends ClusterAccess {
   readonly namespace?: string;

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { dayMs } from '../../core/std/duration.ts';
+import type { ClusterRequest } from '../../ports/cluster.ts';
+import { writeHold } from './write-hold.ts';
+
+const hold = { namespace: 'shop', revision: 'a-1', untilMs: 40 * dayMs, because: 'x' };
+const stored = { metadata: { creationTimestamp: '1970-01-01T00:00:00Z' } };
+
+for (const [what, statuses, expected] of [
+  ['recreates the ConfigMap', [409, 200, 201], /^dry-run DELETE POST done$/],
+  ['keeps the old hold if the new one would be rejected', [403], /^dry-run UsageError: the hold keeps its old end/],
+  ['repeats a failed creation', [409, 200, 403, 500, 201], /^dry-run DELETE POST POST POST done$/],
+  ['accepts a creation whose answer was lost', [409, 200, 504, 409], /^dry-run DELETE POST POST done$/],
+  ['says that the old hold is gone', [409, 200], /^dry-run DELETE( POST){6} TransientError: the old hold is deleted/],
+] as const)
+  test(`a renewal beyond 30 days ${what}`, async () => {
+    const requests: string[] = [];
+    const send = ({ method, path }: ClusterRequest) => {
+      const status = statuses[requests.length] ?? 500;
+      requests.push(path.includes('dryRun') ? 'dry-run' : method);
+      return Promise.resolve({ status, body: status === 409 ? { reason: 'AlreadyExists' } : {} });
+    };
+    const written = writeHold({ send }, hold, { stored, isActive: true }, () => Promise.resolve());
+    const result = await written.then(() => 'done', String);
+    assert.match([...requests, result].join(' '), expected);
+  });

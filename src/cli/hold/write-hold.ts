@@ -1,0 +1,73 @@
+// Writes and deletes the ConfigMap of a hold.
+import { type Hold, holdConfigMap, holdName, latestEndMs } from '../../core/rollout/hold/index.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { asObject, type JsonObject, textAt } from '../../core/std/json.ts';
+import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
+import { sendRequest } from '../shared/send-request.ts';
+
+interface Earlier {
+  /** The ConfigMap, if there is one. */
+  readonly stored: unknown;
+  readonly isActive: boolean;
+}
+
+type Sleep = (ms: number) => Promise<void>;
+
+/** A ConfigMap that is too old for the new end is recreated. */
+export async function writeHold(cluster: ApiServer, hold: Hold, { stored, isActive }: Earlier, sleep: Sleep) {
+  const create = { method: 'POST', path: configMapsPath(hold.namespace), body: holdConfigMap(hold) } as const;
+  if (stored === undefined) return void (await send(cluster, create));
+  if (hold.untilMs <= latestEndMs(stored))
+    return void (await send(cluster, { ...create, method: 'PUT', path: `${create.path}/${holdName}` }));
+  if (isActive) await checkCreation(cluster, create);
+  await deleteHold(cluster, hold.namespace);
+  await recreate(cluster, create, sleep);
+}
+
+/** The API server checks quotas and policies before it finds the old ConfigMap, which gives 409. */
+async function checkCreation(cluster: ApiServer, create: ClusterRequest): Promise<void> {
+  const { status, body } = await sendRequest(cluster, { ...create, path: `${create.path}?dryRun=All` });
+  if (status < 300 || status === 409) return;
+  const message = `the hold keeps its old end, because a renewal needs a new ConfigMap: ${reasonOf(status, body)}`;
+  throw new (isTransient(status) ? TransientError : UsageError)(message, { hint: 'remove the cause, and try again' });
+}
+
+const pausesMs = [250, 500, 1000, 2000, 4000];
+
+/** A quota counts a deleted object for a moment. 409 means that an earlier try has succeeded without an answer. */
+async function recreate(cluster: ApiServer, create: ClusterRequest, sleep: Sleep): Promise<void> {
+  const noAnswer = (error: unknown) => ({ status: 503, body: { message: String(error) } });
+  for (let tries = 0; ; tries++) {
+    const { status, body } = await sendRequest(cluster, create).catch(noAnswer);
+    if (status < 300 || (status === 409 && tries > 0 && textAt(asObject(body), 'reason') === 'AlreadyExists')) return;
+    const pauseMs = pausesMs[tries];
+    if (pauseMs === undefined || status === 409)
+      throw new TransientError(
+        `the old hold is deleted, but the new one cannot be created: ${reasonOf(status, body)}`,
+        {
+          hint: 'run the command again now, because pods follow rollouts.yml without a hold',
+        },
+      );
+    await sleep(pauseMs);
+  }
+}
+
+export async function deleteHold(cluster: ApiServer, namespace: string): Promise<void> {
+  await send(cluster, { method: 'DELETE', path: `${configMapsPath(namespace)}/${holdName}` });
+}
+
+function configMapsPath(namespace: string): string {
+  return `/api/v1/namespaces/${namespace}/configmaps`;
+}
+
+export async function send(cluster: ApiServer, request: ClusterRequest): Promise<JsonObject> {
+  const { status, body } = await sendRequest(cluster, request);
+  if (status < 300) return asObject(body);
+  const message = `${request.method} ${request.path}: ${reasonOf(status, body)}`;
+  if (isTransient(status)) throw new TransientError(message, { hint: 'try again' });
+  throw new UsageError(message, { hint: 'name a namespace in which you have the role `edit` with -n' });
+}
+
+const isTransient = (status: number): boolean => status === 409 || status === 429 || status >= 500;
+
+const reasonOf = (status: number, body: unknown): string => textAt(asObject(body), 'message') ?? `HTTP ${status}`;
