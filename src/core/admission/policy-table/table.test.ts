@@ -81,3 +81,11 @@ const kinds: readonly (readonly [kind: string, keys: readonly string[]])[] = [
 ];
 for (const [kind, keys] of kinds)
   test(`keys of a ${kind}`, () => assert.deepEqual(selectingKeys({ namespace: 'n', kind, name: 'web' }), keys));
+
+test('the keys of a Deployment with a long name include the shortened names of its ReplicaSets', () => {
+  const keys = selectingKeys({ namespace: 'n', kind: 'Deployment', name: 'a'.repeat(244) });
+  assert.deepEqual(
+    keys.slice(1),
+    [244, 243, 242].map((length) => `n/ReplicaSet/${'a'.repeat(length)}`),
+  );
+});

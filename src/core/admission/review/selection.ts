@@ -99,8 +99,16 @@ export function selectingKeys({
   controller,
 }: Pick<OwnerRecord, 'namespace' | 'kind' | 'name' | 'controller'>): readonly string[] {
   const own = `${namespace}/${kind}/${name}`;
-  if (kind === 'ReplicaSet' && controller !== undefined) return [own, `${namespace}/ReplicaSet/${controller.name}`];
-  return ownsPods.has(kind) ? [own] : [own, `${namespace}/ReplicaSet/${name}`];
+  if (kind === 'ReplicaSet' && controller !== undefined) return [own, ...replicaSetKeys(namespace, controller.name)];
+  return ownsPods.has(kind) ? [own] : [own, ...replicaSetKeys(namespace, name)];
+}
+
+/** Kubernetes shortens a longer name, so that `NAME-HASH` has at most 253 characters. A hash has up to 10. */
+const longestKeptName = 242;
+
+function replicaSetKeys(namespace: string, name: string): readonly string[] {
+  const count = Math.max(0, name.length - longestKeptName) + 1;
+  return Array.from({ length: count }, (_, cut) => `${namespace}/ReplicaSet/${name.slice(0, name.length - cut)}`);
 }
 
 const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);
