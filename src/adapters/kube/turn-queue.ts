@@ -13,7 +13,9 @@ export class TurnQueue<T> {
   }
 
   shift(): T | undefined {
-    const [[namespace, [entry, ...others]] = ['', []]] = this.#entries;
+    const [first] = this.#entries;
+    if (first === undefined) return undefined;
+    const [namespace, [entry, ...others]] = first;
     this.#entries.delete(namespace);
     if (others.length > 0) this.#entries.set(namespace, others);
     return entry;

@@ -20,7 +20,7 @@ const awaitedAtOnce = 5;
 const longestWaitMs = 2000;
 const mostLists = 10;
 /** The next list of a namespace begins after this many times the wait for the last one. */
-const restFactor = 10;
+const pauseFactor = 10;
 const retryMs = 10_000;
 
 export class OwnerFinder {
@@ -65,7 +65,7 @@ export class OwnerFinder {
       const path = `/apis/apps/v1/namespaces/${namespace}/replicasets`;
       await list(cluster, path, metadataOnly, (set) => this.#keep(set as Named));
       for (const set of wanted) if (this.#isUnread(set)) this.#owners.set(keyOf(set), {});
-      this.#nextListMs.set(namespace, nowMs() + restFactor * Math.min(nowMs() - beganMs, longestWaitMs));
+      this.#nextListMs.set(namespace, nowMs() + pauseFactor * Math.min(nowMs() - beganMs, longestWaitMs));
     } catch (err) {
       log.warn({ err, namespace }, 'cannot list the ReplicaSets, so their pods wait');
       this.#nextListMs.set(namespace, nowMs() + retryMs);

@@ -14,5 +14,8 @@ for (const [owner, findings] of [
     ];
     const status = { currentRevision: 'old', updateRevision: 'new' };
     const web = { kind: 'StatefulSet', metadata: { namespace: 'shop', name: 'web' }, spec: {}, status };
-    assert.equal((await readStuck(listServer({ pods }), [web] as Parameters<typeof readStuck>[1])).length, findings);
+    assert.equal(
+      (await readStuck(listServer({ pods }), [web] as unknown as Parameters<typeof readStuck>[1])).length,
+      findings,
+    );
   });
