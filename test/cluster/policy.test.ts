@@ -10,6 +10,7 @@ import type { Connection } from '../../src/adapters/kube/connect.ts';
 import { tableObject, tableResource } from '../../src/core/admission/install/index.ts';
 import { missingWrites, shards } from '../../src/core/admission/policy-table/index.ts';
 import { holdConfigMap } from '../../src/core/rollout/hold/index.ts';
+import { unserved } from '../../src/core/workload/index.ts';
 import { affinityFor } from './affinity-for.ts';
 import type { FakeInjector } from './fake-injector.ts';
 import { install } from './install.ts';
@@ -180,6 +181,7 @@ async function labelsWithNamespaceLabel(label: string): Promise<readonly (string
   kubectl(['label', 'namespace', 'opted', label]);
   try {
     await becomes(pod('opted', 'a-1'), label.endsWith('b-2') ? 'b-2' : 'a-1');
+    assert.equal(await labelOf(pod('opted', unserved)), 'b-2', 'doctor needs this');
     return await labelsOf([pod('opted', 'a-1'), pod('opted')]);
   } finally {
     kubectl(['label', 'namespace', 'opted', label.replace(/=.*/, '-')]);

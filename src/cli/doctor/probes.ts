@@ -1,9 +1,9 @@
 // Creates pods by server-side dry run, to find out which label they get and which injector adds a proxy.
 
 import type { Probe } from '../../core/admission/injectors/index.ts';
-import { type Labels, movedProxyKey, revisionKey } from '../../core/workload/index.ts';
+import { type Labels, movedProxyKey, revisionKey, unserved } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
+import { dryRunPod } from '../shared/dry-run-pod.ts';
 
 export interface Trial {
   readonly cluster: Cluster;

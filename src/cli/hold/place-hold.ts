@@ -11,10 +11,11 @@ import {
   requestedByNamespace,
   revisionKey,
   revisionName,
+  unserved,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
-import { dryRunPod, unserved } from '../shared/dry-run-pod.ts';
+import { dryRunPod } from '../shared/dry-run-pod.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { deleteHold, send, writeHold } from './write-hold.ts';
 

@@ -1,9 +1,9 @@
 // What can break after a hold is released. An owner cannot read rollouts.yml, so a dry run shows the next revision.
 import type { Problem } from '../../core/std/errors.ts';
+import { unserved } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
 import type { Target } from '../shared/change/namespace-sidecars.ts';
-import { unserved } from '../shared/dry-run-pod.ts';
 import { readLostObjects } from './hold-problems.ts';
 import { readNewPodProblems } from './new-pods.ts';
 import { tryPod } from './place-hold.ts';

@@ -25,9 +25,6 @@ import { injectedResources } from './injected-resources.ts';
 import { notAnApiServer } from './list-objects.ts';
 import { sendRequest } from './send-request.ts';
 
-/** A revision that no injector serves. Krispr must replace it. */
-export const unserved = 'fairway-doctor';
-
 /** Krispr skips a pod with these annotations, so its label reaches the injectors. */
 export const pastKrispr: Labels = { [localConfigKey]: 'true' };
 

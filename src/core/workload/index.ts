@@ -50,6 +50,7 @@ export {
   templatesKey,
   textMap,
   uninjectedNamespaces,
+  unserved,
 } from './labels.ts';
 export {
   isConfiguration,

@@ -26,6 +26,9 @@ export const revisionKey = 'istio.io/rev';
 /** The name of a control plane that was installed without one, and of the revision tag that can take its place. */
 export const defaultRevision = 'default';
 
+/** A revision that no injector serves. Dry runs use it to test Krispr, which must replace it. */
+export const unserved = 'fairway-doctor';
+
 /** Label of a webhook configuration: the revision tag that it serves. */
 export const revisionTagKey = 'istio.io/tag';
 

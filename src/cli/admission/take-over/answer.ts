@@ -9,11 +9,11 @@ import {
 import { injectConfigurationName, krisprConfigurationName } from '../../../core/admission/install/index.ts';
 import { localConfigKey } from '../../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../../core/std/errors.ts';
-import { mayHaveSidecars, revisionKey, selectableLabels } from '../../../core/workload/index.ts';
+import { mayHaveSidecars, revisionKey, selectableLabels, unserved } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { namespacesOf } from '../../shared/cluster-objects.ts';
 import { readDeployedRules } from '../../shared/deployed-rules.ts';
-import { dryRunPod, unserved } from '../../shared/dry-run-pod.ts';
+import { dryRunPod } from '../../shared/dry-run-pod.ts';
 import { noneIfForbidden } from '../../shared/list-objects.ts';
 import { namespacesForPods } from '../../shared/trial-namespaces.ts';
 

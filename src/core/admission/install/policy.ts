@@ -11,6 +11,7 @@ import {
   injectKey,
   operatingSystemKeys,
   revisionKey,
+  unserved,
 } from '../../workload/index.ts';
 import { requestingSuffix, tableLabel, tableLabelValue } from '../policy-table/index.ts';
 import { jobUidKeys, templateHashKeys } from '../review/index.ts';
@@ -181,7 +182,10 @@ const namespaceLabel = (key: string): string => `namespaceObject.metadata.?label
 /** As `requestedByNamespace`. It is part of the patch, because match conditions cannot read the namespace. */
 const requested = `(${namespaceLabel(injectionKey)}.hasValue() ? "${defaultRevision}" : ${namespaceLabel(revisionKey)}.orValue(${desired}))`;
 
+/** The table does not list the served revisions. So every label stays, except the one with which `doctor` tests the policy. */
+const isKept = `!(${label} in ["", "${unserved}"]) && ${requested} != ${desired}`;
+
 /** A JSON patch, because an apply configuration rejects pods whose lists contain a key twice, which the API allows. */
-const patch = `${label} != "" && ${requested} != ${desired} ? [] : has(object.metadata.labels)
+const patch = `${isKept} ? [] : has(object.metadata.labels)
   ? [JSONPatch{op: "add", path: "/metadata/labels/" + jsonpatch.escapeKey("${revisionKey}"), value: ${desired}}]
   : [JSONPatch{op: "add", path: "/metadata/labels", value: {"${revisionKey}": ${desired}}}]`;

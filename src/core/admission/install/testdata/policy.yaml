@@ -549,7 +549,7 @@ spec:
     - patchType: JSONPatch
       jsonPatch:
         expression: |-
-          object.metadata.?labels[?"istio.io/rev"].orValue("") != "" && (namespaceObject.metadata.?labels[?"istio-injection"].hasValue() ? "default" : namespaceObject.metadata.?labels[?"istio.io/rev"].orValue(params.spec.revisions[?request.namespace].orValue(""))) != params.spec.revisions[?request.namespace].orValue("") ? [] : has(object.metadata.labels)
+          !(object.metadata.?labels[?"istio.io/rev"].orValue("") in ["", "fairway-doctor"]) && (namespaceObject.metadata.?labels[?"istio-injection"].hasValue() ? "default" : namespaceObject.metadata.?labels[?"istio.io/rev"].orValue(params.spec.revisions[?request.namespace].orValue(""))) != params.spec.revisions[?request.namespace].orValue("") ? [] : has(object.metadata.labels)
             ? [JSONPatch{op: "add", path: "/metadata/labels/" + jsonpatch.escapeKey("istio.io/rev"), value: params.spec.revisions[?request.namespace].orValue("")}]
             : [JSONPatch{op: "add", path: "/metadata/labels", value: {"istio.io/rev": params.spec.revisions[?request.namespace].orValue("")}}]
   failurePolicy: Ignore
