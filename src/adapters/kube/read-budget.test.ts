@@ -22,7 +22,7 @@ function setUp() {
   return { budget, state, answer, read };
 }
 
-test('100 answers of 30 MiB need less than 80 MiB, and another namespace waits for at most two of them', async () => {
+test('100 answers of 30 MiB need less than 80 MiB, and answers for other namespaces do not wait for all of them', async () => {
   const { state, read } = setUp();
   const many = Array.from({ length: 100 }, () => read('tenant', 30 * perMiB));
   await Promise.race(many);

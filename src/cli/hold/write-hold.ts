@@ -16,15 +16,18 @@ type Sleep = (ms: number) => Promise<void>;
 /** A ConfigMap that is too old for the new end is recreated. */
 export async function writeHold(cluster: ApiServer, hold: Hold, { stored, isActive }: Earlier, sleep: Sleep) {
   const create = { method: 'POST', path: configMapsPath(hold.namespace), body: holdConfigMap(hold) } as const;
-  if (stored === undefined) return void (await send(cluster, create));
-  if (hold.untilMs <= latestEndMs(stored))
-    return void (await send(cluster, { ...create, method: 'PUT', path: `${create.path}/${holdName}` }));
-  if (isActive) await checkCreation(cluster, create);
-  await deleteHold(cluster, hold.namespace);
-  await recreate(cluster, create, sleep);
+  if (stored === undefined) {
+    await send(cluster, create);
+  } else if (hold.untilMs <= latestEndMs(stored)) {
+    await send(cluster, { ...create, method: 'PUT', path: `${create.path}/${holdName}` });
+  } else {
+    if (isActive) await checkCreation(cluster, create);
+    await deleteHold(cluster, hold.namespace);
+    await recreate(cluster, create, sleep);
+  }
 }
 
-/** The API server checks quotas and policies before it finds the old ConfigMap, which gives 409. */
+/** 409 counts as success: the API server checks quotas and policies first, and only then finds the old ConfigMap. */
 async function checkCreation(cluster: ApiServer, create: ClusterRequest): Promise<void> {
   const { status, body } = await sendRequest(cluster, { ...create, path: `${create.path}?dryRun=All` });
   if (status < 300 || status === 409) return;
@@ -34,7 +37,7 @@ async function checkCreation(cluster: ApiServer, create: ClusterRequest): Promis
 
 const pausesMs = [250, 500, 1000, 2000, 4000];
 
-/** A quota counts a deleted object for a moment. 409 means that an earlier try has succeeded without an answer. */
+/** Retries, because a quota still counts the deleted ConfigMap for a moment. 409 on a retry means that an earlier request succeeded. */
 async function recreate(cluster: ApiServer, create: ClusterRequest, sleep: Sleep): Promise<void> {
   const noAnswer = (error: unknown) => ({ status: 503, body: { message: String(error) } });
   for (let tries = 0; ; tries++) {

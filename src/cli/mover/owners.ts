@@ -15,11 +15,13 @@ interface Context {
   readonly sleep: (ms: number) => Promise<void>;
 }
 
+/** The number of lists that a pass waits for at the same time. */
 const awaitedAtOnce = 5;
-/** A slower list continues in the background. */
+/** A pass waits this long for a list. The list then continues in the background. */
 const longestWaitMs = 2000;
+/** The limit for all running lists, including those in the background. */
 const mostLists = 10;
-/** The next list of a namespace begins after this many times the wait for the last one. */
+/** If a pass has waited 1 s for a namespace, that namespace is not listed again for 10 s. */
 const pauseFactor = 10;
 const retryMs = 10_000;
 
@@ -27,7 +29,7 @@ export class OwnerFinder {
   readonly #context: Context;
   /** The controllers of the ReplicaSets with pending pods, by `keyOf`. Undefined: not read yet. */
   #owners = new Map<string, Owner | undefined>();
-  /** By namespace. Infinity while a list is running. */
+  /** When each namespace may be listed again. Infinity while its list is running. */
   readonly #nextListMs = new Map<string, number>();
   #lists = 0;
 

@@ -9,7 +9,7 @@ import type { Folders } from './layout.ts';
  * /tmp, files are left out too, because there can be thousands. The entries can disappear at any time.
  *
  * The owner of `$0` can replace it by a link at any time too. So root resolves that path once, and writes only into `$1`.
- * The same goes for an entry: `mount` follows a link and `stat` does not, so a mount of another file is undone.
+ * The owner can also replace an entry by a link, which `mount` follows. So the script unmounts it if `stat` shows another file.
  */
 export const coverScript = `
 [ -d "$0" ] || exit 0

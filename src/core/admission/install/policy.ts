@@ -182,7 +182,7 @@ const namespaceLabel = (key: string): string => `namespaceObject.metadata.?label
 /** As `requestedByNamespace`. It is part of the patch, because match conditions cannot read the namespace. */
 const requested = `(${namespaceLabel(injectionKey)}.hasValue() ? "${defaultRevision}" : ${namespaceLabel(revisionKey)}.orValue(${desired}))`;
 
-/** The table does not list the served revisions. So every label stays, except the one with which `doctor` tests the policy. */
+/** The verdict `namespace-label`. The table lacks the served revisions, so any label stays, except the test label of `doctor`. */
 const isKept = `!(${label} in ["", "${unserved}"]) && ${requested} != ${desired}`;
 
 /** A JSON patch, because an apply configuration rejects pods whose lists contain a key twice, which the API allows. */

@@ -29,7 +29,7 @@ export interface Pending {
   readonly kind: string;
   readonly name: string;
   readonly uid?: string | undefined;
-  /** The pods belong to a ReplicaSet whose controller is not known yet, so any stop of the namespace may be theirs. */
+  /** The controller of the pods' ReplicaSet is not known yet. The pods wait, because that workload may be stopped. */
   readonly isOwnerUnread?: true;
   /** Names by uid. */
   readonly pods: ReadonlyMap<string, string>;

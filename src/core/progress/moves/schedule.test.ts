@@ -540,7 +540,7 @@ test('a hold or a rollback takes a pod that `fairway move` has only labelled wit
   );
 });
 
-test('pods whose workload is not known yet do not move, and its stop stays', () => {
+test('pods whose workload is not known yet do not move, and the stops of their namespace stay', () => {
   const cluster = new Cluster({}, ['shop/web/0']);
   cluster.pass();
   cluster.end(failed);

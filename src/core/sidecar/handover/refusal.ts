@@ -97,7 +97,7 @@ const portAnnotations = [
   ['proxy.istio.io/config', /^(?![ \t]*#).*?\b(?:status_?port|proxy_?admin_?port)["']? *:/im],
 ] as const;
 
-/** Without these files or variables the bridge might get ready, and lose requests. A proxy's own command may provide them too. */
+/** A bridge lacks the proxy's envFrom, command and subPath mounts. It might still get ready, and then lose requests. */
 function settingsRefusal(pod: Pod): Refusal | undefined {
   const { volumeMounts = [], envFrom = [], command = [] } = proxyOf(pod) ?? {};
   const hint = 'restart the pod instead';
