@@ -24,6 +24,10 @@ const firstMinor = {
 
 type AgentSetting = keyof typeof firstMinor;
 
+const newestSetting = (Object.keys(firstMinor) as AgentSetting[]).reduce((a, b) =>
+  firstMinor[b] > firstMinor[a] ? b : a,
+);
+
 /**
  * What an image without a version is treated as. Istio has no patches for older versions, and newer agents support
  * everything that this one does.
@@ -56,7 +60,7 @@ export function proberSettings(path: string, kind: string | undefined): readonly
 
 /** The paths in a value of `probersVariable` that the agent does not start with. An image without a version supports all. */
 export function unsupportedProbers(proxy: JsonObject, probers = ''): readonly string[] {
-  if (probers.length > maxVariableBytes) return [];
+  if (probers.length > maxVariableBytes || supports(proxy, newestSetting, 'istio')) return [];
   return Object.entries(parseObject(probers) ?? {}).flatMap(([path, entry]) => {
     const needed = Object.keys(asObject(entry)).flatMap((kind) => proberSettings(path, kind));
     return needed.every((setting) => supports(proxy, setting, 'istio')) ? [] : [path];

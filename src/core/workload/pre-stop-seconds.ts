@@ -6,8 +6,10 @@ export function preStopSeconds(container: JsonObject): number {
   const { sleep } = objectAt(objectAt(container, 'lifecycle'), 'preStop');
   const seconds = asObject(sleep)['seconds'];
   if (typeof seconds === 'number') return seconds;
+  const command = commandOf(container);
+  if (!command.includes('sleep')) return 0;
   // Odd parts are the bodies of the innermost conditions.
-  const parts = commandOf(container).split(/\bthen\s((?:(?!\bif\s).){0,300}?)\bfi\b/s);
+  const parts = command.split(/\bthen\s((?:(?!\bif\s).){0,300}?)\bfi\b/s);
   const longestBranch = (body: string) => Math.max(...body.split(/\b(?:else|elif)\s/).map(sleepSeconds));
   return parts.reduce((sum, part, index) => sum + (index % 2 === 0 ? sleepSeconds(part) : longestBranch(part)), 0);
 }

@@ -8,16 +8,21 @@ const identityVolumes = ['workload-certs', 'workload-socket', 'credential-socket
 
 /** Whether an init container can write to an emptyDir that the proxy mounts. Those before a native proxy do not count. */
 export function suppliesProxyFiles(at: Reader): boolean {
-  if (at(['spec', 'initContainers', '0', 'name']) === undefined || namesGatewayTemplate(at)) return false;
+  if (!hasInitContainer(at, 0) || namesGatewayTemplate(at)) return false;
   // Such a proxy writes its certificates into the shared volume, and an init container may wait for them.
   if (labelText(at(['metadata', 'annotations', 'proxy.istio.io/config'])).includes('OUTPUT_CERTS')) return false;
   const own = ownProxyPath(at);
   const first = own?.[1] === 'initContainers' ? Number(own[2]) + 1 : 0;
+  if (!hasInitContainer(at, first)) return false;
   const shared = proxyMounts(at, own).difference(filledVolumes(at));
   const writes = (_: unknown, path: readonly string[]) =>
     Number(path[2]) >= first &&
     mountsAt(at, path).some((mount) => mount['readOnly'] !== true && shared.has(nameOf(mount)));
   return findContainerPath(at, writes, ['initContainers']) !== undefined;
+}
+
+function hasInitContainer(at: Reader, index: number): boolean {
+  return at(['spec', 'initContainers', String(index), 'name']) !== undefined;
 }
 
 /** A volume without a source is an emptyDir. One that the pod lacks comes from an annotation or from the injector. */

@@ -72,16 +72,26 @@ test('texts that were read before do not change results', () => {
   );
 });
 
-test('values that have changed are read, and the result may be changed', () => {
+test('values that have changed are read, and changing a result does not change the next one', () => {
   const known: KnownText[] = [];
   const textOf = (name: string): string =>
     `env:\n- name: A\n  value: ${name}\n- ${name}\nports: |-\n  ${name}\nend: {x: 1}\n`;
   for (const name of ['web', '"a: b"', 'web # comment', '80', 'web']) {
     const value = readSimilar(textOf(name), known) as { env: unknown[] };
     assert.deepEqual(value, readYaml(textOf(name)));
-    value.env.length = 0;
+    Reflect.set(value.env, 'length', 0);
   }
   assert.equal(known.length, 1);
+});
+
+test('results share the parts without changes, which are frozen', () => {
+  const known: KnownText[] = [];
+  const [, b, c] = ['a', 'b', 'c'].map(
+    (name) => readSimilar(`- name: ${name}\n- ports: [80]\n`, known) as { ports?: number[] }[],
+  );
+  assert.deepEqual([b?.[0], c?.[0]], [{ name: 'b' }, { name: 'c' }]);
+  assert.equal(b?.[1], c?.[1]);
+  assert.throws(() => b?.[1]?.ports?.push(81), TypeError);
 });
 
 test('the number of known texts is limited', () => {

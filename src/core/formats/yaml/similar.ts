@@ -1,7 +1,8 @@
 // Reads texts that differ from an earlier one only in a few values, as those that a template renders do. Only the
 // values whose text has changed are parsed. This is correct because the parser looks at nothing but the end of a value
 // before it continues, and the texts are equal up to the next value that has changed.
-import { clone, type JsonValue } from '../../std/json.ts';
+import { deepFreeze } from '../../std/freeze.ts';
+import { clone, type JsonValue, put } from '../../std/json.ts';
 import { type Json, type Place, YamlError } from './cursor.ts';
 import { readAgain, readPlaces, readYaml } from './read.ts';
 
@@ -9,13 +10,18 @@ export interface KnownText {
   readonly text: string;
   readonly value: Json;
   readonly places: readonly Place[];
+  /** Where each map and list is. Set when the text is reused for the first time. */
+  parents?: ReadonlyMap<Holder, Parent>;
 }
+
+type Holder = Place['holder'];
+type Parent = Pick<Place, 'holder' | 'key'>;
 
 const maxKnown = 8;
 const maxLength = 40_000;
 
 /**
- * Parses a text like `readYaml`. The result may be changed.
+ * Parses a text like `readYaml`. The result must not be changed: the parts that it shares with other results are frozen.
  * @param known the last texts with different structures, which this function updates
  */
 export function readSimilar(text: string, known: KnownText[]): JsonValue {
@@ -23,11 +29,8 @@ export function readSimilar(text: string, known: KnownText[]): JsonValue {
   for (const [i, entry] of known.entries()) {
     const changes = changesTo(entry, text);
     if (changes === undefined) continue;
-    // `copyWith` changes the entry for a moment. Remove it meanwhile, so that a time-out cannot leave a changed entry in the cache.
-    known.splice(i, 1);
-    const copy = copyWith(entry, changes);
-    known.unshift(entry);
-    return copy;
+    if (i > 0) known.unshift(...known.splice(i, 1));
+    return withChanges(entry, changes);
   }
   const { value, places } = readPlaces(text);
   if (places !== undefined) known.unshift({ text, value, places });
@@ -77,11 +80,27 @@ function tryAgain(text: string, place: Place, start: number): ReturnType<typeof 
   }
 }
 
-/** Copies the known value with the changes, and then reverts them. */
-function copyWith({ value }: KnownText, changes: readonly Change[]): JsonValue {
-  const old = changes.map(({ place: { holder, key } }) => holder[key] ?? null);
-  for (const { place, value: changed } of changes) place.holder[place.key] = changed;
-  const copy = clone(value as JsonValue);
-  for (const [i, { place }] of changes.entries()) place.holder[place.key] = old[i] ?? null;
-  return copy;
+/** Copies only the maps and lists that contain a change. */
+function withChanges(known: KnownText, changes: readonly Change[]): JsonValue {
+  known.parents ??= findParents(deepFreeze(known.value), new Map());
+  const { parents, value: root } = known;
+  const copies = new Map<Json, Holder>();
+  const set = ({ holder, key }: Parent, value: Json): void => {
+    const copy = copies.get(holder) ?? ((Array.isArray(holder) ? [...holder] : { ...holder }) as Holder);
+    put(copy, key as string, value);
+    if (copies.has(holder)) return;
+    copies.set(holder, copy);
+    const parent = parents.get(holder);
+    if (parent !== undefined) set(parent, copy);
+  };
+  for (const { place, value } of changes) set(place, value);
+  return (copies.get(root) ?? root) as JsonValue;
+}
+
+function findParents(value: Json, parents: Map<Holder, Parent>): Map<Holder, Parent> {
+  if (typeof value !== 'object' || value === null) return parents;
+  for (const [key, member] of Object.entries(value))
+    if (typeof member === 'object' && member !== null)
+      findParents(member, parents.set(member as Holder, { holder: value as Holder, key }));
+  return parents;
 }

@@ -5,6 +5,7 @@
 import { GoTemplateError, parseTemplate, type Template } from '../../formats/gotemplate/index.ts';
 import { readYaml, YamlError } from '../../formats/yaml/index.ts';
 import { detachJson } from '../../std/detach.ts';
+import { deepFreeze } from '../../std/freeze.ts';
 import {
   asList,
   isObject,
@@ -126,13 +127,6 @@ function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
   return selectors
     .filter((each) => objectsAt(each, 'matchExpressions').every(isValid))
     .map((each) => workloadSelector({ ...each, matchLabels: objectAt(each, 'matchLabels') }));
-}
-
-function deepFreeze<T>(value: T): T {
-  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
-  Object.freeze(value);
-  for (const inner of Object.values(value)) deepFreeze(inner);
-  return value;
 }
 
 /** Before Istio 1.27, templates read the kind of sidecar from the environment of istiod. */

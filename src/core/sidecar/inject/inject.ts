@@ -20,7 +20,7 @@ import { checkContainers, checkSize } from './size.ts';
 import { keepSavedApplications, keptRulesWarning, undoInjection } from './undo-injection.ts';
 
 /**
- * Returns the injected pod. The request's pod is not changed, but the result shares parts with it.
+ * Returns the injected pod. The request's pod is not changed, but the result shares parts with it, and frozen parts with other results.
  * @throws InjectError if the pod cannot be injected
  */
 export function inject(request: InjectRequest): Injected {

@@ -2,7 +2,7 @@
 // that are equal at the start and at the end are matched first, so that an added item is one operation.
 // Items with a name are moved, so that they keep the fields that the compared values lack.
 import { InvariantError } from '../../std/errors.ts';
-import { isObject, type JsonObject, type JsonValue, nameOf, put, sameJson } from '../../std/json.ts';
+import { clone, isObject, type JsonObject, type JsonValue, nameOf, put, sameJson } from '../../std/json.ts';
 import { escapeSegment, unescapeSegment } from '../../std/json-pointer.ts';
 
 export type PatchOperation =
@@ -103,14 +103,14 @@ function sameItem(a: JsonValue | undefined, b: JsonValue | undefined): boolean {
 }
 
 /**
- * Applies operations to a value in place and returns it. A `move` must stay within one list.
+ * Applies operations to a value in place and returns it. The values of the operations are copied. A `move` must stay within one list.
  * @throws InvariantError if a path does not exist
  */
 export function applyPatch(target: JsonValue, operations: readonly PatchOperation[]): JsonValue {
   let root = target;
   for (const operation of operations) {
     if (operation.path === '') {
-      if ('value' in operation) root = operation.value;
+      if ('value' in operation) root = clone(operation.value);
       continue;
     }
     const tokens = operation.path.slice(1).split('/').map(unescapeSegment);
@@ -130,13 +130,13 @@ function childOf(parent: JsonValue | undefined, token: string): JsonValue | unde
 function applyOne(parent: JsonValue | undefined, key: string, operation: PatchOperation): void {
   if (Array.isArray(parent)) {
     const at = key === '-' ? parent.length : Number(key);
-    if (operation.op === 'add') parent.splice(at, 0, operation.value);
+    if (operation.op === 'add') parent.splice(at, 0, clone(operation.value));
     else if (operation.op === 'move')
       parent.splice(at, 0, ...parent.splice(Number(operation.from.split('/').at(-1)), 1));
-    else if (operation.op === 'replace') parent[at] = operation.value;
+    else if (operation.op === 'replace') parent[at] = clone(operation.value);
     else parent.splice(at, 1);
   } else if (isObject(parent) && operation.op !== 'move') {
     if (operation.op === 'remove') delete parent[key];
-    else put(parent, key, operation.value);
+    else put(parent, key, clone(operation.value));
   } else throw new InvariantError(`a patch to ${operation.path}, which has no parent`);
 }

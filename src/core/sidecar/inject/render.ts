@@ -50,9 +50,9 @@ export function render(input: RenderInput): Rendered {
   const names = chosenTemplates(request, input.pod);
   for (const name of names) {
     const text = renderOne(request, name, data);
-    const patch = parseRendered(name, text);
-    checkRenderedSize(patch, { length: text.length, templates: names.length });
-    if (request.compat === 'fairway') joinProxies(template, patch);
+    const output = parseRendered(name, text);
+    checkRenderedSize(output, { length: text.length, templates: names.length });
+    const patch = request.compat === 'fairway' ? joinProxies(template, output) : output;
     template = first && !hasDirectives(patch) ? normalize(wholePod(), patch, templateOutput) : merge(template, patch);
     first = false;
     pod = merge(withOwnProxyMoved(request, template, pod), patch);
@@ -61,13 +61,17 @@ export function render(input: RenderInput): Rendered {
 }
 
 /** A later template's changes to the proxy are applied in the list of containers that it is in. */
-function joinProxies(template: JsonObject, patch: JsonObject): void {
+function joinProxies(template: JsonObject, patch: JsonObject): JsonObject {
   const isNativeProxy = findContainer(template, 'initContainers', proxyName) !== undefined;
   const [own, other] = isNativeProxy
     ? (['initContainers', 'containers'] as const)
     : (['containers', 'initContainers'] as const);
-  if (findContainer(template, own, proxyName) !== undefined && findContainer(patch, own, proxyName) === undefined)
-    transfer(patch, proxyName, other, own);
+  const isInOther =
+    findContainer(patch, own, proxyName) === undefined && findContainer(patch, other, proxyName) !== undefined;
+  if (!isInOther || findContainer(template, own, proxyName) === undefined) return patch;
+  const joined = { ...patch, spec: { ...objectAt(patch, 'spec') } };
+  transfer(joined, proxyName, other, own);
+  return joined;
 }
 
 /** `checkSize` rejects every pod with this number of templates. */

@@ -124,8 +124,7 @@ function ownerInFile(object: JsonObject, namespace: string, compat: InjectReques
 
 /** Applies the differences between the two pods to the object. Other fields keep their original form. */
 function merged(object: JsonObject, place: Place, original: JsonObject, { before, pod: after }: Injected): JsonObject {
-  // The patch shares values with `object`, which must not change, and must not be part of the result.
-  const pod = clone(applyPatch(clone(original), diff(before, after))) as JsonObject;
+  const pod = applyPatch(clone(original), diff(before, after)) as JsonObject;
   const result = clone(object);
   setAt(result, place.metadata, 'metadata', objectAt(pod, 'metadata'));
   setAt(result, place.spec, 'spec', objectAt(pod, 'spec'));

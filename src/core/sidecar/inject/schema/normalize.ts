@@ -3,6 +3,7 @@
 
 import { goJson } from '../../../formats/gotemplate/index.ts';
 import type { Field, Kind, Scalar, Type } from '../../../formats/gotypes/index.ts';
+import { deepFreeze, isDeepFrozen } from '../../../std/freeze.ts';
 import { isObject, type JsonObject, type JsonValue, put } from '../../../std/json.ts';
 import { InjectError } from '../error.ts';
 import { canonicalQuantity } from './quantity.ts';
@@ -89,7 +90,19 @@ function isEmptyObject(value: JsonObject): boolean {
   return true;
 }
 
+/** The canonical forms of frozen values. Most of a template's output is the same objects for all pods. */
+const knownForms = new WeakMap<object, { readonly kind: Kind; readonly form: JsonValue }>();
+
 function normalizeKind(kind: Kind, value: JsonValue, path: Place): JsonValue {
+  if (typeof value !== 'object' || value === null) return convert(kind, value, path);
+  const known = knownForms.get(value);
+  if (known?.kind === kind) return known.form;
+  const form = convert(kind, value, path);
+  if (isDeepFrozen(value)) knownForms.set(value, { kind, form: deepFreeze(form) });
+  return form;
+}
+
+function convert(kind: Kind, value: JsonValue, path: Place): JsonValue {
   switch (kind.of) {
     case 'struct':
       return normalize(kind.type, value, path);
