@@ -9,7 +9,7 @@ import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { trustMachineRoots } from '../node/machine-roots.ts';
-import { type Environment, proxyFor } from '../node/proxy-for.ts';
+import { proxyFor } from '../node/proxy-for.ts';
 import { type FollowOptions, followResource } from './follow.ts';
 import { type KubeconfigChoice, loadKubeconfig } from './kubeconfig.ts';
 import { podHttp } from './pod-http.ts';
@@ -17,8 +17,6 @@ import { type Server, transport } from './transport.ts';
 
 export interface ConnectOptions extends KubeconfigChoice {
   readonly context?: string | undefined;
-  /** For HTTPS_PROXY and NO_PROXY. */
-  readonly env?: Environment;
   /** A monotonic clock: it decides when requests are repeated. */
   readonly nowMs: () => number;
   readonly log: FollowOptions['log'];

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -81,12 +81,42 @@ test('a login program that fails silently is named in the error', async () => {
   await assert.rejects(config.applyToHTTPSOptions({}), /login program of the kubeconfig failed/);
 });
 
-test('an expired ID token is named in the error', async () => {
-  const token = ['{}', '{"exp":1}', ''].map((part) => Buffer.from(part).toString('base64url')).join('.');
-  const config = { 'id-token': token, 'client-id': 'a', 'refresh-token': 'b', 'idp-issuer-url': 'https://idp.test' };
-  write('oidc', 'one', 'oidc', { 'auth-provider': { name: 'oidc', config } });
-  const loaded = await loadKubeconfig({ kubeconfig: path('oidc') });
-  await assert.rejects(loaded.applyToHTTPSOptions({}), /ID token of the kubeconfig has expired/);
+const idToken = (exp: number): string => `e30.${Buffer.from(JSON.stringify({ exp })).toString('base64url')}.`;
+const [expired, current] = [idToken(1), idToken(2 ** 33)];
+const renewal = `/bin/cp ${path('renewed')} ${path('oidc')}`;
+
+/** Writes a kubeconfig with the token, and a kubectl that records its calls and runs the script. */
+function prepareOidc(token: string | undefined, script: string): void {
+  for (const [name, value] of Object.entries({ oidc: token, renewed: current }))
+    write(name, 'one', name, { 'auth-provider': { name: 'oidc', config: { 'id-token': value } } });
+  writeFileSync(path('calls'), '');
+  writeFileSync(path('kubectl'), `#!/bin/sh\necho "$KUBECONFIG $3" >>${path('calls')}\n${script}\n`, { mode: 0o755 });
+}
+
+async function oidcHeader(env = { PATH: folder }): Promise<string | undefined> {
+  const config = await loadKubeconfig({ kubeconfigs: list('oidc', 'second'), env });
+  config.setCurrentContext('second');
+  const options = { headers: {} as Record<string, string> };
+  await config.applyToHTTPSOptions(options);
+  return options.headers['Authorization'];
+}
+
+for (const [what, token, script, calls] of [
+  ['a current ID token needs no kubectl', current, renewal, 0],
+  ['kubectl renews an expired ID token once for all connections', expired, renewal, 1],
+  ['kubectl fetches a missing ID token', undefined, renewal, 1],
+  ['a new ID token is used even if the request of kubectl fails', expired, `${renewal}; exit 1`, 1],
+] as const)
+  test(what, async () => {
+    prepareOidc(token, script);
+    assert.deepEqual(await Promise.all([oidcHeader(), oidcHeader()]), [`Bearer ${current}`, `Bearer ${current}`]);
+    assert.equal(readFileSync(path('calls'), 'utf8'), `${list('oidc', 'second')} --context=second\n`.repeat(calls));
+  });
+
+test('an error says why an ID token was not renewed', async () => {
+  prepareOidc(expired, 'echo invalid_grant >&2; exit 1');
+  await assert.rejects(oidcHeader(), /ID token of the kubeconfig has expired.*: invalid_grant/);
+  await assert.rejects(oidcHeader({ PATH: path('missing') }), /kubectl is not in PATH/);
 });
 
 test('the prompt of a login program that waits is shown', async (t) => {

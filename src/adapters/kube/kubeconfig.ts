@@ -5,23 +5,26 @@ import { delimiter } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
+import type { Environment } from '../node/proxy-for.ts';
 
 export interface KubeconfigChoice {
   /** A path. Default: the files of `kubeconfigs`, ~/.kube/config, or the pod's service account. */
   readonly kubeconfig?: string | undefined;
   /** The value of KUBECONFIG: paths, separated as in PATH. Files that do not exist are skipped. */
   readonly kubeconfigs?: string | undefined;
+  /** For HTTPS_PROXY and NO_PROXY, and for kubectl if it renews an ID token. */
+  readonly env?: Environment;
 }
 
 /** @throws UsageError if a file cannot be read, TransientError if there is none */
-export async function loadKubeconfig({ kubeconfig, kubeconfigs = '' }: KubeconfigChoice): Promise<KubeConfig> {
+export async function loadKubeconfig({ kubeconfig, kubeconfigs = '', env }: KubeconfigChoice): Promise<KubeConfig> {
   const { KubectlConfig } = await import('./kubectl-config.ts');
-  const readFile = (path: string): KubeConfig => read(new KubectlConfig(), path);
+  const readFile = (path: string): KubeConfig => read(new KubectlConfig(env), path);
   if (kubeconfig !== undefined) return readFile(kubeconfig);
   const paths = kubeconfigs.split(delimiter).filter((path) => path !== '');
-  if (paths.length === 0) return read(new KubectlConfig());
+  if (paths.length === 0) return read(new KubectlConfig(env));
   const found = paths.filter((path) => existsSync(path));
-  if (found.length > 0) return merge(found.map(readFile), new KubectlConfig());
+  if (found.length > 0) return merge(found.map(readFile), Object.assign(new KubectlConfig(env), { files: found }));
   throw new TransientError(`no kubeconfig found: there is no ${listNames(paths)}`, {
     hint: 'correct KUBECONFIG, or name the file with --kubeconfig',
   });

@@ -1,5 +1,5 @@
-// The library's KubeConfig with what kubectl also supports: empty files, `tokenFile`, all fields of impersonation, and the
-// relative path, the input and the prompt of a login program.
+// The library's KubeConfig with what kubectl also supports: empty files, `tokenFile`, all fields of impersonation, the renewal
+// of ID tokens, and the relative path, the input and the prompt of a login program.
 import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -8,6 +8,8 @@ import { basename, dirname, resolve } from 'node:path';
 import { type Cluster, KubeConfig, type User } from '@kubernetes/client-node';
 import { loadAll } from 'js-yaml';
 import { asList, asObject, type JsonObject, objectAt, objectsAt, textAt } from '../../core/std/json.ts';
+import type { Environment } from '../node/proxy-for.ts';
+import { currentIdToken } from './id-token.ts';
 
 interface FullUser extends User {
   readonly tokenFile?: string | undefined;
@@ -15,13 +17,17 @@ interface FullUser extends User {
 }
 
 export class KubectlConfig extends KubeConfig {
-  constructor() {
+  /** The files that were loaded or merged. */
+  files: readonly string[] = [];
+
+  /** @param env the environment for kubectl */
+  constructor(env: Environment = {}) {
     super();
     // The library has no option for this.
     const { authenticators } = this as unknown as { readonly authenticators: readonly object[] };
     for (const each of authenticators) {
       if ('execFn' in each) each.execFn = spawnWithPrompt;
-      if ('getClient' in each) each.getClient = refuseRenewal;
+      if ('getClient' in each) Object.assign(each, { getToken: (user: User) => this.#idToken(user, env) });
     }
   }
 
@@ -29,6 +35,7 @@ export class KubectlConfig extends KubeConfig {
     const [file] = loadAll(readFileSync(path, 'utf8'));
     if (file === undefined || file === null) return;
     super.loadFromFile(path);
+    this.files = [path];
     const written = objectsAt(asObject(file), 'users');
     this.users = this.users.map((user, index) => complete(user, asObject(written[index]?.['user']), dirname(path)));
   }
@@ -44,13 +51,29 @@ export class KubectlConfig extends KubeConfig {
     const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };
     Object.assign((options.headers ??= {}), user?.headers, authorization);
   }
+
+  async #idToken(user: User, env: Environment): Promise<string> {
+    const { files, currentContext: context } = this;
+    const read = (): string => idTokenOf(files.flatMap(usersIn).find(({ name }) => name === user.name));
+    const token = await currentIdToken(idTokenOf(user), { files, context, env, read });
+    user.authProvider.config = { ...user.authProvider.config, 'id-token': token };
+    return token;
+  }
 }
 
-/** The library's renewal of OIDC tokens fails. It would also use up the refresh token that kubectl needs, because it does not save the next one. */
-function refuseRenewal(): never {
-  throw new Error(
-    'the ID token of the kubeconfig has expired; renew it with any kubectl command for this context, or use a login program such as kubelogin',
-  );
+function idTokenOf(user: User | undefined): string {
+  return textAt(asObject(user?.authProvider?.config), 'id-token') ?? '';
+}
+
+function usersIn(path: string): readonly User[] {
+  const config = new KubectlConfig();
+  try {
+    config.loadFromFile(path);
+  } catch {
+    // The parser's error would quote the file, with its tokens.
+    throw new Error(`cannot read the kubeconfig ${path} again`);
+  }
+  return config.getUsers();
 }
 
 const promptAfterMs = 2000;
