@@ -3,8 +3,9 @@
 import { runningProxyConfig } from '../../../core/sidecar/proxy/index.ts';
 import { healthPolicyOf, slowestFailureMs } from '../../../core/sidecar/xds/index.ts';
 import type { Host } from '../../../ports/host.ts';
+import { hasTimedOut } from '../hang-check.ts';
 import { pause } from '../pause.ts';
-import { fetchAdmin, hasTimedOut, type Running } from './running.ts';
+import { fetchAdmin, type Running } from './running.ts';
 
 /** mxrc reports an update after 30 minutes, and a drain can take 10. */
 const longestWaitMs = 600_000;

@@ -7,6 +7,7 @@ import { reportPort } from '../../../core/vm/host/index.ts';
 import { versionOfRevision } from '../../../core/workload/index.ts';
 import type { FetchResult, Host, HttpRequest } from '../../../ports/host.ts';
 import type { ReadAdmin } from '../../shared/proxy-defects.ts';
+import { hasTimedOut } from '../hang-check.ts';
 import { type Folders, portsOf, slotPath, slots, versionPath } from './layout.ts';
 
 export interface Running {
@@ -133,8 +134,4 @@ export async function fetchAdmin(
   if (first.kind === 'answer' || hasTimedOut(first)) return first;
   const second = await fetchFrom('::1');
   return second.kind === 'answer' ? second : first;
-}
-
-export function hasTimedOut(result: FetchResult): boolean {
-  return result.kind === 'failed' && result.problem.startsWith('no response within');
 }

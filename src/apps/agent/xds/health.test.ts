@@ -22,6 +22,7 @@ function watched(
     waitsForEnvoy,
     startLimitMs,
     address: '10.0.0.7',
+    listener: { host: '127.0.0.1', port: 15_021 },
     isEnvoyReady: () => Promise.resolve(envoyReady() ? { ready: true } : { ready: false, reason: 'no configuration' }),
     changed: (health: Health) => void reported.push(health.kind === 'healthy' ? '+' : `- ${health.message}`),
   });
@@ -55,7 +56,7 @@ test('an HTTP probe checks Envoy first, then the application, and reports each c
   await host.advance(60_000);
   assert.deepEqual(reported, ['- no configuration', '+', '- status 503', '+']);
   assert.deepEqual(
-    host.requests,
+    host.requests.filter((each) => each.includes('8080')),
     ['8000', '13000', '18000', '23000', '28000'].map((at) => `${at} GET 8080 /ok`),
   );
 });
@@ -122,4 +123,21 @@ for (const [what, startLimitMs, expected] of [
     const { reported } = watched(host, probe, () => checks++ > 0, { waitsForEnvoy: true, startLimitMs });
     await host.advance(1000);
     assert.deepEqual(reported, expected);
+  });
+
+const timedOut = { kind: 'failed', problem: 'no response within 5000 ms' } as const;
+for (const [what, result, count, expected] of [
+  ['hangs is unhealthy until it answers again', timedOut, 6, ['+', '- Envoy does not answer on port 15021', '+']],
+  ['is slow for a while stays healthy', timedOut, 5, ['+']],
+  ['has closed its listeners in a drain stays healthy', refused, 20, ['+']],
+] as const)
+  test(`an Envoy that ${what}`, async () => {
+    let requests = 0;
+    const host = fakeHost({ fetch: ({ port }) => (port === 15_021 && requests++ < count ? result : answer(200)) });
+    const { reported, end } = watched(host, { httpGet: { port: 8080 }, periodSeconds: 1 });
+    await host.advance(60_000);
+    end();
+    const sent = requests;
+    await host.advance(60_000);
+    assert.deepEqual([reported, requests], [expected, sent]);
   });

@@ -9,8 +9,9 @@ import {
   healthTransition,
   unknownHealth,
 } from '../../../core/sidecar/xds/index.ts';
-import type { Host } from '../../../ports/host.ts';
+import type { Host, HttpRequest } from '../../../ports/host.ts';
 import { probeSource } from '../addresses.ts';
+import { hangCheck, hangCheckMs } from '../hang-check.ts';
 import { followRedirects } from '../redirects.ts';
 
 export interface HealthOptions {
@@ -19,6 +20,8 @@ export interface HealthOptions {
   /** The application's address, unless the probe has one. */
   readonly address: string;
   readonly isEnvoyReady: () => Promise<Readiness>;
+  /** Envoy's listener for health checks. */
+  readonly listener: Pick<HttpRequest, 'host' | 'port'>;
   /** Checks have no result until Envoy is ready. */
   readonly waitsForEnvoy: boolean;
   /** How long they wait for an Envoy that has never been ready. 0: no limit. */
@@ -31,6 +34,15 @@ const envoyPollMs = 1000;
 
 /** Returns the function that stops it. */
 export function watchHealth(options: HealthOptions): () => void {
+  const workers = watchWorkers(options);
+  const stopProbes = repeatProbes(options, workers);
+  return () => {
+    stopProbes();
+    workers.stop();
+  };
+}
+
+function repeatProbes(options: HealthOptions, workers: WorkerWatch): () => void {
   const { host, policy, changed } = options;
   let state = unknownHealth;
   let isStopped = false;
@@ -41,7 +53,7 @@ export function watchHealth(options: HealthOptions): () => void {
     const envoy = await options.isEnvoyReady();
     if (envoy.ready) lateAtMs = Number.POSITIVE_INFINITY;
     const isWaiting = !envoy.ready && options.waitsForEnvoy && startedMs < lateAtMs;
-    const result = isWaiting ? undefined : await checkHealth(envoy, options);
+    const result = isWaiting ? undefined : await checkHealth(workers.failure() ?? envoy, options);
     const [next, toReport] = result === undefined ? [state] : healthTransition(policy, state, result);
     state = next;
     if (isStopped) return;
@@ -53,6 +65,34 @@ export function watchHealth(options: HealthOptions): () => void {
   return () => {
     isStopped = true;
     cancelCheck();
+  };
+}
+
+interface WorkerWatch {
+  /** Undefined unless Envoy hangs. */
+  readonly failure: () => Readiness | undefined;
+  readonly stop: () => void;
+}
+
+/**
+ * An Envoy that was ready once stays ready, so this checks whether it still serves. It does not use the admin port: a large
+ * configuration can block that on all machines at once, while the worker threads serve.
+ */
+function watchWorkers({ host, listener, isEnvoyReady }: HealthOptions): WorkerWatch {
+  const check = hangCheck(host, listener);
+  let isHung = false;
+  let isStopped = false;
+  const repeat = async (): Promise<void> => {
+    isHung = (await isEnvoyReady()).ready && (await check());
+    if (!isStopped) cancel = host.clock.after(hangCheckMs, () => void repeat());
+  };
+  let cancel = host.clock.after(hangCheckMs, () => void repeat());
+  return {
+    failure: () => (isHung ? { ready: false, reason: `Envoy does not answer on port ${listener.port}` } : undefined),
+    stop: () => {
+      isStopped = true;
+      cancel();
+    },
   };
 }
 

@@ -9,6 +9,7 @@ import { adminOf } from '../envoy/options.ts';
 import { keepaliveOf } from '../keepalive.ts';
 import type { Env, Sources } from '../sources.ts';
 import { type WasmOptions, wasmOptions } from '../wasm/options.ts';
+import type { HealthOptions } from './health.ts';
 
 export interface XdsOptions {
   /** Where Envoy and proxyless gRPC connect. */
@@ -30,6 +31,7 @@ export interface AppHealthOptions {
   readonly address: string;
   /** Port of Envoy's readiness check, which must succeed first. */
   readonly admin: Admin;
+  readonly listener: HealthOptions['listener'];
   readonly waitsForEnvoy: boolean;
   readonly startLimitMs: number;
 }
@@ -66,6 +68,7 @@ function healthOptions(sources: Sources): AppHealthOptions | undefined {
         policy,
         address,
         admin: adminOf(sources),
+        listener: { host: loopback, port: settings.envoyStatusPort },
         waitsForEnvoy: settings.healthAfterReady,
         startLimitMs: settings.healthStartLimitMs,
       };

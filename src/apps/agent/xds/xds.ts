@@ -41,12 +41,12 @@ export function createXdsProxy(options: XdsOptions, context: Context, ownTypes: 
 
 /** Returns the function that stops it. */
 function reportHealth(options: AppHealthOptions, { host, log }: Context, { setHealth }: XdsServer): () => void {
-  const { policy, address, admin, waitsForEnvoy, startLimitMs } = options;
+  const { admin, ...probe } = options;
   const agentFacts = { grpcBootstrap: undefined, dnsTable: 'not-needed' } as const;
   const isEnvoyReady = readinessCheck({ host, admin, isTerminating: () => false, agentFacts: () => agentFacts });
   const changed = (health: Health): void => {
     log('info', 'health of the application', { ...health });
     setHealth(health);
   };
-  return watchHealth({ host, policy, address, isEnvoyReady, waitsForEnvoy, startLimitMs, changed });
+  return watchHealth({ ...probe, host, isEnvoyReady, changed });
 }

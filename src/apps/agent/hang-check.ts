@@ -1,0 +1,21 @@
+// Decides whether a process hangs: six requests in a row to its port time out, which takes about a minute. A closed port is not a
+// sign of a hang, because agents and Envoy may close theirs during a drain.
+import type { FetchResult, Host, HttpRequest } from '../../ports/host.ts';
+
+/** The time-out of a request, and the pause after it. */
+export const hangCheckMs = 5000;
+const mostTimeOuts = 6;
+
+/** Returns a function that sends one request, and returns whether the process hangs. */
+export function hangCheck(host: Host, at: Pick<HttpRequest, 'host' | 'port'>): () => Promise<boolean> {
+  let timeOuts = 0;
+  return async () => {
+    const result = await host.net.fetch({ method: 'GET', ...at, path: '/', timeoutMs: hangCheckMs });
+    timeOuts = hasTimedOut(result) ? timeOuts + 1 : 0;
+    return timeOuts >= mostTimeOuts;
+  };
+}
+
+export function hasTimedOut(result: FetchResult): boolean {
+  return result.kind === 'failed' && result.problem.startsWith('no response within');
+}
