@@ -6,12 +6,21 @@ import type { FetchResult, Host, HttpRequest } from '../../ports/host.ts';
 export const hangCheckMs = 5000;
 const mostTimeOuts = 6;
 
-/** Returns a function that sends one request, and returns whether the process hangs. */
-export function hangCheck(host: Host, at: Pick<HttpRequest, 'host' | 'port'>): () => Promise<boolean> {
+/**
+ * Returns a function that sends one request, and returns whether the process hangs.
+ * @param options.mayBeBlocked a firewall may drop all requests, so time-outs count only after the first answer
+ */
+export function hangCheck(
+  host: Host,
+  at: Pick<HttpRequest, 'host' | 'port'>,
+  { mayBeBlocked = false } = {},
+): () => Promise<boolean> {
   let timeOuts = 0;
+  let isReachable = !mayBeBlocked;
   return async () => {
     const result = await host.net.fetch({ method: 'GET', ...at, path: '/', timeoutMs: hangCheckMs });
-    timeOuts = hasTimedOut(result) ? timeOuts + 1 : 0;
+    isReachable ||= result.kind === 'answer';
+    timeOuts = isReachable && hasTimedOut(result) ? timeOuts + 1 : 0;
     return timeOuts >= mostTimeOuts;
   };
 }

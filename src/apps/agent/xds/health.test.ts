@@ -126,14 +126,17 @@ for (const [what, startLimitMs, expected] of [
   });
 
 const timedOut = { kind: 'failed', problem: 'no response within 5000 ms' } as const;
-for (const [what, result, count, expected] of [
-  ['hangs is unhealthy until it answers again', timedOut, 6, ['+', '- Envoy does not answer on port 15021', '+']],
-  ['is slow for a while stays healthy', timedOut, 5, ['+']],
-  ['has closed its listeners in a drain stays healthy', refused, 20, ['+']],
+for (const [what, result, [first, last], expected] of [
+  ['hangs is unhealthy until it answers again', timedOut, [2, 7], ['+', '- Envoy does not answer on port 15021', '+']],
+  ['is slow for a while stays healthy', timedOut, [2, 6], ['+']],
+  ['a firewall blocks from the start stays healthy', timedOut, [1, 20], ['+']],
+  ['has closed its listeners in a drain stays healthy', refused, [2, 20], ['+']],
 ] as const)
   test(`an Envoy that ${what}`, async () => {
     let requests = 0;
-    const host = fakeHost({ fetch: ({ port }) => (port === 15_021 && requests++ < count ? result : answer(200)) });
+    const host = fakeHost({
+      fetch: ({ port }) => (port === 15_021 && ++requests >= first && requests <= last ? result : answer(200)),
+    });
     const { reported, end } = watched(host, { httpGet: { port: 8080 }, periodSeconds: 1 });
     await host.advance(60_000);
     end();

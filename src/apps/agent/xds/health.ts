@@ -79,7 +79,7 @@ interface WorkerWatch {
  * configuration can block that on all machines at once, while the worker threads serve.
  */
 function watchWorkers({ host, listener, isEnvoyReady }: HealthOptions): WorkerWatch {
-  const check = hangCheck(host, listener);
+  const check = hangCheck(host, listener, { mayBeBlocked: true });
   let isHung = false;
   let isStopped = false;
   const repeat = async (): Promise<void> => {
