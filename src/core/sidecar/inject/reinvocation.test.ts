@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
+import { clone, type JsonObject, nameOf, objectAt, objectsAt } from '../../std/json.ts';
 import { defaultProxyResources } from '../../std/proxy-resources.ts';
 import { addEnv, containersOf, findProxy, setContainers } from './container.ts';
 import { defaultConfigText, defaultValuesText, inject, injectReview, ownerOf, parseInjector } from './index.ts';
@@ -14,7 +14,7 @@ const context = { config, revision: 'new', nativeSidecars: true, proxyEnv: {}, c
 function changedPod({ sent = {}, revision = 'new' } = {}): JsonObject {
   const metadata = { name: 'web', namespace: 'shop' };
   const plain = { metadata, spec: { containers: [{ name: 'app', image: 'app' }] } };
-  const { pod } = inject({ ...context, revision, pod: plain, namespace: 'shop', owner: ownerOf(plain) });
+  const pod = clone(inject({ ...context, revision, pod: plain, namespace: 'shop', owner: ownerOf(plain) }).pod);
   objectAt(pod, 'metadata')['managedFields'] = [{ fieldsV1: { 'f:metadata': { 'f:annotations': sent } } }];
   for (const container of containersOf(pod, 'initContainers'))
     Object.assign(container, { image: `mirror/${nameOf(container)}`, resources: { requests: { cpu: '7m' } } });
