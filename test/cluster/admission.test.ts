@@ -312,6 +312,20 @@ test('workloads whose pods are rejected with the new revision get pods with thei
   await until('an Event', () => kubectl(['-n', 'ages', 'get', 'events']).includes('KrisprRejected'));
 });
 
+test("the successor of a pod that cannot pull its proxy's image keeps its own label", async () => {
+  const workload = deployment('unpulled') as { spec: { template: { spec: object } } };
+  Object.assign(workload.spec.template.spec, { nodeName: 'node-1', terminationGracePeriodSeconds: 0 });
+  apply(workload);
+  await serveAlone('--now-offset', '337h');
+  const stuck = await replacePod('app=unpulled');
+  assert.equal(revisionOf(stuck), 'b-2');
+  const pod = ['-n', 'ages', `pod/${stuck.metadata.name}`];
+  const containerStatuses = [{ name: 'istio-proxy', state: { waiting: { reason: 'ImagePullBackOff' } } }];
+  kubectl(['patch', ...pod, '--subresource=status', '-p', JSON.stringify({ status: { containerStatuses } })]);
+  assert.deepEqual(labelAndInjected(await replacePod('app=unpulled')), ['a-1', 'a-1']);
+  kubectl(['-n', 'ages', 'delete', 'deployment/unpulled']);
+});
+
 test('a relabelled pod with an init container keeps the kind of sidecar with which its predecessor ran', async () => {
   const phases = { started: 'Running', hanging: 'Pending' };
   for (const [name, phase] of Object.entries(phases)) {

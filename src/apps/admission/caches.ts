@@ -4,6 +4,7 @@ import { matching, revisionBehind } from '../../core/admission/injectors/index.t
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import {
   failedCreations,
+  MissingImages,
   type OwnerReference,
   ownerIndex,
   Rejections,
@@ -11,6 +12,7 @@ import {
   type Selectors,
   type Served,
   selectingKeys,
+  startingPods,
 } from '../../core/admission/review/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import { type Holds } from '../../core/rollout/hold/index.ts';
@@ -30,7 +32,7 @@ import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
-export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind' | 'provenKinds'> {
+export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind' | 'provenKinds' | 'missingImages'> {
   readonly rejections?: Rejections;
   /**
    * The revisions and tags that injectors serve. Undefined until the copies are complete, or a missing injector would
@@ -168,7 +170,12 @@ function followHarms(follow: Follow, nowMs: () => number) {
     put: (event) => rejections.failed(event, nowMs()),
     remove: () => {},
   });
-  return { rejections, gatewaysIn: followGateways(follow) };
+  const missingImages = new MissingImages();
+  follow({ group: '', version: 'v1', plural: 'pods', fields: startingPods }, 'objects', {
+    put: (pod) => missingImages.put(pod, nowMs()),
+    remove: (uid) => missingImages.remove(uid),
+  });
+  return { rejections, missingImages, gatewaysIn: followGateways(follow) };
 }
 
 /** The caches of a server without a cluster. */

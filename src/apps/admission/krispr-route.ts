@@ -77,6 +77,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     namespaceLabels: caches.namespaceLabels,
     injects: caches.injects,
     rejections: caches.rejections,
+    missingImages: caches.missingImages,
     provenKinds: caches.provenKinds,
     gatewaysIn: caches.gatewaysIn,
     revisionBehind: caches.revisionBehind,

@@ -54,6 +54,12 @@ const gateways = (...labels: readonly (string | undefined)[]) => ({
 const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, verdict: string, templates?: string])[] =
   [
     ['a pod was rejected', { rejections }, 'leave rejected'],
+    ["a pod lacks its proxy's image", { missingImages: rejections }, 'leave rejected'],
+    [
+      "a pod lacks its proxy's image, and its own label has no injector",
+      { ...unserved('1-24-5'), rejections: undefined, missingImages: rejections },
+      'label rejected 1-24-5',
+    ],
     [
       'a pod was rejected, and no other revision has an injector',
       { rejections, injects: () => false },

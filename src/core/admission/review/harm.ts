@@ -1,4 +1,4 @@
-// Finds out whether a new label would harm a pod: it would be rejected, or lose its routes. This also overrides a hold.
+// Finds out whether a new label would harm a pod: it would be rejected, lack its proxy's image, or lose its routes. This also overrides a hold.
 import { type Subject, textOf } from '../../rollout/mutate/index.ts';
 import {
   defaultRevision,
@@ -11,6 +11,7 @@ import {
   startsRejecting,
   versionOfRevision,
 } from '../../workload/index.ts';
+import type { MissingImages } from './missing-images.ts';
 import type { OwnerReference } from './owner.ts';
 import type { Origin, Rejections } from './rejections.ts';
 import type { Harm, Rules } from './verdict.ts';
@@ -19,6 +20,7 @@ export interface HarmContext {
   readonly rules: Rules;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly rejections?: Pick<Rejections, 'has'> | undefined;
+  readonly missingImages?: Pick<MissingImages, 'has'> | undefined;
   readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
   /** The revision for which a label stands. */
   readonly revisionBehind?: ((label: string) => string) | undefined;
@@ -32,6 +34,12 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
       const events = `the Events of ${controller.kind}/${controller.name}`;
       return { because: 'rejected', why: `a pod with revision ${revision} was rejected; ${events} show why` };
     }
+    const injector = context.revisionBehind?.(revision) ?? revision;
+    if (controller !== undefined && context.missingImages?.has(controller, injector, nowMs) === true)
+      return {
+        because: 'rejected',
+        why: `a pod did not start, because the proxy image of ${revision} cannot be pulled`,
+      };
     const writesEvents = ['', 'apps', 'batch'].includes(controller?.group ?? 'none');
     return (writesEvents ? undefined : annotationHarm(pod, revision, context)) ?? gatewayHarm(pod, revision, context);
   };

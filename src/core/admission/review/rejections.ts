@@ -29,10 +29,10 @@ const mostRepeats = 4;
 /** Each other replica can add the guard once, so this many repeats do not count against the label. More would delay the label's fallback. */
 const otherReplicas = 2;
 /** Longer than the longest back-off of a controller, which is 1,000 s. */
-const retryAfterMs = 1_200_000;
+export const retryAfterMs = 1_200_000;
 const maxControllers = 10_000;
 /** Every client can send reviews with invented owners. */
-const maxOriginLength = 300;
+export const maxOriginLength = 300;
 
 /** The pods of one template of a controller. */
 export interface Origin {
@@ -112,9 +112,14 @@ export class Rejections {
 function begin(attempts: Attempts, { namespace, uid, templateHash }: Origin, revision: string, nowMs: number): void {
   const key = `${namespace}/${uid}`;
   if (key.length + templateHash.length > maxOriginLength) return;
-  attempts.delete(key);
-  if (attempts.size >= maxControllers) attempts.delete(attempts.keys().next().value as string);
-  attempts.set(key, { templateHash, revision, isRejected: false, sinceMs: nowMs });
+  setNewest(attempts, key, { templateHash, revision, isRejected: false, sinceMs: nowMs });
+}
+
+/** Sets the entry of a controller. Removes the oldest one if the map is full. */
+export function setNewest<T>(entries: Map<string, T>, key: string, value: T): void {
+  entries.delete(key);
+  if (entries.size >= maxControllers) entries.delete(entries.keys().next().value as string);
+  entries.set(key, value);
 }
 
 function latestRejected(attempts: Attempts, { namespace, uid, templateHash }: Origin, nowMs: number) {
