@@ -13,7 +13,7 @@ import type { RolloutFiles } from '../shared/rollout-files.ts';
 import type { InventoryFlags, ReadInventory } from './inventory.ts';
 import type { lostPodProblems } from './lost-pods.ts';
 import { timeOf } from './place.ts';
-import type { SideFlags, Sides } from './sides.ts';
+import { fileOf, type SideFlags, type Sides } from './sides.ts';
 
 export interface PlanFlags extends SideFlags, InventoryFlags {
   readonly output: 'table' | 'json' | 'yaml' | 'markdown';
@@ -120,11 +120,6 @@ function requireAllNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventor
     throw new UsageError('--forget would drop namespaces from the lock that may still exist', {
       hint: 'give a snapshot of all clusters that use this file, and leave out --cluster',
     });
-}
-
-/** The rollouts file of a cluster, relative to fairway.yml. */
-export function fileOf({ clusters }: RolloutFiles['fleet'], cluster: string): string {
-  return clusters?.get(cluster)?.rollouts ?? 'rollouts.yml';
 }
 
 function parseTime(text: string): number {

@@ -268,3 +268,63 @@ test('an exact bucket with another pattern needs the moves that its counts requi
   const { stdout } = await capture(['plan', '--write-lock', '--namespaces', 'ns'], { cwd });
   assert.match(stdout, /^\d+ of 40 namespaces move; 0 needless/);
 });
+
+for (const [what, clusters, flags, expected] of [
+  ['starts', '{eu: {rollouts: test.yml}, test: {rollouts: test.yml}}', [], /\neu +1 of 1 .* 1-25-2 → 1-26-0/],
+  [
+    'starts',
+    '{eu: {rollouts: test.yml}, test: {rollouts: test.yml}}',
+    ['--cluster', 'eu', '--from', 'HEAD:test.yml'],
+    /shop +1-25-2 +1-26-0/,
+  ],
+  ['stops', '{eu: {}, test: {}}', [], /shop +1-26-0 +1-25-2/],
+] as const)
+  test(`${['plan --to FILE', ...flags].join(' ')} shows the moves of a cluster that ${what} using the file`, async () => {
+    const cwd = repository(
+      { ...fleet, 'rollouts.yml': all('1-25-2'), names: 'shop\n' },
+      { 'fairway.yml': `clusters: ${clusters}` },
+    );
+    assert.match(
+      (await capture(['plan', '--to', 'test.yml', '--namespaces', 'names', ...flags], { cwd })).stdout,
+      expected,
+    );
+  });
+
+for (const us of ['{}', '{exclude: [legacy]}'])
+  test(`with a second cluster ${us}, a snapshot without a name gets a warning, and --forget drops nothing`, async () => {
+    const cwd = repository({
+      'rollouts.yml': 'production: {1-25-2: 50, 1-26-0: 50}',
+      'fairway.yml': `buckets: {production: {mode: exact}}\nclusters: {eu: {}, us: ${us}}`,
+      'eu.json': JSON.stringify({ version: 1, namespaces: [{ name: 'shop' }], workloads: [] }),
+      names: 'shop\nonly-in-us\n',
+    });
+    await capture(['plan', '--from', 'none', '--namespaces', 'names', '--write-lock'], { cwd });
+    const { stderr } = await capture(['plan', '--from', 'none', '--snapshot', 'eu.json', '--write-lock', '--forget'], {
+      cwd,
+    });
+    assert.match(stderr, /\[cluster-missing\]/);
+    assert.match(readFileSync(join(cwd, 'rollouts.lock'), 'utf8'), /only-in-us/);
+  });
+
+test('the table of several clusters counts the pods that are left from earlier edits', async () => {
+  const workloads = [
+    { namespace: 'shop', kind: 'Deployment', name: 'web', revision: '1-25-2', running: { '1-25-2': 2 } },
+  ];
+  const cluster = { namespaces: [{ name: 'shop' }], workloads };
+  const cwd = repository({
+    ...fleet,
+    'rollouts.yml': all('1-25-2'),
+    'all.json': JSON.stringify({ version: 1, clusters: { eu: cluster, test: cluster } }),
+  });
+  const { stdout } = await capture(['plan', '--snapshot', 'all.json'], { cwd });
+  assert.match(stdout, /\neu .* nothing\ntest .* nothing; 2 pods left from earlier edits\n/);
+});
+
+for (const name of ['fairway.yml', 'fairway.yaml', 'rollouts.lock'])
+  test(`${name} must not be a link to a device`, async () => {
+    const cwd = repository({ 'rollouts.yml': all('1-25-2') });
+    symlinkSync('/dev/null', join(cwd, name));
+    const { code, stderr } = await capture(['plan'], { cwd });
+    assert.match(stderr, /it is a link to a device or a pipe/);
+    assert.equal(code, 2);
+  });

@@ -1,14 +1,14 @@
 // Plans an edit for all clusters of a fleet: each has its own inventory, and may have its own rollouts file and excluded namespaces.
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import { type Plan, plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
 import { clustersDiffer } from '../shared/unnamed-cluster.ts';
-import { compare, fileOf, joinsOthers, type PlanFlags, withLock } from './compare.ts';
+import { compare, joinsOthers, type PlanFlags, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
-import { loadSides, type Sides } from './sides.ts';
+import { fileOf, isAt, loadSides, type Sides } from './sides.ts';
 
 /** The clusters that need a plan of their own. If a flag names the rollouts file of some clusters, only these need one. */
 export function clustersToPlan(sides: Sides, read: ReadInventory): readonly string[] {
@@ -35,10 +35,6 @@ function namesOwnFile({ from, to }: Sides, cluster: string): boolean {
 /** Whether this version is the cluster's own file, and not the shared one. */
 function isOwnFile(to: Sides['to'], cluster: string): boolean {
   return isAt(to, fileOf(to.fleet, cluster)) && !isAt(to, 'rollouts.yml');
-}
-
-function isAt({ paths }: Sides['to'], name: string): boolean {
-  return join(dirname(paths.fleet), name) === normalize(paths.rollouts);
 }
 
 /** Those of the snapshot and those that it lacks, or those of fairway.yml if they differ or did. */
@@ -89,9 +85,13 @@ export async function planClusters(
     const own = isMissing ? joinInventories([]) : (read.clusters.get(name) ?? read.inventory);
     targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing, problems });
   }
-  const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
-  const isAssumed =
-    flags.snapshot !== undefined && read.clusters.size === 0 && names.filter((name) => name !== unnamed).length > 1;
+  const isAssumed = isUnnamedSnapshot(
+    names.filter((name) => name !== unnamed),
+    read,
+    flags,
+  );
+  const lockFlags = isAssumed ? { ...flags, forget: false } : flags;
+  const locked = flags.writeLock === true ? await writeLocks(targets, lockFlags, io) : targets;
   const [plans, assumed] = [new Map<string, Plan>(), isAssumed ? [unnamedSnapshot] : []];
   for (const [name, { sides, inventory, isMissing, problems }] of locked) {
     const result = await compare({ ...read, ...sides, inventory }, { ...flags, cluster: name }, io);
@@ -129,7 +129,12 @@ const notCompared: Problem = {
   hint: 'compare Git revisions, or plan this cluster with --cluster',
 };
 
-const unnamedSnapshot: Problem = {
+/** Whether the plan is for several clusters, and the snapshot does not show which of them it has. */
+export function isUnnamedSnapshot(names: readonly string[], { clusters }: ReadInventory, flags: PlanFlags): boolean {
+  return flags.snapshot !== undefined && names.length > 1 && clusters.size === 0;
+}
+
+export const unnamedSnapshot: Problem = {
   code: 'cluster-missing',
   severity: 'warning',
   message: 'the snapshot is of one cluster without a name, so the plan assumes that every cluster has its workloads',

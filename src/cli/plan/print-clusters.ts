@@ -72,8 +72,13 @@ function row([name, plan]: readonly [string, Plan]): string[] {
     scaleCell(plan, totals.moving.workloads),
     scaleCell(plan, totals.moving.pods, totals.moving.machines),
     hasDate(plan) ? new Date(doneByMs).toISOString().slice(0, 'YYYY-MM-DD'.length) : '-',
-    pairs.join(', ') || (plan.somethingMoves ? 'not known' : 'nothing'),
+    (pairs.join(', ') || (plan.somethingMoves ? 'not known' : 'nothing')) + lateNote(plan),
   ];
+}
+
+function lateNote({ late }: Plan): string {
+  const pods = late.reduce((sum, pair) => sum + pair.pods, 0);
+  return pods === 0 ? '' : `; ${pluralize(pods, 'pod')} left from earlier edits`;
 }
 
 /** Clusters with equal plans share their details. Findings come before these, because the Action cuts a long comment. */

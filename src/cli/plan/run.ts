@@ -4,7 +4,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import type { Io } from '../shared/io.ts';
 import { writeProblems } from '../shared/print.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
-import { clustersToPlan, planClusters, removedClusters } from './fleet.ts';
+import { clustersToPlan, isUnnamedSnapshot, planClusters, removedClusters, unnamedSnapshot } from './fleet.ts';
 import { inventoryFor, readInventory } from './inventory.ts';
 import { printPlan } from './print.ts';
 import { printClusters, problemsOf } from './print-clusters.ts';
@@ -30,8 +30,12 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
   const hasRules =
     only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
   const sides = hasRules ? await loadSides({ ...flags, cluster: only }, io) : fleetSides;
-  const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, flags, io) : sides.to;
-  const result = await compare({ ...read, ...sides, to, inventory }, flags, io);
+  const covered = (flags.cluster ?? only) === undefined ? [...(sides.to.fleet.clusters?.keys() ?? [])] : [];
+  const isAssumed = isUnnamedSnapshot(covered, read, flags);
+  const lockFlags = isAssumed ? { ...flags, forget: false } : flags;
+  const to = flags.writeLock === true ? await withLock({ ...sides, inventory }, lockFlags, io) : sides.to;
+  const compared = await compare({ ...read, ...sides, to, inventory }, flags, io);
+  const result = isAssumed ? { ...compared, problems: [unnamedSnapshot, ...compared.problems] } : compared;
   await printPlan(withFleetProblems(result, fleetSides, sides.isOldInvalid), flags.output, io);
   finish([result], [...result.problems, ...removedClusters(fleetSides)], flags, io);
 }

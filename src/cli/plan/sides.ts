@@ -1,8 +1,9 @@
 // The old and the new version that `fairway plan` compares, each with its fairway.yml and rollouts.lock.
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, join, normalize, resolve } from 'node:path';
 import { type RolloutTexts, rolloutPaths } from '../../core/rollout/index.ts';
 import { formatProblem, type Problem, SpecError } from '../../core/std/errors.ts';
+import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import type { ReadFile } from '../shared/read-rollouts.ts';
@@ -30,6 +31,32 @@ export interface Sides {
 
 /** @throws UsageError if a file does not exist, SpecError with all problems of the new version */
 export async function loadSides(flags: SideFlags, io: Io): Promise<Sides> {
+  const named = await loadNamed(flags, io);
+  const { from, to } = named;
+  const { cluster } = flags;
+  if (cluster === undefined || from === undefined) return named;
+  const [before, after] = [fileOf(from.fleet, cluster), fileOf(to.fleet, cluster)];
+  if (before === after) return named;
+  // The cluster changes its file, and the flags name one of the two for both versions.
+  if (isAt(from, after)) return { ...named, from: { ...from, ...(await from.loadClusterFile()) } };
+  return isAt(to, before) ? { ...named, to: await to.loadClusterFile() } : named;
+}
+
+/** The rollouts file of a cluster, relative to fairway.yml. */
+export function fileOf({ clusters }: RolloutFiles['fleet'], cluster: string): string {
+  return clusters?.get(cluster)?.rollouts ?? 'rollouts.yml';
+}
+
+export function isAt({ paths }: RolloutFiles, name: string): boolean {
+  return join(dirname(paths.fleet), name) === normalize(paths.rollouts);
+}
+
+interface Side extends RolloutFiles {
+  /** Loads the file that the cluster uses in this version, instead of the named one. */
+  readonly loadClusterFile: () => Promise<RolloutFiles>;
+}
+
+async function loadNamed(flags: SideFlags, io: Io) {
   const toPlace = await parsePlace(flags.to, './rollouts.yml', io);
   const to = await loadSide({ path: toPlace.path, placeOf: (path) => ({ ...toPlace, path }) }, flags, io);
   if (flags.from === 'none') return { from: undefined, to, toPlace };
@@ -52,7 +79,15 @@ interface Source {
 /** The old version may use revisions that have been retired or removed since. */
 const tolerated = ['revision-retired', 'revision-unknown'] as const;
 
-async function loadSide(
+async function loadSide(source: Source, flags: RolloutFlags, io: Io): Promise<Side> {
+  const files = await loadFiles(source, flags, io);
+  // The file of --lock belongs to the named file.
+  const usual = { ...flags, lock: flags.lock !== false };
+  const path = siblingPath(files.paths.fleet, 'rollouts.yml');
+  return { ...files, loadClusterFile: () => loadFiles({ ...source, path }, usual, io) };
+}
+
+async function loadFiles(
   { path, placeOf, hint, ...source }: Source,
   given: RolloutFlags,
   io: Io,
@@ -79,7 +114,7 @@ async function readNamed(path: string, side: Place, io: Io): ReturnType<ReadFile
   return await readText(path, io);
 }
 
-async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: Io): Promise<OldFiles> {
+async function loadOld(toPlace: Place, to: RolloutFiles, flags: SideFlags, io: Io): Promise<OldFiles & Side> {
   const hint = 'name the old version with --from; `--from none` compares with nothing';
   if (flags.from === undefined) {
     const placeOf = (path: string) => placeBefore({ ...toPlace, path }, io);
