@@ -369,6 +369,20 @@ test('a namespace that fairway.yml excludes gets no proxy, except with --compat 
   assert.match(compatible.stderr, /1 of 1 workloads injected/);
 });
 
+test('a namespace that a cluster excludes gets no proxy with --cluster, and a warning without it', async () => {
+  put('clusters.yml', 'clusters: {eu: {}, us: {exclude: [db]}}\n');
+  const run = async (...flags: readonly string[]) =>
+    (
+      await capture(['inject', '--fleet', 'clusters.yml', ...image, ...flags, '-'], {
+        stdin: pod('\n  namespace: db'),
+        cwd: folder,
+      })
+    ).stderr;
+  assert.match(await run('--cluster', 'us'), /0 of 1 workloads injected/);
+  assert.match(await run('--cluster', 'eu'), /1 of 1 workloads injected/);
+  assert.match(await run(), /\[cluster-unknown\]/);
+});
+
 test('a workload that SOPS has encrypted is refused, and other encrypted objects pass', async () => {
   const run = (text: string) => capture(['inject', ...image, '-'], { stdin: `${text}sops: {mac: x}\n`, cwd: folder });
   const { code, stdout, stderr } = await run(pod());

@@ -4,6 +4,7 @@ import { examples } from '../shared/examples.ts';
 import type { Io } from '../shared/io.ts';
 import { maxBytesOption } from '../shared/max-bytes.ts';
 import { namespaceOption } from '../shared/namespace-flag.ts';
+import { clusterOption } from '../shared/rollout-flags.ts';
 import type { InjectFlags } from './flags.ts';
 
 export function build(io: Io): Command {
@@ -16,6 +17,7 @@ export function build(io: Io): Command {
     .option('--mesh-config <file>', 'MeshConfig, or its ConfigMap (default: Istio’s defaults)')
     .option('--proxy-image <image>', 'the proxy’s image (default: proxyImage of the revision in fairway.yml)')
     .option('--fleet <file>', 'fairway.yml (default: the one in this folder, if it exists)')
+    .addOption(clusterOption())
     .addOption(
       new Option(
         '--native-sidecars <boolean>',

@@ -7,6 +7,7 @@ export interface InjectFlags {
   readonly meshConfig?: string;
   readonly proxyImage?: string;
   readonly fleet?: string;
+  readonly cluster?: string;
   readonly nativeSidecars?: 'true' | 'false';
   readonly compat?: 'istio';
   readonly namespace?: string;

@@ -18,8 +18,9 @@ import { joinOutputs } from '../mutate/join-outputs.ts';
 import { findFiles, readSource, type Source } from '../mutate/sources.ts';
 import { print } from '../mutate/write.ts';
 import type { Io } from '../shared/io.ts';
-import { writeLine } from '../shared/print.ts';
+import { writeLine, writeProblems } from '../shared/print.ts';
 import { loadLocalFleet } from '../shared/rollout-files.ts';
+import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 import { injectors } from './config.ts';
 import type { InjectFlags } from './flags.ts';
 import { type InjectState, injectSource } from './inject-source.ts';
@@ -29,7 +30,7 @@ import { reinjectionWarning } from './proxy-settings.ts';
 export async function run(paths: readonly string[], flags: InjectFlags, io: Io): Promise<void> {
   if (paths.length === 0 && io.stdin.isTTY === true)
     throw new UsageError('nothing to read', { hint: 'name files or folders, or pipe manifests in' });
-  const fleet = await loadLocalFleet(flags.fleet, io);
+  const fleet = await loadLocalFleet(flags, io);
   checkRevision(flags, fleet);
   const sources: Source[] = [];
   for (const file of await findFiles(paths.length === 0 ? ['-'] : paths, io.cwd))
@@ -52,6 +53,8 @@ export async function run(paths: readonly string[], flags: InjectFlags, io: Io):
 }
 
 function report({ messages, counts, fleet, flags }: InjectState, io: Io): void {
+  const hasOwnExclusions = [...(fleet?.clusters?.values() ?? [])].some(({ exclude }) => exclude.length > 0);
+  if (hasOwnExclusions && flags.compat !== 'istio') writeProblems(unnamedCluster(flags.cluster, fleet), io);
   for (const line of messages) writeLine(io.stderr, line);
   const warning = counts.injected > 0 ? reinjectionWarning(fleet, flags) : undefined;
   if (warning !== undefined) writeLine(io.stderr, `warning: ${warning}`);

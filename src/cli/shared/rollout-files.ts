@@ -13,6 +13,7 @@ import {
   rolloutPaths,
 } from '../../core/rollout/index.ts';
 import { type Problem, UsageError } from '../../core/std/errors.ts';
+import { withoutUndefined } from '../../core/std/json.ts';
 import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { ConfigFiles } from './config-files.ts';
 import type { Io } from './io.ts';
@@ -147,9 +148,12 @@ export async function loadFleetFile(flags: RolloutFlags, io: Io, read: ReadFile 
 }
 
 /** The file of `--fleet`, or else the fairway.yml of the current folder. */
-export async function loadLocalFleet(fleet: string | undefined, io: Io): Promise<Fleet> {
+export async function loadLocalFleet(
+  { fleet, cluster }: Pick<RolloutFlags, 'fleet' | 'cluster'>,
+  io: Io,
+): Promise<Fleet> {
   if (fleet === undefined) await warnOfIgnoredFleet({}, io);
-  return await loadFleetFile(fleet === undefined ? {} : { fleet }, io);
+  return await loadFleetFile(withoutUndefined({ fleet, cluster }), io);
 }
 
 /** Prints the warning of `ignoredFleets`, and returns whether it did. `findRolloutFiles` returns its own warning. */

@@ -14,7 +14,7 @@ export interface SnapshotFlags extends ClustersFlags {
 }
 
 export async function runSnapshot(flags: SnapshotFlags, io: Io): Promise<void> {
-  const fleet = await loadLocalFleet(flags.fleet, io);
+  const fleet = await loadLocalFleet(flags, io);
   const clusters = await readClusters(flags, io, async (cluster, name) => {
     const warn = (message: string): void => writeLine(io.stderr, `warning: ${message}`);
     const findLost = await readLostFinder(cluster, fleet, warn);
