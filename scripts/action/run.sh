@@ -76,7 +76,7 @@ annotate_diff() {
 code_block() {
   local text fence='```'
   text=$(head -c 30000 "$1")
-  while [[ $text == *"$fence"* ]]; do fence+='`'; done
+  while [[ $text == *"$fence"* ]]; do fence+=$fence; done
   printf '%s%s\n%s\n%s\n' "$fence" "$2" "$text" "$fence"
 }
 

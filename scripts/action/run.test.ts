@@ -225,7 +225,7 @@ test('action: a missing base commit and an empty base are reported', () => {
 
 test('action: the name of a file cannot end the code block with its problems', () => {
   const { body } = run('production: {1-24-5: 100}\n"a(```": {1-24-5: 100}\n');
-  assert.match(body, /\n`{5}text\n[^]*"a\(```"[^]*\n`{5}\n$/);
+  assert.match(body, /\n`{6}text\n[^]*"a\(```"[^]*\n`{6}\n$/);
 });
 
 test('action: a link to a secret of the runner is not read, one within the repository is', () => {

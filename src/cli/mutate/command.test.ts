@@ -470,6 +470,17 @@ test('--write removes only the temporary files of a killed run', async () => {
   assert.deepEqual(readdirSync(join(cwd, 'sub')), [`.b.yaml.fairway-${endedPid}.tmp`]);
 });
 
+for (const [what, pattern, depth, message] of [
+  ['many `**`', '**/a/**/a/**/a/**/b', 1, /fairwayignore:2: the pattern has `\*\*` more than 3 times/],
+  ['very deep folders', '**/a/**/a/**/b', 40, /more than 40 levels/],
+] as const)
+  test(`a .fairwayignore with ${what} is an error`, async () => {
+    const cwd = folderWith({ '.fairwayignore': `# ********\n${pattern}\n`, [`${'a/'.repeat(depth)}a.yaml`]: labelled });
+    const { code, stderr } = await capture([...revision, '--check', '.'], { cwd });
+    assert.match(stderr, message);
+    assert.equal(code, 2);
+  });
+
 test('--write removes temporary files also if no file changes, and does not read a .fairwayignore without end', async () => {
   const endedPid = spawnSync(process.execPath, ['-e', '']).pid;
   const cwd = folderWith({ 'a.yaml': labelled, [`.a.yaml.fairway-${endedPid}.tmp`]: 'half' });

@@ -1,19 +1,34 @@
 // .fairwayignore excludes files from folders, by the rules of .gitignore (the package `ignore`). It applies to its folder and all folders below, whose
 // own files take precedence.
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
+import { UsageError } from '../../core/std/errors.ts';
 
 const fileName = '.fairwayignore';
+
+/** The time to match a line grows with the depth of the path, to the power of the line's number of `**`. */
+const maxDoubleStars = 3;
+const maxDepth = 40;
 
 /** One entry per folder with a `.fairwayignore`, parents first. */
 export type Ignores = readonly { readonly folder: string; readonly rules: Ignore }[];
 
 export function ignoresOf(folder: string, parentRules: Ignores = []): Ignores {
-  const text = readIfExists(join(folder, fileName));
-  return text === undefined
-    ? parentRules
-    : [...parentRules, { folder, rules: ignore({ ignorecase: false }).add(text) }];
+  const file = join(folder, fileName);
+  const text = readIfExists(file);
+  if (text === undefined) return parentRules;
+  checkLines(text, file);
+  return [...parentRules, { folder, rules: ignore({ ignorecase: false }).add(text) }];
+}
+
+function checkLines(text: string, file: string): void {
+  const isSlow = (line: string) => !line.startsWith('#') && line.split('**').length > maxDoubleStars + 1;
+  const line = text.split('\n').findIndex(isSlow) + 1;
+  if (line > 0)
+    throw new UsageError(`${file}:${line}: the pattern has \`**\` more than ${maxDoubleStars} times`, {
+      hint: 'write a simpler pattern',
+    });
 }
 
 /** The rules of a folder and its parents, up to the top of its Git repository. Outside of one, up to the current folder. */
@@ -28,7 +43,12 @@ export function ignoresAt(folder: string, cwd: string): Ignores {
 export function isIgnored(ignores: Ignores, path: string, isFolder: boolean): boolean {
   let ignored = false;
   for (const { folder, rules } of ignores) {
-    const verdict = rules.test(`${relative(folder, path)}${isFolder ? '/' : ''}`);
+    const inner = relative(folder, path);
+    if (inner.split(sep).length > maxDepth)
+      throw new UsageError(`${path} is more than ${maxDepth} levels below a ${fileName}`, {
+        hint: 'exclude one of its parent folders there',
+      });
+    const verdict = rules.test(`${inner}${isFolder ? '/' : ''}`);
     if (verdict.ignored || verdict.unignored) ignored = verdict.ignored;
   }
   return ignored;

@@ -1,6 +1,6 @@
 // Reads text files that a flag or an argument names; `-` is standard input.
 import { createReadStream } from 'node:fs';
-import { readFile, readlink, stat } from 'node:fs/promises';
+import { lstat, readFile, readlink, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
@@ -38,7 +38,9 @@ const pipes = new WeakMap<Io, Map<string, Uint8Array>>();
 async function readBytes(path: string, io: Io): Promise<Uint8Array | undefined> {
   try {
     const file = resolve(io.cwd, path);
-    if ((await stat(file)).isFile()) return await readFile(file);
+    const found = await stat(file);
+    if (found.isFile() || found.isDirectory()) return await readFile(file);
+    await refuseLinkedDevice(file, path);
     const known = pipes.get(io) ?? new Map<string, Uint8Array>();
     const bytes = known.get(file) ?? (await readAll(createReadStream(file), path));
     pipes.set(io, known.set(file, bytes));
@@ -49,6 +51,12 @@ async function readBytes(path: string, io: Io): Promise<Uint8Array | undefined> 
     if (code === 'EISDIR') throw new UsageError(`cannot read ${path}: it is a folder`, { cause, hint: 'name a file' });
     throw systemFailure(cause, `read ${path}`);
   }
+}
+
+/** A pull request can add a link to a device that never answers. The links of the system, such as /dev/stdin, are allowed. */
+async function refuseLinkedDevice(file: string, shown: string): Promise<void> {
+  if (/^\/(?:dev|proc)\//.test(file) || !(await lstat(file)).isSymbolicLink()) return;
+  throw new UsageError(`cannot read ${shown}: it is a link to a device or a pipe`, { hint: 'remove the link' });
 }
 
 /** A broken link is an error even if the file is optional. It may lead into a submodule that was not checked out. */
