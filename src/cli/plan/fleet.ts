@@ -85,11 +85,7 @@ export async function planClusters(
     const own = isMissing ? joinInventories([]) : (read.clusters.get(name) ?? read.inventory);
     targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing, problems });
   }
-  const isAssumed = isUnnamedSnapshot(
-    names.filter((name) => name !== unnamed),
-    read,
-    flags,
-  );
+  const isAssumed = isUnnamedSnapshot(names, read, flags);
   const lockFlags = isAssumed ? { ...flags, forget: false } : flags;
   const locked = flags.writeLock === true ? await writeLocks(targets, lockFlags, io) : targets;
   const [plans, assumed] = [new Map<string, Plan>(), isAssumed ? [unnamedSnapshot] : []];
@@ -131,7 +127,7 @@ const notCompared: Problem = {
 
 /** Whether the plan is for several clusters, and the snapshot does not show which of them it has. */
 export function isUnnamedSnapshot(names: readonly string[], { clusters }: ReadInventory, flags: PlanFlags): boolean {
-  return flags.snapshot !== undefined && names.length > 1 && clusters.size === 0;
+  return flags.snapshot !== undefined && clusters.size === 0 && names.filter((name) => name !== unnamed).length > 1;
 }
 
 export const unnamedSnapshot: Problem = {

@@ -5,7 +5,7 @@ import type { Io } from '../shared/io.ts';
 import { writeProblems } from '../shared/print.ts';
 import { compare, type PlanFlags, withLock } from './compare.ts';
 import { clustersToPlan, isUnnamedSnapshot, planClusters, removedClusters, unnamedSnapshot } from './fleet.ts';
-import { inventoryFor, readInventory } from './inventory.ts';
+import { inventoryFor, type ReadInventory, readInventory } from './inventory.ts';
 import { printPlan } from './print.ts';
 import { printClusters, problemsOf } from './print-clusters.ts';
 import { loadSides, type Sides } from './sides.ts';
@@ -25,7 +25,16 @@ export async function runPlan(flags: PlanFlags, io: Io): Promise<void> {
     await printClusters(shown, flags.output, io);
     return finish([...plans.values()], [...problemsOf(plans), ...removedClusters(fleetSides)], flags, io);
   }
-  const [only] = clusters;
+  await planOne({ only: clusters[0], fleetSides }, read, flags, io);
+}
+
+/** One plan: for the cluster of `--cluster`, for `only`, or for all clusters because they do not differ. */
+async function planOne(
+  { only, fleetSides }: { readonly only: string | undefined; readonly fleetSides: Sides },
+  read: ReadInventory,
+  flags: PlanFlags,
+  io: Io,
+): Promise<void> {
   const inventory = inventoryFor(flags.cluster ?? only, read);
   const hasRules =
     only !== undefined && (fleetSides.to.fleet.clusters ?? fleetSides.from?.fleet.clusters)?.has(only) === true;
