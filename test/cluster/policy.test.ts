@@ -59,7 +59,7 @@ after(async () => {
  * The webhook configuration of a revision tag. Its server does not exist, because no test creates a pod with this
  * label.
  */
-function tagConfiguration(tag: string): object {
+function tagConfiguration(tag: string, revision = 'a-1'): object {
   const objectSelector = { matchExpressions: [{ key: 'istio.io/rev', operator: 'In', values: [tag] }] };
   const webhook = {
     name: 'rev.object.sidecar-injector.istio.io',
@@ -73,7 +73,7 @@ function tagConfiguration(tag: string): object {
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'MutatingWebhookConfiguration',
-    metadata: { name: `istio-revision-tag-${tag}`, labels: { 'istio.io/tag': tag, 'istio.io/rev': 'a-1' } },
+    metadata: { name: `istio-revision-tag-${tag}`, labels: { 'istio.io/tag': tag, 'istio.io/rev': revision } },
     webhooks: [webhook],
   };
 }
@@ -193,6 +193,20 @@ async function checkNamespaceLabels(): Promise<void> {
   assert.deepEqual(await labelsWithNamespaceLabel('istio.io/rev=a-1'), ['a-1', 'b-2']);
   assert.deepEqual(await labelsWithNamespaceLabel('istio-injection=enabled'), ['a-1', 'b-2']);
   assert.deepEqual(await labelsWithNamespaceLabel('istio.io/rev=b-2'), ['b-2', 'b-2']);
+  await checkMovedTag();
+}
+
+async function checkMovedTag(): Promise<void> {
+  kubectl(['label', 'namespace', 'opted', 'istio.io/rev=stable']);
+  try {
+    await becomes(pod('opted', 'a-1'), 'a-1');
+    apply(tagConfiguration('stable', 'b-2'));
+    await becomes(pod('opted', 'a-1'), 'b-2');
+  } finally {
+    apply(tagConfiguration('stable'));
+    kubectl(['label', 'namespace', 'opted', 'istio.io/rev-']);
+    await becomes(pod('opted', 'a-1'), 'b-2');
+  }
 }
 
 test('pods keep their label while their namespace requests another revision', checkNamespaceLabels);

@@ -72,7 +72,7 @@ const tableSchema: KubeObject = {
         revisions: texts('Current revision, by namespace.'),
         unlabelled: texts('Namespaces in which pods without the label get it too.'),
         held: texts('Namespaces whose revision is that of a hold. It also replaces revision tags.'),
-        tags: texts('Revision tags. Pods keep such a label.'),
+        tags: texts('The revision of each revision tag. Pods keep a tag as their label.'),
         selecting: texts('Owners that select their pods by the revision label, as namespace/Kind/name.'),
         services: texts('Selectors of Services that contain the revision label, by namespace/revision.'),
         kinds: texts('Custom kinds whose selectors are known, as group/Kind.'),
@@ -183,7 +183,7 @@ const namespaceLabel = (key: string): string => `namespaceObject.metadata.?label
 const requested = `(${namespaceLabel(injectionKey)}.hasValue() ? "${defaultRevision}" : ${namespaceLabel(revisionKey)}.orValue(${desired}))`;
 
 /** The verdict `namespace-label`. The table lacks the served revisions, so any label stays, except the test label of `doctor`. */
-const isKept = `!(${label} in ["", "${unserved}"]) && ${requested} != ${desired}`;
+const isKept = `!(${label} in ["", "${unserved}"]) && ![${requested}].exists(r, ${desired} in [r, params.spec.tags[?r].orValue(r)])`;
 
 /** A JSON patch, because an apply configuration rejects pods whose lists contain a key twice, which the API allows. */
 const patch = `${isKept} ? [] : has(object.metadata.labels)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
+import type { Injector } from '../injectors/index.ts';
 import { type OwnerRecord, type Rules, selectingKeys } from '../review/index.ts';
 import { policyTable } from './table.ts';
 
@@ -47,7 +48,7 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
     // A label for every pod would inject the control plane itself.
     unlabelled: { 'istio-system/requesting': '', opted: '' },
     held: {},
-    tags: { stable: '' },
+    tags: { stable: 'stable' },
     selecting: { 'opted/StatefulSet/web': '', 'shop/Deployment/web': '', 'shop/ReplicaSet/web': '' },
     services: { 'shop/a-1': 'app=db,istio.io/rev=a-1;app=web,istio.io/rev=a-1' },
     kinds: { 'apps.kruise.io/CloneSet': '' },
@@ -88,4 +89,9 @@ test('the keys of a Deployment with a long name include the shortened names of i
     keys.slice(1),
     [244, 243, 242].map((length) => `n/ReplicaSet/${'a'.repeat(length)}`),
   );
+});
+
+test('the table has the revision of each tag', () => {
+  const injectors = [{ tag: 'stable', revision: 'b-2' } as Injector];
+  assert.deepEqual(policyTable({ rules, served, injectors, namespaces: [], selecting: [] }).tags, { stable: 'b-2' });
 });

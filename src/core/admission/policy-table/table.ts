@@ -3,7 +3,7 @@
 
 import { type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import { membershipOf, revisionKey } from '../../workload/index.ts';
-import { type Injector, skipsNamespace } from '../injectors/index.ts';
+import { type Injector, revisionBehind, skipsNamespace } from '../injectors/index.ts';
 import {
   isServed,
   type OwnerRecord,
@@ -24,7 +24,7 @@ export interface PolicyTable {
   readonly unlabelled: Readonly<Record<string, string>>;
   /** Namespaces whose revision is that of a hold. It also replaces revision tags. */
   readonly held: Readonly<Record<string, string>>;
-  /** Revision tags. Pods keep such a label. */
+  /** The revision of each revision tag. Pods keep a tag as their label. */
   readonly tags: Readonly<Record<string, string>>;
   /**
    * Owners that select their pods by the revision label, with the keys of `selectingKeys`. Another label would separate
@@ -71,7 +71,7 @@ export function policyTable(facts: ClusterFacts): PolicyTable {
     revisions: sorted(revisions),
     unlabelled: sorted(unlabelled),
     held: sorted(held),
-    tags: keysOnly(served.tags),
+    tags: sorted(new Map(Array.from(served.tags, (tag) => [tag, revisionBehind(injectors, tag)]))),
     selecting: keysOnly([...selecting].filter(isManaged).flatMap(selectingKeys)),
     services: sorted(serviceEntries(services.filter(isManaged))),
     kinds: keysOnly(kinds),

@@ -49,18 +49,18 @@ const rows: readonly Row[] = [
   ['already on it, but it is retired', { label: '1-27-0', namespace: 'ahead' }, 'leave wanted-unserved !'],
   [
     'the namespace requests the old revision',
-    { label: '1-23-4', requested: '1-23-4', days: 90 },
+    { label: '1-23-4', requested: ['1-23-4'], days: 90 },
     'leave namespace-label',
   ],
-  ['the namespace requests the new revision', { label: '1-23-4', requested: '1-24-5', days: 90 }, 'label age 1-24-5'],
+  ['the namespace requests the new revision', { label: '1-23-4', requested: ['1-24-5'], days: 90 }, 'label age 1-24-5'],
   [
     'the namespace has a label, but may soon lose it',
-    { label: '1-20-0', requested: '1-23-4' },
+    { label: '1-20-0', requested: ['1-23-4'] },
     'label retired 1-24-5 !',
   ],
   [
     'no label, opted in, in a namespace with a label',
-    { label: undefined, namespace: 'opted-in', requested: 'default' },
+    { label: undefined, namespace: 'opted-in', requested: ['default'] },
     'label unlabelled 1-24-5',
   ],
   ['a tag', { label: 'stable', days: 90 }, 'leave tag'],

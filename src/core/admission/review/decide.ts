@@ -128,8 +128,8 @@ function leave(because: LeaveReason, note?: string): Verdict {
 
 function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Verdict {
   // The proxy would not change, but the policies that select the old label would lose the pod.
-  const { label, requested = revision } = pod;
-  if (requested !== revision && label !== undefined && isServed(label, context)) return leave('namespace-label');
+  const { label, requested = [revision] } = pod;
+  if (!requested.includes(revision) && label !== undefined && isServed(label, context)) return leave('namespace-label');
   if (pod.isInjected?.() === true && !pod.isInjected(revision))
     return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
   const selection = selectionOf(pod, context.selectors);

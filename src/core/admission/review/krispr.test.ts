@@ -378,3 +378,17 @@ test('an unlabelled Job with an init container keeps its native sidecar during a
   const result = reviewKrispr(review({ object: { metadata: {}, spec } }), { ...context, rules, served, holds }, 0);
   assert.match(JSON.stringify(result), /nativeSidecar":"true"/);
 });
+
+for (const [tagged, expected] of [
+  ['a-1', 'decided leave namespace-label'],
+  ['b-2', 'decided label forced'],
+] as const)
+  test(`a namespace whose tag stands for ${tagged}: ${expected}`, () => {
+    const withTag: ReviewContext = {
+      ...context,
+      rules: { ...context.rules, remutateAfterMs: () => 0 },
+      namespaceLabels: () => ({ 'istio-injection': 'enabled' }),
+      revisionBehind: (label) => (label === 'default' ? tagged : label),
+    };
+    assert.equal(summary(reviewKrispr(pod({ name: 'p', labels: { 'istio.io/rev': 'a-1' } }), withTag, 0)), expected);
+  });

@@ -93,7 +93,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       label: label === '' ? undefined : label,
       labels,
       isOutside,
-      requested: requestedByNamespace(context.namespaceLabels(namespace) ?? {}),
+      requested: requestedIn(namespace, context),
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
@@ -118,6 +118,11 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     keepsKindWith: change.isProven === true ? (revision ?? label) : undefined,
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
+}
+
+function requestedIn(namespace: string, { namespaceLabels, revisionBehind = (label) => label }: ReviewContext) {
+  const requested = requestedByNamespace(namespaceLabels(namespace) ?? {});
+  return requested === undefined ? undefined : [requested, revisionBehind(requested)];
 }
 
 function breakTest(pod: Subject, label: string, { versionOf = versionOfRevision }: ReviewContext['rules']) {

@@ -19,8 +19,8 @@ export interface Rules {
 export interface NewPod extends SelectedPod {
   /** The pod is not in the mesh. */
   readonly isOutside: boolean;
-  /** The revision or tag that a label of its namespace requests. The proxy then does not depend on the pod's label. */
-  readonly requested?: string | undefined;
+  /** What a label of its namespace requests: a revision, or a tag and its revision. The proxy then does not depend on the pod's label. */
+  readonly requested?: readonly string[] | undefined;
   /** Why its agent would not start with this revision; undefined if it would start. */
   readonly breaksWith?: (revision: string) => string | undefined;
   /** Whether an injector selects it with its own labels, or with this revision. */

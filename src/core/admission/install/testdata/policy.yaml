@@ -66,7 +66,7 @@ spec:
                   x-kubernetes-map-type: atomic
                 tags:
                   type: object
-                  description: Revision tags. Pods keep such a label.
+                  description: The revision of each revision tag. Pods keep a tag as their label.
                   additionalProperties:
                     type: string
                   x-kubernetes-map-type: atomic
@@ -549,7 +549,7 @@ spec:
     - patchType: JSONPatch
       jsonPatch:
         expression: |-
-          !(object.metadata.?labels[?"istio.io/rev"].orValue("") in ["", "fairway-doctor"]) && (namespaceObject.metadata.?labels[?"istio-injection"].hasValue() ? "default" : namespaceObject.metadata.?labels[?"istio.io/rev"].orValue(params.spec.revisions[?request.namespace].orValue(""))) != params.spec.revisions[?request.namespace].orValue("") ? [] : has(object.metadata.labels)
+          !(object.metadata.?labels[?"istio.io/rev"].orValue("") in ["", "fairway-doctor"]) && ![(namespaceObject.metadata.?labels[?"istio-injection"].hasValue() ? "default" : namespaceObject.metadata.?labels[?"istio.io/rev"].orValue(params.spec.revisions[?request.namespace].orValue("")))].exists(r, params.spec.revisions[?request.namespace].orValue("") in [r, params.spec.tags[?r].orValue(r)]) ? [] : has(object.metadata.labels)
             ? [JSONPatch{op: "add", path: "/metadata/labels/" + jsonpatch.escapeKey("istio.io/rev"), value: params.spec.revisions[?request.namespace].orValue("")}]
             : [JSONPatch{op: "add", path: "/metadata/labels", value: {"istio.io/rev": params.spec.revisions[?request.namespace].orValue("")}}]
   failurePolicy: Ignore
