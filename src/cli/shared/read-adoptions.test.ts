@@ -37,12 +37,11 @@ test("the templates of an operator's pod are tried with its label and with the r
   );
 });
 
-test('adoption warns of init containers that get the other kind of sidecar', async () => {
+const withLabel = (revision: string) => ({ metadata: { labels: { 'istio.io/rev': revision } } });
+
+/** The namespace has the label 1-26-0, and rollouts.yml gives it 1-27-0. */
+async function adoptShop(template: JsonObject, lists = {}) {
   const configurations = [injectorOf('1-26-0'), injectorOf('1-27-0')] as Configuration[];
-  const template = {
-    metadata: { labels: { 'istio.io/rev': '1-27-0' } },
-    spec: { initContainers: [{ name: 'fetch' }] },
-  };
   const object = { metadata: { name: 'web', namespace: 'shop' }, spec: { template } };
   const workloads = [workloadFacts(leanWorkload(object, { group: 'apps', kind: 'Deployment' }, ['spec', 'template']))];
   const namespaces = [{ name: 'shop', labels: { 'istio.io/rev': '1-26-0' } }];
@@ -53,11 +52,29 @@ test('adoption warns of init containers that get the other kind of sidecar', asy
     versionOf: versionOfRevision,
   } as never;
   const nodes = [{ metadata: { name: 'n' }, status: { nodeInfo: { kubeletVersion: 'v1.35.0' } } }];
-  const lister = listServer({ nodes, mutatingwebhookconfigurations: configurations });
+  const endpointslices = [{ endpoints: [{ addresses: ['10.0.0.1'], conditions: { ready: true } }] }];
+  const lister = listServer({ ...lists, nodes, endpointslices, mutatingwebhookconfigurations: configurations });
   const send: typeof lister.send = async (request) =>
-    request.method === 'POST' ? { status: 201, body: template } : await lister.send(request);
+    request.method === 'POST' ? { status: 201, body: withLabel('1-27-0') } : await lister.send(request);
   const codes: string[] = [];
   const facts = adoptionFacts({ configurations, namespaces, workloads, rules }, true);
-  await readAdoptions({ send }, facts, (found) => codes.push(...found.map(({ code }) => code)));
+  const [shop] = await readAdoptions({ send }, facts, (found) => codes.push(...found.map(({ code }) => code)));
+  return { ...shop, codes };
+}
+
+test('adoption warns of init containers that get the other kind of sidecar', async () => {
+  const { codes } = await adoptShop({ ...withLabel('1-27-0'), spec: { initContainers: [{ name: 'fetch' }] } });
   assert.deepEqual(codes, ['sidecar-kind']);
 });
+
+for (const [label, selected, expected] of [
+  ['1-26-0', '1-26-0', ['configure', 'shop/NetworkPolicy/allow']],
+  ['1-26-0', '1-27-0', ['remove']],
+  ['1-27-0', '1-26-0', ['remove']],
+] as const)
+  test(`with pods of ${label} and a NetworkPolicy for ${selected}, the step is ${expected[0]}`, async () => {
+    const spec = { podSelector: { matchLabels: { 'istio.io/rev': selected } } };
+    const networkpolicies = [{ metadata: { name: 'allow', namespace: 'shop' }, spec }];
+    const { step, affected = [] } = await adoptShop(withLabel(label), { networkpolicies });
+    assert.deepEqual([step, ...affected], expected);
+  });

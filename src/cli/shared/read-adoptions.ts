@@ -16,7 +16,7 @@ import {
   type Snapshot,
 } from '../../core/admission/injectors/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { dataplaneModeKey, initContainerProblem, isConfiguration, revisionKey } from '../../core/workload/index.ts';
+import { dataplaneModeKey, initContainerProblem, revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readChangeRisks } from './change/risks.ts';
 import { changesKind } from './change/running-pods.ts';
@@ -39,7 +39,7 @@ export async function readAdoptions(
   const dryRuns = await readDryRuns(cluster, facts);
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [selecting, silent, sidecarKinds] = await Promise.all([
+  const [configuration, silent, sidecarKinds] = await Promise.all([
     readSelecting(cluster, undefined, 'removed'),
     readSilentRevisions(cluster),
     readSidecarKinds(cluster, facts.rules?.versionOf),
@@ -47,7 +47,7 @@ export async function readAdoptions(
   const options = { kinds: sidecarKinds, skipsPods: report === undefined };
   const { problems, ...rejected } = await readRisks(cluster, tried.filter(needsConfiguration), facts, options);
   report?.(problems);
-  const [ownInjectors, configuration] = [injectedByFairway(facts.injectors), selecting.filter(isConfiguration)];
+  const ownInjectors = injectedByFairway(facts.injectors);
   return adopt({ ...facts, ...rejected, dryRuns, silent, sidecarKinds, ownInjectors, configuration });
 }
 

@@ -36,7 +36,7 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly templatePods?: readonly PodTemplate[];
   /** Of workloads that only the ambient label of their pods excludes. Injectors ignore that label. */
   readonly ambientTemplates?: readonly PodTemplate[];
-  /** Istio's objects that depend on the revision of a proxy; see `needsConfiguration`. */
+  /** Objects that depend on the revision of a proxy, or on the revision label of a pod; see `needsConfiguration`. */
   readonly configuration?: readonly Selecting[];
   /** Krispr is a policy. Unlike the webhook, it also changes the label of a pod that does not work with its next revision. */
   readonly isPolicy?: boolean;
@@ -55,7 +55,7 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
 /**
  * `label`: deploy the workloads with their own label. `serve`: no injector serves the label of a workload. `cover`: let Krispr label the pods that
  * have none. `gateway`: label the Gateways. `select`: change selectors that need the label. `remove`: remove the label of the namespace.
- * `configure`: change Istio's objects that the next revision would ignore. `unpin`: change proxy images that would not start with it.
+ * `configure`: change the objects that would lose pods with the next revision. `unpin`: change proxy images that would not start with it.
  * `uninject`: remove injected proxies whose hooks its agent does not support.
  * `copy`: add copies of the Gateways that it would ignore. `repair`: correct the annotations or templates that it rejects.
  * `admit`: let the namespace accept its sidecar. `keep-classic`, `keep-native`: annotate workloads that do not work with its kind of sidecar.

@@ -3,7 +3,9 @@ import { proxyVersions } from '../../rollout/fleet/index.ts';
 import { proxyObstacle } from '../../rollout/reach/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import {
+  type ChangedPods,
   gatewaysWithoutRoutes,
+  isConfiguration,
   type Labels,
   lostSelections,
   membershipOf,
@@ -41,7 +43,7 @@ export function ambientStep(
   return losing.length === 0 ? undefined : { step: 'ambient', affected: workloadsOf(losing) };
 }
 
-/** istiod ignores an object whose label names another revision, also if that is an AuthorizationPolicy. */
+/** istiod ignores an object whose label names another revision. A selector with the old label loses the pods that Krispr relabels. */
 export function withConfiguration(
   next: NextStep,
   templates: readonly PodTemplate[],
@@ -50,7 +52,7 @@ export function withConfiguration(
 ): NextStep {
   const { configuration = [], rules } = facts;
   if (next.step !== 'remove' || configuration.length === 0) return next;
-  const pods = templates.map((each) => {
+  const proxies = templates.map((each): ChangedPods => {
     const labelsWith = ([revision = '']: readonly string[]): Labels => ({ ...each.labels, [revisionKey]: revision });
     return {
       namespace: each.namespace,
@@ -58,12 +60,25 @@ export function withConfiguration(
       after: labelsWith(change.revisionsThen(each)),
     };
   });
-  const lost = lostSelections(configuration, pods, {
-    ...proxyVersions(undefined),
-    ...(rules && { versionOf: rules.versionOf }),
-  });
+  const versions = { ...proxyVersions(undefined), ...(rules && { versionOf: rules.versionOf }) };
+  const lost = [...Map.groupBy(configuration, isConfiguration)].flatMap(([isByProxy, some]) =>
+    lostSelections(some, isByProxy ? proxies : relabelledPods(templates, facts), versions),
+  );
   const affected = unique(lost.map(({ selecting: { namespace, kind, name } }) => `${namespace}/${kind}/${name}`));
   return affected.length === 0 ? next : { step: 'configure', affected };
+}
+
+/** The pods whose label Krispr keeps only while their namespace has one. A revision tag stays after that too. */
+function relabelledPods(
+  templates: readonly PodTemplate[],
+  { rules, injectors }: AdoptionFacts,
+): readonly ChangedPods[] {
+  return templates.filter(hasRevision).flatMap(({ namespace, labels: before }) => {
+    const from = before[revisionKey] ?? '';
+    const to = rules?.revisionOf(namespace) ?? from;
+    const stays = from === to || revisionBehind(injectors, from) !== from;
+    return stays ? [] : { namespace, before, after: { ...before, [revisionKey]: to } };
+  });
 }
 
 /** An old agent does not start with forwarded hooks: those of the next istiod, or those that were injected into the template. */
