@@ -56,7 +56,7 @@ async function readSelections(
     sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
     ownInjectors: injectedByFairway(injectorsOf(configurations)),
     namespaceLabels,
-    lacksKrispr: manifests === undefined && krisprsOf(configurations).length === 0 && (await lacksPolicy(cluster)),
+    krispr: manifests === undefined ? await readKrispr(cluster, configurations) : undefined,
   };
 }
 
@@ -70,12 +70,16 @@ async function withGatewaysOfWorkloads(
   return isNeeded ? await readManualGateways(cluster).catch(noneIfForbidden) : known;
 }
 
-/** False if the account may not look for Krispr's policy. */
-async function lacksPolicy(cluster: ApiServer): Promise<boolean> {
+/** Undefined if the account may not look for Krispr's policy. */
+async function readKrispr(
+  cluster: ApiServer,
+  configurations: Snapshot['configurations'],
+): Promise<ClusterState['krispr']> {
+  if (krisprsOf(configurations).length > 0) return 'webhook';
   try {
-    return !(await isPolicyBound(cluster));
+    return (await isPolicyBound(cluster)) ? 'policy' : 'none';
   } catch (error) {
-    if (isForbidden(error)) return false;
+    if (isForbidden(error)) return undefined;
     throw error;
   }
 }

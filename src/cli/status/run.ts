@@ -120,7 +120,7 @@ function writeCaveats({ stragglers, remaining }: Progress, clusters: readonly Cl
   const undated = new Set(
     remaining.flatMap(({ cluster = '', expectedBy }) => (expectedBy === undefined ? cluster : [])),
   );
-  for (const { name } of clusters.filter((each) => each.lacksKrispr === true && undated.has(each.name)))
+  for (const { name } of clusters.filter((each) => each.krispr === 'none' && undated.has(each.name)))
     writeLine(
       io.stderr,
       `note: ${name === '' ? '' : `${name}: `}Krispr is not installed, so new pods keep the label of their template`,

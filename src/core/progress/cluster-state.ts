@@ -57,8 +57,8 @@ export interface ClusterState extends InjectedKinds {
   readonly rejectingNamespaces?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */
   readonly namespaceLabels?: ReadonlyMap<string, Labels>;
-  /** Neither the webhook nor the policy of Krispr is installed. */
-  readonly lacksKrispr?: boolean;
+  /** How Krispr is installed. The policy ignores `remutateAfter`. Undefined: unknown, so the webhook is assumed. */
+  readonly krispr?: 'webhook' | 'policy' | 'none' | undefined;
   /** The image of each revision's control plane. */
   readonly images?: ReadonlyMap<string, string>;
   /** Installed revisions whose control plane is down. */
@@ -123,11 +123,13 @@ export function inCluster({ name }: Pick<ClusterState, 'name'>, problems: readon
 }
 
 /**
- * Warns if new pods request a revision that is down. Krispr keeps the label of a recent deploy, also after a rollback.
+ * Warns if new pods request a revision that is down. Krispr's webhook keeps the label of a recent deploy, also after a rollback.
  * @param labelled namespaces with a revision label, which get a label command instead
  */
 function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): readonly Problem[] {
-  const { inventory, fleet, silent = [], lacksKrispr = false } = cluster;
+  const { inventory, fleet, silent = [], krispr } = cluster;
+  if (krispr === 'policy') return [];
+  const lacksKrispr = krispr === 'none';
   const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
   return [...new Set(silent)].flatMap((down) => {
     const leaving = inventory.workloads.filter(({ namespace, revision }) => {

@@ -130,11 +130,12 @@ function nextDeployMs({ activity, injected, remaining }: Counted, { sinceMs, now
 
 /** When the last node is gone on which a pod may have started with the old revision. */
 function nodesReplacedMs(workload: Counted, cluster: ClusterState, { sinceMs, nowMs }: Times): number {
-  const { fleet, inventory, lacksKrispr = false } = cluster;
-  if (lacksKrispr && workload.injected !== workload.remaining.to) return never;
+  const { fleet, inventory, krispr } = cluster;
+  if (krispr === 'none' && workload.injected !== workload.remaining.to) return never;
   const { ageMs, nodeLifetimeMs } = completionBound(fleet, leavingOf(workload), 0);
   const { nodesCreatedMs: nodes = [] } = inventory;
-  const agedMs = Math.max(sinceMs, Math.min(workload.activity.deployedMs ?? sinceMs, nowMs) + ageMs);
+  const deployedMs = Math.min(workload.activity.deployedMs ?? sinceMs, nowMs);
+  const agedMs = krispr === 'policy' ? sinceMs : Math.max(sinceMs, deployedMs + ageMs);
   const relabelledMs = workload.injected === workload.remaining.to ? Math.min(agedMs, nowMs) : agedMs;
   const lastNodeMs = relabelledMs > nowMs ? undefined : nodes.findLast((createdMs) => createdMs <= relabelledMs);
   // A node that is older than maxNodeLifetime shows that the setting is too low.

@@ -412,10 +412,15 @@ for (const [object, label, hasCommand] of [
   });
 
 test('without Krispr, new nodes move only the workloads whose new pods get the revision', () => {
-  const hasDate = (injected: string, lacksKrispr: boolean) =>
-    progress({ workload: { injected, revision: injected }, cluster: { lacksKrispr } }).remaining[0]?.movesWith ===
-    'nodes';
-  assert.deepEqual([hasDate('1-25-2', false), hasDate('1-25-2', true), hasDate(to, true)], [true, false, true]);
+  const hasDate = (injected: string, krispr: 'webhook' | 'none') =>
+    progress({ workload: { injected, revision: injected }, cluster: { krispr } }).remaining[0]?.movesWith === 'nodes';
+  assert.deepEqual([hasDate('1-25-2', 'webhook'), hasDate('1-25-2', 'none'), hasDate(to, 'none')], [true, false, true]);
+});
+
+test('in policy mode, the expected date does not include remutateAfter', () => {
+  const daysWith = (krispr: 'webhook' | 'policy') =>
+    Date.parse(progress({ cluster: { krispr } }).remaining[0]?.expectedBy ?? '') / dayMs;
+  assert.deepEqual([daysWith('webhook'), daysWith('policy')], [44, 30]);
 });
 
 test('init containers do not stop the label command to classic sidecars, but get a warning', () => {
@@ -467,7 +472,8 @@ test('a workload that should leave a revision whose istiod is down gets a warnin
     revisions: new Map([['1-25-2', { name: '1-25-2', retired: false, remutateAfterMs: 0 }]]),
   };
   assert.deepEqual(codes({ cluster: { ...cluster, fleet } }), []);
-  const [alone] = planWarnings(clusterOf({ workload, cluster: { ...cluster, fleet, lacksKrispr: true } }));
+  assert.deepEqual(codes({ cluster: { ...cluster, krispr: 'policy' } }), []);
+  const [alone] = planWarnings(clusterOf({ workload, cluster: { ...cluster, fleet, krispr: 'none' } }));
   assert.equal(alone?.hint, 'before you restart them, deploy them again');
 });
 
