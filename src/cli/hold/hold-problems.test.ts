@@ -102,24 +102,27 @@ test('a hold warns of a workload whose own selector keeps its pods on their revi
   );
 });
 
-for (const isInTemplate of [true, false])
-  test(`a hold before 1.25 ${isInTemplate ? 'names a' : 'names no'} workload whose ${isInTemplate ? 'template' : 'running pod'} has a forwarded hook`, async () => {
+for (const [what, isInTemplate, created, expected] of [
+  ['only the running pod has a forwarded hook', false, '1-25-2', undefined],
+  ['Krispr keeps the label of a template with such a hook', true, '1-25-2', 'do not follow the hold'],
+  ['the policy changes that label', true, '1-24-6', 'follow the hold, but cannot start'],
+  ['the dry run is rejected', true, undefined, 'do not follow the hold, or cannot start'],
+] as const)
+  test(`a hold before 1.25: ${what}`, async () => {
     const env = [{ name: 'ISTIO_KUBE_APP_PROBERS', value: '{"/app-lifecycle/app/prestopz": {"httpGet": {}}}' }];
     const { metadata } = injectedPod('1-25-2');
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'web', controller: true }];
     const pod = { metadata: { ...metadata, ownerReferences }, spec: { containers: [{ name: 'istio-proxy', env }] } };
     const body = { spec: { template: isInTemplate ? pod : {} } };
+    const dryRun = created === undefined ? { status: 403, body: {} } : { status: 201, body: injectedPod(created) };
     const answer: Cluster['send'] = ({ method, path }) =>
-      Promise.resolve({
-        status: 200,
-        body: method === 'POST' ? pod : { ...body, items: path.includes('/pods') ? [pod] : [] },
-      });
+      Promise.resolve(
+        method === 'POST' ? dryRun : { status: 200, body: { ...body, items: path.includes('/pods') ? [pod] : [] } },
+      );
     const hold = { namespace: 'shop', revision: '1-24-6', untilMs: 1, because: '' };
     const problems = await readHoldProblems({ send: answer } as Cluster, hold);
-    assert.equal(
-      problems.some(({ message }) => message.includes('StatefulSet/web do not follow the hold: its injected')),
-      isInTemplate,
-    );
+    const messages = problems.map(({ message }) => message).join('\n');
+    assert.equal(/StatefulSet\/web (.*): its injected/.exec(messages)?.[1], expected);
   });
 
 test('new pods do not follow a hold if a Service selects them by their revision', async () => {

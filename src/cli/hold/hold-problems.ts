@@ -11,6 +11,7 @@ import {
   controllerKey,
   gatewayNameKey,
   injectedRevision,
+  type Labels,
   labelGatewaysArguments,
   managedGatewayKey,
   namesGatewayTemplate,
@@ -24,7 +25,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
-import { dryRunPod } from '../shared/dry-run-pod.ts';
+import { dryRunPod, dryRunTemplate } from '../shared/dry-run-pod.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
@@ -41,7 +42,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...gatewayProblems(pods, hold),
     ...operatorProblems(unproven, hold),
     ...(await readUnlabelled(cluster, all, hold)),
-    ...(await readKeptAgents(cluster, pods, hold)),
+    ...(await readBrokenAgents(cluster, pods, hold)),
     ...(await readGatewayProblems(cluster, gateways, hold)),
   ];
   const lost = await readLostObjects(cluster, pods, hold);
@@ -123,8 +124,8 @@ async function readUnlabelled(
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
 }
 
-/** Krispr keeps the label of a pod whose agent would not start. istiod also adds forwarded hooks to running pods, so the template decides. */
-async function readKeptAgents(cluster: Cluster, pods: readonly Pod[], { namespace, revision }: Hold) {
+/** The workloads whose agent would not start. istiod also adds forwarded hooks to running pods, so the template decides. */
+async function readBrokenAgents(cluster: Cluster, pods: readonly Pod[], { namespace, revision }: Hold) {
   const reasonOf = (pod: Pod, at: Reader) =>
     brokenAgentReason(at, {
       from: versionOfRevision(proxyRevision(pod.metadata) ?? ''),
@@ -135,11 +136,25 @@ async function readKeptAgents(cluster: Cluster, pods: readonly Pod[], { namespac
   const found = await inBatches([...byOwner], async ([owner, pod]): Promise<readonly Problem[]> => {
     const template = await readTemplate(cluster, ownerOf(pod), namespace);
     const reason = template && reasonOf(pod, template.at);
-    const message = `new pods of ${owner} do not follow the hold: ${reason}`;
+    if (template === undefined || reason === undefined) return [];
+    const dryRun = await dryRunTemplate(cluster, namespace, template.controller, asObject(template.at([])));
+    const { code, effect } = brokenAgentEffect(dryRun, revision);
+    const message = `new pods of ${owner} ${effect}: ${reason}`;
     const hint = `deploy it with a proxy that is made for ${revision}`;
-    return reason === undefined ? [] : [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
+    return [{ code, severity: 'error', path: namespace, message, hint }];
   });
   return found.flat();
+}
+
+/** Krispr's webhook keeps the label of such a pod, and its policy does not. An owner cannot read which one is installed. */
+function brokenAgentEffect(
+  dryRun: Labels | string,
+  revision: string,
+): Pick<Problem, 'code'> & { readonly effect: string } {
+  if (typeof dryRun === 'string') return { code: 'hold-ignored', effect: 'do not follow the hold, or cannot start' };
+  return revisionName(injectedRevision({ annotations: dryRun }) ?? '') === revision
+    ? { code: 'pods-rejected', effect: 'follow the hold, but cannot start' }
+    : { code: 'hold-ignored', effect: 'do not follow the hold' };
 }
 
 function readerOf(pod: Pod) {

@@ -75,7 +75,13 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
 }
 
 function stopsNewPods({ code, severity }: Problem): boolean {
-  const isRisk = ['template-rejected', 'gateway-revision', 'sidecar-kind', 'sidecar-rejected'].includes(code);
+  const isRisk = [
+    'template-rejected',
+    'gateway-revision',
+    'sidecar-kind',
+    'sidecar-rejected',
+    'pods-rejected',
+  ].includes(code);
   return code === 'hold-ignored' || (isRisk && severity === 'error');
 }
 
