@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { newPod, readNamespaceLabels } from './new-pod.ts';
+import { newPod } from './new-pod.ts';
 
 const withLabels = (labels: object) => ({
   status: 200,
@@ -44,18 +44,4 @@ for (const [name, label] of [
       revision: undefined,
     });
     assert.equal(created?.metadata.labels?.['istio.io/rev'], label);
-  });
-
-for (const [listStatus, labels] of [
-  [200, { a: 'b' }],
-  [403, undefined],
-] as const)
-  test(`an account that may not get a namespace lists it, with the status ${listStatus}`, async () => {
-    const send = ({ path }: { readonly path: string }) =>
-      Promise.resolve(
-        path === '/api/v1/namespaces?fieldSelector=metadata.name%3Dshop'
-          ? { status: listStatus, body: { items: [{ metadata: { labels: { a: 'b' } } }] } }
-          : { status: 403, body: {} },
-      );
-    assert.deepEqual(await readNamespaceLabels({ send }, 'shop'), labels);
   });

@@ -24,7 +24,6 @@ import {
   switchesInjectionOff,
 } from '../../core/workload/index.ts';
 import type { ApiServer, Cluster } from '../../ports/cluster.ts';
-import { listIfAllowed } from './list-at.ts';
 import type { PodMove } from './move-context.ts';
 import { sendTo } from './pod-client.ts';
 import { readController } from './pod-controller.ts';
@@ -171,10 +170,8 @@ function workloadSource(label: string | undefined): Refusal & { readonly hint: s
   return { because: `their workload has the label ${revisionKey}=${label}`, hint };
 }
 
-/** Undefined if the user may not read the namespace. The accounts for moves may list namespaces, but not get them. */
+/** Undefined if the user may not read the namespace. */
 export async function readNamespaceLabels(cluster: ApiServer, namespace: string): Promise<Labels | undefined> {
   const { status, body } = await cluster.send({ method: 'GET', path: `/api/v1/namespaces/${namespace}` });
-  const labelsOf = (object: unknown): Labels => (object as Partial<Pod>).metadata?.labels ?? {};
-  if (status !== 403) return status === 200 ? labelsOf(body) : undefined;
-  return (await listIfAllowed(cluster, `/api/v1/namespaces?fieldSelector=metadata.name%3D${namespace}`, labelsOf))[0];
+  return status === 200 ? ((body as Partial<Pod>).metadata?.labels ?? {}) : undefined;
 }

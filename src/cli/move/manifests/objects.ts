@@ -47,8 +47,8 @@ export const podsRole: Role = {
     { apiGroups: ['batch'], resources: ['jobs'], verbs: ['list'] },
     { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['list'] },
     { apiGroups: ['policy'], resources: ['poddisruptionbudgets'], verbs: ['list'] },
-    // Their labels decide whether a revision discovers them.
-    { apiGroups: [''], resources: ['namespaces'], verbs: ['list'] },
+    // Their labels decide whether a revision discovers them, and which revision new pods get.
+    { apiGroups: [''], resources: ['namespaces'], verbs: ['get', 'list'] },
     // Whether a drain may wait for a pod.
     { apiGroups: [''], resources: ['nodes'], verbs: ['list'] },
     // Whether a pod has room for a second proxy.

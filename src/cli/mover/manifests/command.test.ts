@@ -68,3 +68,9 @@ for (const [flags, message] of [
 test('a dry run of the mover needs images even if the pace is off, because it checks each move', async () => {
   assert.match((await run('pace: off', '--dry-run')).stderr, /--proxy-image/);
 });
+
+for (const way of ['in-place', 'replace'])
+  test(`the way ${way} may get a namespace`, async () => {
+    const { stdout } = await run(`pace: now, ways: [${way}]`, '--proxy-image b');
+    assert.match(stdout, /- namespaces\s+verbs:\s+- get/);
+  });

@@ -87,6 +87,8 @@ const wayRules: Readonly<Record<Way, Role['rules']>> = {
     // A dry run shows the revision of a new pod. An old pod is deleted if it has ended or its ReplicaSet is gone.
     { apiGroups: [''], resources: ['pods'], verbs: ['get', 'patch', 'create', 'delete'] },
     { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
+    // Whether a label of the namespace gives a new pod its revision.
+    { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
     // Whether the proxy of a new pod has the configuration of the old one.
     { apiGroups: [''], resources: ['pods/portforward'], verbs: ['get', 'create'] },
     // Whether a second pod can run beside the old one, and whether the old one stays in its Services.
