@@ -4,7 +4,6 @@ import { matching, revisionBehind } from '../../core/admission/injectors/index.t
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import {
   failedCreations,
-  MissingImages,
   type OwnerReference,
   ownerIndex,
   Rejections,
@@ -12,7 +11,6 @@ import {
   type Selectors,
   type Served,
   selectingKeys,
-  startingPods,
 } from '../../core/admission/review/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import { type Holds } from '../../core/rollout/hold/index.ts';
@@ -26,7 +24,7 @@ import { followGateways, gatewayResource } from './follow-gateways.ts';
 import { followHolds } from './follow-holds.ts';
 import { keyOf, watchKinds } from './follow-kinds.ts';
 import { type Follow, type FollowedInjectors, followConfigurations, followLabels } from './follow-mesh.ts';
-import { followPods, podWatches } from './follow-pods.ts';
+import { followPods, followStartingPods, podWatches } from './follow-pods.ts';
 import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
@@ -108,6 +106,7 @@ export function startCaches(options: Options): Caches {
   measureCaches(metrics, followings, () => index.size);
   return {
     ...(owners === 'all' && followHarms(follow, options.nowMs)),
+    ...(owners === 'all' && { missingImages: followStartingPods(cluster, followings, options.nowMs) }),
     ...(owners === 'all' && { provenKinds: followPods(cluster, followings, { get: index.get, synced: hasOwners }) }),
     ...meshLookups(labels, mesh, synced),
     ownersOf: (controller, { namespace, dryRun }) => {
@@ -170,12 +169,7 @@ function followHarms(follow: Follow, nowMs: () => number) {
     put: (event) => rejections.failed(event, nowMs()),
     remove: () => {},
   });
-  const missingImages = new MissingImages();
-  follow({ group: '', version: 'v1', plural: 'pods', fields: startingPods }, 'objects', {
-    put: (pod) => missingImages.put(pod, nowMs()),
-    remove: (uid) => missingImages.remove(uid),
-  });
-  return { rejections, missingImages, gatewaysIn: followGateways(follow) };
+  return { rejections, gatewaysIn: followGateways(follow) };
 }
 
 /** The caches of a server without a cluster. */

@@ -1,19 +1,36 @@
-// Watches the metadata of running and completed pods, to learn their kind of sidecar. The pods themselves are not kept.
-import { type KnownOwners, ProvenKinds, workingPods } from '../../core/admission/review/index.ts';
+// Watches pods, to learn their kind of sidecar and to find proxy images that cannot be pulled. The pods themselves are not kept.
+import {
+  type KnownOwners,
+  MissingImages,
+  ProvenKinds,
+  startingPods,
+  workingPods,
+} from '../../core/admission/review/index.ts';
 import type { Cluster, Follower } from '../../ports/cluster.ts';
 
-/** The keys of the watches in metrics. */
+const pods = { group: '', version: 'v1', plural: 'pods' };
+
+/** The keys of the watches of `followPods` in metrics. */
 export const podWatches = Object.keys(workingPods).map(keyOf);
 
 export function followPods(cluster: Cluster, followings: Map<string, Follower>, owners: KnownOwners): ProvenKinds {
   const kinds = new ProvenKinds(owners);
   const sink = { put: (pod: unknown) => kinds.put(pod), remove: () => {} };
   for (const [phase, fields] of Object.entries(workingPods))
-    followings.set(
-      keyOf(phase),
-      cluster.follow({ group: '', version: 'v1', plural: 'pods', fields }, 'metadata', sink),
-    );
+    followings.set(keyOf(phase), cluster.follow({ ...pods, fields }, 'metadata', sink));
   return kinds;
+}
+
+/** The server's readiness does not wait for this list. It has whole pods, so a tenant could make it very long. */
+export function followStartingPods(
+  cluster: Cluster,
+  followings: Map<string, Follower>,
+  nowMs: () => number,
+): MissingImages {
+  const images = new MissingImages();
+  const sink = { put: (pod: unknown) => images.put(pod, nowMs()), remove: (uid: string) => images.remove(uid) };
+  followings.set(keyOf('starting'), cluster.follow({ ...pods, fields: startingPods }, 'objects', sink));
+  return images;
 }
 
 function keyOf(phase: string): string {

@@ -74,15 +74,10 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
   return { warning, problems: [...ofRunning, ...(await readNewPodProblems(cluster, hold).catch(unchecked))] };
 }
 
+const riskCodes = ['template-rejected', 'gateway-revision', 'sidecar-kind', 'sidecar-rejected', 'pods-rejected'];
+
 function stopsNewPods({ code, severity }: Problem): boolean {
-  const isRisk = [
-    'template-rejected',
-    'gateway-revision',
-    'sidecar-kind',
-    'sidecar-rejected',
-    'pods-rejected',
-  ].includes(code);
-  return code === 'hold-ignored' || (isRisk && severity === 'error');
+  return code === 'hold-ignored' || (riskCodes.includes(code) && severity === 'error');
 }
 
 /** The hold is stored, so an error here must not look like its failure. */

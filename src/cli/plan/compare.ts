@@ -88,7 +88,7 @@ export async function withLock(
     throw new UsageError('--write-lock needs a file to write', {
       hint: 'name a file of the working tree with --to, and leave out --no-lock',
     });
-  if (flags.forget === true) requireAllNames(to, inventory, flags.cluster);
+  if (mayLackNames(to, inventory, flags.cluster)) refuseToForget(flags);
   const before = sharesLaterLock({ from, to }) || joinsOthers({ from, to }, flags.cluster) ? undefined : from;
   const { lock, unknown } = nextLock({ from: before, to, inventory, forget: flags.forget === true });
   replaceFile(path, formatLock(lock), io);
@@ -108,15 +108,20 @@ export function joinsOthers({ from, to }: Pick<Sides, 'from' | 'to'>, cluster: s
   return !hadFile(cluster) && [...(from.fleet.clusters?.keys() ?? [])].some(hadFile);
 }
 
-/** A namespace of an exact bucket can move if its name is dropped. @throws UsageError if the inventory may lack namespaces that exist */
-function requireAllNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventory, cluster: string | undefined): void {
+/** Whether the inventory may lack namespaces of an exact bucket that exist. */
+function mayLackNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventory, cluster: string | undefined): boolean {
   const hasNames = [...(lock ?? [])].some(
     ([name, { names }]) => names.size > 0 && fleet.buckets.get(name)?.mode === 'exact',
   );
   const isShared = [...(fleet.clusters?.keys() ?? [])].some(
     (name) => cluster !== undefined && name !== cluster && fileOf(fleet, name) === fileOf(fleet, cluster),
   );
-  if (hasNames && (isShared || namespaces.length === 0))
+  return hasNames && (isShared || namespaces.length === 0);
+}
+
+/** For an incomplete inventory. A namespace of an exact bucket can move if its name is dropped. @throws UsageError with --forget */
+export function refuseToForget({ forget = false }: PlanFlags): void {
+  if (forget)
     throw new UsageError('--forget would drop namespaces from the lock that may still exist', {
       hint: 'give a snapshot of all clusters that use this file, and leave out --cluster',
     });

@@ -291,7 +291,7 @@ for (const [what, clusters, flags, expected] of [
   });
 
 for (const us of ['{}', '{exclude: [legacy]}'])
-  test(`with a second cluster ${us}, a snapshot without a name gets a warning, and --forget drops nothing`, async () => {
+  test(`with a second cluster ${us}, a snapshot without a name gets a warning, and --forget is an error`, async () => {
     const cwd = repository({
       'rollouts.yml': 'production: {1-25-2: 50, 1-26-0: 50}',
       'fairway.yml': `buckets: {production: {mode: exact}}\nclusters: {eu: {}, us: ${us}}`,
@@ -299,10 +299,9 @@ for (const us of ['{}', '{exclude: [legacy]}'])
       names: 'shop\nonly-in-us\n',
     });
     await capture(['plan', '--from', 'none', '--namespaces', 'names', '--write-lock'], { cwd });
-    const { stderr } = await capture(['plan', '--from', 'none', '--snapshot', 'eu.json', '--write-lock', '--forget'], {
-      cwd,
-    });
-    assert.match(stderr, /\[cluster-missing\]/);
+    const args = ['plan', '--from', 'none', '--snapshot', 'eu.json', '--write-lock'];
+    assert.match((await capture(args, { cwd })).stderr, /\[cluster-missing\]/);
+    assert.match((await capture([...args, '--forget'], { cwd })).stderr, /--forget would drop namespaces/);
     assert.match(readFileSync(join(cwd, 'rollouts.lock'), 'utf8'), /only-in-us/);
   });
 

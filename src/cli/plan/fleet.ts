@@ -6,7 +6,7 @@ import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
 import { clustersDiffer } from '../shared/unnamed-cluster.ts';
-import { compare, joinsOthers, type PlanFlags, withLock } from './compare.ts';
+import { compare, joinsOthers, type PlanFlags, refuseToForget, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { fileOf, isAt, loadSides, type Sides } from './sides.ts';
 
@@ -86,8 +86,8 @@ export async function planClusters(
     targets.set(name, { sides, inventory: withOwners(own, sides.to.fleet.ownerLabel), isMissing, problems });
   }
   const isAssumed = isUnnamedSnapshot(names, read, flags);
-  const lockFlags = isAssumed ? { ...flags, forget: false } : flags;
-  const locked = flags.writeLock === true ? await writeLocks(targets, lockFlags, io) : targets;
+  if (isAssumed) refuseToForget(flags);
+  const locked = flags.writeLock === true ? await writeLocks(targets, flags, io) : targets;
   const [plans, assumed] = [new Map<string, Plan>(), isAssumed ? [unnamedSnapshot] : []];
   for (const [name, { sides, inventory, isMissing, problems }] of locked) {
     const result = await compare({ ...read, ...sides, inventory }, { ...flags, cluster: name }, io);

@@ -68,7 +68,7 @@ export function withConfiguration(
   return affected.length === 0 ? next : { step: 'configure', affected };
 }
 
-/** The pods whose label Krispr keeps only while their namespace has one. A revision tag stays after that too. */
+/** The pods that need another label once their namespace has none. A revision tag stays. */
 function relabelledPods(
   templates: readonly PodTemplate[],
   { rules, injectors }: AdoptionFacts,

@@ -301,7 +301,7 @@ test('plan: a warning names the namespaces that move only when their label chang
   const { problems } = plan({ from: to, to, inventory: { namespaces, workloads: some }, nowMs: 0 });
   const messages = problems.map(({ message }) => message).filter((message) => message.includes('only when'));
   assert.deepEqual(messages, [
-    '1-25-2 is the revision of rollouts.yml for kept, but its pods move only when the label of the namespace changes',
+    '1-25-2 is the assigned revision of kept, but its pods move only when the label of the namespace changes',
   ]);
 });
 

@@ -182,7 +182,7 @@ function keptByLabel({ relabels }: Findings): readonly Problem[] {
     Map.groupBy(relabels, ({ revision }) => revision),
     ([revision, some]) => {
       const names = listNames(some.map(({ namespace }) => namespace));
-      const message = `${revision} is the revision of rollouts.yml for ${names}, but ${some.length === 1 ? 'its' : 'their'} pods move only when the label of the namespace changes`;
+      const message = `${revision} is the assigned revision of ${names}, but ${some.length === 1 ? 'its' : 'their'} pods move only when the label of the namespace changes`;
       const hint = 'after this edit, `fairway status` prints the commands that change these labels';
       return { code: 'label-shadowed', severity: 'warning', message, hint };
     },
