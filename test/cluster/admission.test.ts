@@ -313,17 +313,30 @@ test('workloads whose pods are rejected with the new revision get pods with thei
 });
 
 test("the successor of a pod that cannot pull its proxy's image keeps its own label", async () => {
-  const workload = deployment('unpulled') as { spec: { template: { spec: object } } };
-  Object.assign(workload.spec.template.spec, { nodeName: 'node-1', terminationGracePeriodSeconds: 0 });
-  apply(workload);
+  await serveAlone();
+  apply(deployment('unpulled'));
+  const first = ['-n', 'ages', `pod/${(await replacePod('app=unpulled')).metadata.name}`];
+  kubectl([
+    'annotate',
+    ...first,
+    '--overwrite',
+    'sidecar.istio.io/status={"containers":["istio-proxy"],"revision":"a-1"}',
+  ]);
+  kubectl(['patch', ...first, '--subresource=status', '-p', '{"status":{"phase":"Running"}}']);
   await serveAlone('--now-offset', '337h');
   const stuck = await replacePod('app=unpulled');
   assert.equal(revisionOf(stuck), 'b-2');
   const pod = ['-n', 'ages', `pod/${stuck.metadata.name}`];
+  const binding = {
+    apiVersion: 'v1',
+    kind: 'Binding',
+    metadata: { name: stuck.metadata.name },
+    target: { name: 'node-1' },
+  };
+  kubectl(['-n', 'ages', 'create', '-f', '-'], JSON.stringify(binding));
   const containerStatuses = [{ name: 'istio-proxy', state: { waiting: { reason: 'ImagePullBackOff' } } }];
   kubectl(['patch', ...pod, '--subresource=status', '-p', JSON.stringify({ status: { containerStatuses } })]);
   assert.deepEqual(labelAndInjected(await replacePod('app=unpulled')), ['a-1', 'a-1']);
-  kubectl(['-n', 'ages', 'delete', 'deployment/unpulled']);
 });
 
 test('a relabelled pod with an init container keeps the kind of sidecar with which its predecessor ran', async () => {

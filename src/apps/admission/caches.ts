@@ -6,6 +6,7 @@ import {
   failedCreations,
   type OwnerReference,
   ownerIndex,
+  type ProvenKinds,
   Rejections,
   type ReviewContext,
   type Selectors,
@@ -30,8 +31,9 @@ import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
-export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind' | 'provenKinds' | 'missingImages'> {
+export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind' | 'failingProxies'> {
   readonly rejections?: Rejections;
+  readonly provenKinds?: ProvenKinds;
   /**
    * The revisions and tags that injectors serve. Undefined until the copies are complete, or a missing injector would
    * make its revision look unserved.
@@ -106,7 +108,7 @@ export function startCaches(options: Options): Caches {
   measureCaches(metrics, followings, () => index.size);
   return {
     ...(owners === 'all' && followHarms(follow, options.nowMs)),
-    ...(owners === 'all' && { missingImages: followStartingPods(cluster, followings, options.nowMs) }),
+    ...(owners === 'all' && { failingProxies: followStartingPods(cluster, followings, options.nowMs) }),
     ...(owners === 'all' && { provenKinds: followPods(cluster, followings, { get: index.get, synced: hasOwners }) }),
     ...meshLookups(labels, mesh, synced),
     ownersOf: (controller, { namespace, dryRun }) => {

@@ -1,7 +1,7 @@
-// Watches pods, to learn their kind of sidecar and to find proxy images that cannot be pulled. The pods themselves are not kept.
+// Watches pods, to learn their kind of sidecar and to find proxies that fail to start. The pods themselves are not kept.
 import {
+  FailingProxies,
   type KnownOwners,
-  MissingImages,
   ProvenKinds,
   startingPods,
   workingPods,
@@ -26,11 +26,11 @@ export function followStartingPods(
   cluster: Cluster,
   followings: Map<string, Follower>,
   nowMs: () => number,
-): MissingImages {
-  const images = new MissingImages();
-  const sink = { put: (pod: unknown) => images.put(pod, nowMs()), remove: (uid: string) => images.remove(uid) };
+): FailingProxies {
+  const proxies = new FailingProxies();
+  const sink = { put: (pod: unknown) => proxies.put(pod, nowMs()), remove: (uid: string) => proxies.remove(uid) };
   followings.set(keyOf('starting'), cluster.follow({ ...pods, fields: startingPods }, 'objects', sink));
-  return images;
+  return proxies;
 }
 
 function keyOf(phase: string): string {

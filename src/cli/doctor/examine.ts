@@ -18,10 +18,10 @@ import { requireTemplates } from '../admission/take-over/templates.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { type ClusterRulesFlags, readClusterRules } from '../shared/cluster-rules.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
+import { readFailingProxies } from '../shared/failing-proxies.ts';
 import type { Io } from '../shared/io.ts';
 import { readLabelUsers } from '../shared/label-users.ts';
 import { notAnApiServer } from '../shared/list-objects.ts';
-import { readProxyImageProblems } from '../shared/proxy-images.ts';
 import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { readStaleRules } from '../shared/stale-rules.ts';
 import { problemWithAccess } from '../shared/with-access.ts';
@@ -32,7 +32,7 @@ import { readNextSidecarProblems } from './next-sidecars.ts';
 import { readSnapshot } from './snapshot.ts';
 
 type Check = (cluster: ApiServer, snapshot: Snapshot) => Promise<readonly Problem[]>;
-const furtherChecks: readonly Check[] = [readTemplateProblems, readGatewayProblems, readProxyImageProblems];
+const furtherChecks: readonly Check[] = [readTemplateProblems, readGatewayProblems, readFailingProxies];
 
 export interface ExamineFlags extends ClusterAccess, ClusterRulesFlags {
   readonly namespace?: string;

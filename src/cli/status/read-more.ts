@@ -13,12 +13,12 @@ import { type Problem } from '../../core/std/errors.ts';
 import { type ManualGateway, selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, isPolicyBound, namespacesOf } from '../shared/cluster-objects.ts';
+import { readFailingProxies } from '../shared/failing-proxies.ts';
 import type { Io } from '../shared/io.ts';
 import { readIstiodImages, readSidecarKinds } from '../shared/istiods.ts';
 import { readLabelUsers, readManualGateways } from '../shared/label-users.ts';
 import { isForbidden, noneIfForbidden } from '../shared/list-objects.ts';
 import { writeProblems } from '../shared/print.ts';
-import { readProxyImageProblems } from '../shared/proxy-images.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { readStaleRules } from '../shared/stale-rules.ts';
 import { type StatesFlags } from './read-clusters.ts';
@@ -51,7 +51,7 @@ async function readSelections(
     ...users,
     manualGateways: await withGatewaysOfWorkloads(cluster, users.manualGateways, inventory),
     silent,
-    missingImages: await readProxyImageProblems(cluster),
+    failingProxies: await readFailingProxies(cluster),
     images: await readIstiodImages(cluster),
     sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
     ownInjectors: injectedByFairway(injectorsOf(configurations)),

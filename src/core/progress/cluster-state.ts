@@ -51,8 +51,8 @@ export interface ClusterState extends InjectedKinds {
   readonly manualGateways?: readonly ManualGateway[];
   /** The workloads whose injection templates their next revision rejects: namespace/Kind/name. */
   readonly rejectedTemplates?: readonly string[];
-  /** One problem for each workload whose proxy image cannot be pulled. The path is namespace/Kind/name. */
-  readonly missingImages?: readonly Problem[];
+  /** One problem for each workload whose proxy fails to start. The path is namespace/Kind/name. */
+  readonly failingProxies?: readonly Problem[];
   /** The namespaces that reject the sidecar of their next revision. */
   readonly rejectingNamespaces?: readonly string[];
   /** All labels of each namespace, for `selections`. The inventory has only some. */

@@ -41,6 +41,7 @@ const straggler = z.strictObject({
       'gateway-revision',
       'failing-rollout',
       'proxy-image-missing',
+      'proxy-failing',
       'held',
       'move-failed',
       'move-refused',

@@ -13,6 +13,7 @@
 //   it is stuck                                     the reason of `plan`
 //   its roll-out fails                              failing-rollout
 //   a pod cannot pull its proxy                     proxy-image-missing
+//   a pod's proxy fails to start                    proxy-failing
 //   the mover has left a pod on a bridge            move-unfinished
 import { type Hold, releaseCommand } from '../rollout/hold/index.ts';
 import { isInstalled, labelledRevision, workloadKey } from '../rollout/inventory/index.ts';
@@ -85,13 +86,13 @@ function obstacleFinder(cluster: ClusterState, stops: readonly Stop[], isRunning
 }
 
 /** For pods that may already count as moved. */
-function troubleFinder({ missingImages = [] }: ClusterState): (workload: Counted) => Reason | undefined {
-  const byWorkload = new Map(missingImages.map((each) => [each.path, each]));
+function troubleFinder({ failingProxies = [] }: ClusterState): (workload: Counted) => Reason | undefined {
+  const byWorkload = new Map(failingProxies.map((each) => [each.path, each]));
   return ({ remaining, isBridged }) => {
-    const image = byWorkload.get(workloadKey(remaining));
-    if (image !== undefined)
-      return { because: 'proxy-image-missing', message: image.message, remedy: image.hint ?? '' };
-    return isBridged ? bridged : undefined;
+    const failure = byWorkload.get(workloadKey(remaining));
+    if (failure === undefined) return isBridged ? bridged : undefined;
+    const { code, message, hint: remedy = '' } = failure;
+    return { because: code === 'proxy-failing' ? code : 'proxy-image-missing', message, remedy };
   };
 }
 

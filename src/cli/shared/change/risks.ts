@@ -1,6 +1,7 @@
 // The one list of checks for namespaces whose new pods get another revision.
 import type { Problem } from '../../../core/std/errors.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
+import { readFailingRevisions } from '../failing-proxies.ts';
 import { readRevisionDifferences } from './revision-differences.ts';
 import { changesKind, type KnownKinds, readRunningPodProblems } from './running-pods.ts';
 import { readSidecarRejections } from './sidecar-rejections.ts';
@@ -9,7 +10,7 @@ import type { RevisionChange, Trials } from './trials.ts';
 
 interface Changes extends KnownKinds {
   readonly changes: readonly RevisionChange[];
-  /** The pairs of revisions whose settings are compared. Default: those of `changes`. */
+  /** The pairs of revisions for the checks that do not depend on a namespace. Default: those of `changes`. */
   readonly compared?: readonly Omit<RevisionChange, 'namespace'>[];
   readonly workloads: readonly TemplateUser[];
   /** For a caller that needs only what is rejected. */
@@ -27,7 +28,12 @@ const fewNamespaces = 20;
 
 export async function readChangeRisks(cluster: ApiServer, trials: Trials, given: Changes): Promise<ChangeRisks> {
   const changes = given.changes.filter(({ from, to }) => from !== to);
-  const differences = await readRevisionDifferences(cluster, given.compared ?? changes);
+  const { compared = changes } = given;
+  const differences = await readRevisionDifferences(cluster, compared);
+  const failing = await readFailingRevisions(
+    cluster,
+    new Set(compared.flatMap(({ from, to }) => (from === to ? [] : to))),
+  );
   const templates = await readTemplateRejections(cluster, given.workloads, trials);
   const sidecars = await readSidecarRejections(cluster, changes, trials);
   // Whole pods are large. Those of many namespaces are read only if their next sidecar is known to differ.
@@ -35,7 +41,7 @@ export async function readChangeRisks(cluster: ApiServer, trials: Trials, given:
   const differing = changes.filter((each) => readsAll || changesKind(each, given.kinds));
   const ofPods = given.skipsPods === true ? [] : await readRunningPodProblems(cluster, differing, given, trials);
   return {
-    problems: [...templates.problems, ...ofPods, ...sidecars.problems, ...differences],
+    problems: [...templates.problems, ...ofPods, ...sidecars.problems, ...differences, ...failing],
     rejectedTemplates: templates.workloads,
     rejectingNamespaces: sidecars.namespaces,
   };

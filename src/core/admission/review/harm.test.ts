@@ -47,6 +47,12 @@ const unserved = (...others: readonly string[]): Partial<ReviewContext> => ({
   served: { revisions: new Set(['1-26-0', ...others]), tags: new Set() },
   injects: (_, labels) => labels['istio.io/rev'] !== '1-25-2',
 });
+const failing = (last?: string): Partial<ReviewContext> => ({
+  failingProxies: rejections,
+  lastRevision: () => last,
+  served: { revisions: new Set(['1-25-2', '1-25-3', '1-26-0', '1-27-0']), tags: new Set() },
+});
+const hold = { namespace: 'shop', revision: '1-26-0', untilMs: 1, because: '' };
 const gateways = (...labels: readonly (string | undefined)[]) => ({
   gatewaysIn: (namespace: string) => labels.map((label) => ({ namespace, name: 'web', label, listeners: ['igw 80'] })),
 });
@@ -54,11 +60,26 @@ const gateways = (...labels: readonly (string | undefined)[]) => ({
 const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, verdict: string, templates?: string])[] =
   [
     ['a pod was rejected', { rejections }, 'leave rejected'],
-    ["a pod lacks its proxy's image", { missingImages: rejections }, 'leave rejected'],
+    ['a proxy fails', failing('1-25-2'), 'leave proxy-failing'],
     [
-      "a pod lacks its proxy's image, and its own label has no injector",
-      { ...unserved('1-24-5'), rejections: undefined, missingImages: rejections },
-      'label rejected 1-24-5',
+      'a proxy fails, and pods run another revision than their template has',
+      failing('1-25-3'),
+      'label proxy-failing 1-25-3',
+    ],
+    ['a proxy fails, but has started in another pod', failing('1-26-0'), 'label forced 1-26-0'],
+    ['a proxy fails, and no pod has started', failing(), 'label forced 1-26-0'],
+    ['a proxy fails, and the last revision is gone', failing('1-24-0'), 'label forced 1-26-0'],
+    ['a proxy fails in a rollback', failing('1-27-0'), 'label forced 1-26-0'],
+    ['a proxy fails in a hold', { ...failing('1-25-2'), holds: new Map([['shop', hold]]) }, 'label held 1-26-0'],
+    [
+      'a proxy fails that the namespace requests',
+      { ...failing('1-25-2'), namespaceLabels: () => ({ 'istio.io/rev': '1-26-0' }) },
+      'label forced 1-26-0',
+    ],
+    [
+      'the proxies of both revisions fail',
+      { ...failing('1-25-2'), failingProxies: { has: () => true } },
+      'label forced 1-26-0',
     ],
     [
       'a pod was rejected, and no other revision has an injector',

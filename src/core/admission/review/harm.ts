@@ -1,4 +1,5 @@
-// Finds out whether a new label would harm a pod: it would be rejected, lack its proxy's image, or lose its routes. This also overrides a hold.
+// Finds out whether a new label would harm a pod: it would be rejected, its proxy would fail, or it would lose its routes.
+import type { Holds } from '../../rollout/hold/index.ts';
 import { type Subject, textOf } from '../../rollout/mutate/index.ts';
 import {
   defaultRevision,
@@ -7,11 +8,12 @@ import {
   type ManualGateway,
   namesGatewayTemplate,
   rejectionsOf,
+  requestedByNamespace,
   revisionKey,
   startsRejecting,
   versionOfRevision,
 } from '../../workload/index.ts';
-import type { MissingImages } from './missing-images.ts';
+import type { FailingProxies } from './failing-proxies.ts';
 import type { OwnerReference } from './owner.ts';
 import type { Origin, Rejections } from './rejections.ts';
 import type { Harm, Rules } from './verdict.ts';
@@ -20,7 +22,10 @@ export interface HarmContext {
   readonly rules: Rules;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly rejections?: Pick<Rejections, 'has'> | undefined;
-  readonly missingImages?: Pick<MissingImages, 'has'> | undefined;
+  readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
+  /** The revision of the controller's newest pod that has started. */
+  readonly lastRevision?: ((controller: Controller) => string | undefined) | undefined;
+  readonly holds?: Holds;
   readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
   /** The revision for which a label stands. */
   readonly revisionBehind?: ((label: string) => string) | undefined;
@@ -34,15 +39,36 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
       const events = `the Events of ${controller.kind}/${controller.name}`;
       return { because: 'rejected', why: `a pod with revision ${revision} was rejected; ${events} show why` };
     }
-    const injector = context.revisionBehind?.(revision) ?? revision;
-    if (controller !== undefined && context.missingImages?.has(controller, injector, nowMs) === true)
-      return {
-        because: 'rejected',
-        why: `a pod did not start, because the proxy image of ${revision} cannot be pulled`,
-      };
     const writesEvents = ['', 'apps', 'batch'].includes(controller?.group ?? 'none');
-    return (writesEvents ? undefined : annotationHarm(pod, revision, context)) ?? gatewayHarm(pod, revision, context);
+    return (
+      (writesEvents ? undefined : annotationHarm(pod, revision, context)) ??
+      gatewayHarm(pod, revision, context) ??
+      (controller && proxyHarm({ pod, controller }, revision, context, nowMs))
+    );
   };
+}
+
+/**
+ * The pod gets the revision of its running predecessors. That of its template may be much older, and its image gone. A failure can be brief,
+ * so it never undoes a hold or a rollback.
+ */
+function proxyHarm(
+  { pod, controller }: { readonly pod: Subject; readonly controller: Controller },
+  to: string,
+  context: HarmContext,
+  nowMs: number,
+): Harm | undefined {
+  const { rules, holds, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
+  const fails = (revision: string): boolean => failingProxies?.has(controller, revision, nowMs) === true;
+  const last = fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined;
+  if (last === undefined || fails(last)) return undefined;
+  const { namespace } = controller;
+  if (holds?.get(namespace) !== undefined || rules.isNewer(last, revisionBehind(to))) return undefined;
+  const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
+  // Krispr has not chosen the revision of these pods.
+  if (label === to || requestedByNamespace(namespaceLabels(namespace) ?? {}) !== undefined) return undefined;
+  const why = `the proxy of ${to} fails to start in another pod`;
+  return { because: 'proxy-failing', why, harmsOwnLabel: label !== last, instead: last };
 }
 
 /** A guess, because a mesh that does not merge metrics accepts every port. So it is only for pods whose rejection no Event may show. */

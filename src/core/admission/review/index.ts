@@ -3,8 +3,8 @@
 export { isServed } from './decide.ts';
 export { lastDeploy } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
+export { FailingProxies, proxyFailure, startingPods } from './failing-proxies.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
-export { MissingImages, missingProxyImage, startingPods } from './missing-images.ts';
 export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
 export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';
 export { podSubject } from './pod-subject.ts';

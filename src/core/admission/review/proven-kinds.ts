@@ -34,6 +34,7 @@ export interface ProvenKind {
 
 interface Proof extends Origin, Omit<ProvenKind, 'isOutdated'> {
   readonly createdMs: number;
+  readonly revision: string | undefined;
   /** Its init containers ran before the traffic rules. */
   readonly precededRules: boolean;
 }
@@ -72,12 +73,9 @@ export class ProvenKinds {
 
   /** The kind of the newest such pod with the controller's template; undefined if there was none. `revision` is that of the new pod. */
   of(controller: OwnerReference & Origin, revision = ''): ProvenKind | undefined {
-    this.#assign();
-    const known = this.#owners.get(controller.uid);
-    const cronJob = known === undefined ? cronJobByName(controller) : cronJobOf(known)?.name;
-    const proof = this.#proofs.get(`${controller.namespace}/${cronJob ?? controller.uid}`);
+    const { proof, cronJob } = this.#find(controller);
     const owner = proof && this.#owners.get(proof.uid);
-    if (owner === undefined || proof?.templateHash !== controller.templateHash) return undefined;
+    if (owner === undefined || proof === undefined) return undefined;
     const losesNetwork = proof.precededRules && this.#cni.usesCni({ namespace: proof.namespace, revision });
     const isOutdated = cronJob !== undefined && (owner.specWrittenMs ?? 0) > proof.createdMs;
     return {
@@ -87,6 +85,19 @@ export class ProvenKinds {
       isOutdated,
       ...(losesNetwork && { losesNetwork }),
     };
+  }
+
+  /** The revision that has injected that pod. */
+  revisionOf(controller: OwnerReference & Origin): string | undefined {
+    return this.#find(controller).proof?.revision;
+  }
+
+  #find(controller: OwnerReference & Origin) {
+    this.#assign();
+    const known = this.#owners.get(controller.uid);
+    const cronJob = known === undefined ? cronJobByName(controller) : cronJobOf(known)?.name;
+    const proof = this.#proofs.get(`${controller.namespace}/${cronJob ?? controller.uid}`);
+    return { proof: proof?.templateHash === controller.templateHash ? proof : undefined, cronJob };
   }
 
   get size(): number {
@@ -124,6 +135,7 @@ function proofOf(pod: unknown): Proof | undefined {
   const annotations = textMap(metadata['annotations']);
   const isNative = hasNativeSidecar({ annotations });
   if (controller === undefined || !groups.includes(controller.group) || isNative === undefined) return undefined;
+  const revision = validRevisionName(injectedRevision({ annotations }) ?? '');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     uid: controller.uid,
@@ -132,7 +144,8 @@ function proofOf(pod: unknown): Proof | undefined {
     isNative,
     precededRules: !isNative && usesCniPlugin({ annotations }) === false,
     isGuarded: guardAnnotation in annotations,
-    chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
+    chosenBy: nativeSidecarKey in annotations ? undefined : revision,
+    revision,
   };
 }
 

@@ -29,7 +29,7 @@ const mostRepeats = 4;
 /** Each other replica can add the guard once, so this many repeats do not count against the label. More would delay the label's fallback. */
 const otherReplicas = 2;
 /** Longer than the longest back-off of a controller, which is 1,000 s. */
-export const retryAfterMs = 1_200_000;
+const retryAfterMs = 1_200_000;
 const maxControllers = 10_000;
 /** Every client can send reviews with invented owners. */
 export const maxOriginLength = 300;

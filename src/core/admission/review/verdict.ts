@@ -29,9 +29,9 @@ export interface NewPod extends SelectedPod {
 }
 
 export interface Harm {
-  readonly because: 'rejected' | 'gateway-revision';
+  readonly because: 'rejected' | 'gateway-revision' | 'proxy-failing';
   readonly why: string;
-  /** The pod's own label has the same harm, so keeping it does not help. */
+  /** The pod's own label has the same harm, or is not known to work, so keeping it does not help. */
   readonly harmsOwnLabel?: boolean;
   /** A revision without this harm, if one is known. */
   readonly instead?: string | undefined;

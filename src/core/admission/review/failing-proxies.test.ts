@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MissingImages } from './missing-images.ts';
+import { FailingProxies } from './failing-proxies.ts';
 
 const origin = { namespace: 'shop', uid: 'web', templateHash: '' };
 
@@ -20,7 +20,7 @@ function pod({ name = 'istio-init', reason = 'ImagePullBackOff', revision = 'new
 const deleted = pod({ metadata: { deletionTimestamp: '2027-01-01T00:00:00Z' } });
 
 /** A text is the uid of a pod that leaves the watch. */
-const rows: readonly (readonly [name: string, events: readonly unknown[], minutes: number, isMissing: boolean])[] = [
+const rows: readonly (readonly [name: string, events: readonly unknown[], minutes: number, isFailing: boolean])[] = [
   ['a pod has waited for a day', [pod()], 1440, true],
   ["the application's image is missing", [pod({ name: 'app' })], 0, false],
   ['the pod has another revision', [pod({ revision: 'old' })], 0, false],
@@ -29,15 +29,15 @@ const rows: readonly (readonly [name: string, events: readonly unknown[], minute
   ['a later pull has succeeded', [pod(), pod({ reason: 'PodInitializing' })], 0, false],
   ['the pod has started', [pod({ reason: 'ErrImagePull' }), pod(), 'a'], 0, false],
   ['one of two pods has started', [pod(), pod({ metadata: { uid: 'b' } }), 'a'], 0, true],
-  ['the pod was deleted 19 minutes ago', [pod(), deleted, 'a'], 19, true],
-  ['the pod was deleted 20 minutes ago', [pod(), deleted, 'a'], 20, false],
+  ['the pod was deleted a minute ago', [pod(), deleted, 'a'], 1, true],
+  ['the pod was deleted two minutes ago', [pod(), deleted, 'a'], 2, false],
 ];
 
-for (const [name, events, minutes, isMissing] of rows)
-  test(`the proxy's image ${isMissing ? 'counts' : 'does not count'} as missing if ${name}`, () => {
-    const images = new MissingImages();
+for (const [name, events, minutes, isFailing] of rows)
+  test(`the proxy ${isFailing ? 'counts' : 'does not count'} as failing if ${name}`, () => {
+    const proxies = new FailingProxies();
     for (const event of events)
-      if (typeof event === 'string') images.remove(event);
-      else images.put(event, 0);
-    assert.equal(images.has(origin, 'new', minutes * 60_000), isMissing);
+      if (typeof event === 'string') proxies.remove(event);
+      else proxies.put(event, 0);
+    assert.equal(proxies.has(origin, 'new', minutes * 60_000), isFailing);
   });

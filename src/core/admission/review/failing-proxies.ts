@@ -1,31 +1,48 @@
-// Finds the controllers with a pod whose node cannot pull the proxy's image. If Krispr gave their next pods the same revision, the workload
+// Finds the controllers with a pod whose proxy fails to start. If Krispr gave their next pods the same revision, the workload
 // would lose one pod after the other.
 import { asObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { injectedRevision, isIstioContainer, revisionName, textMap } from '../../workload/index.ts';
 import { controllerOf } from './owner.ts';
-import { maxOriginLength, type Origin, retryAfterMs, setNewest, templateHashOf } from './rejections.ts';
+import { maxOriginLength, type Origin, setNewest, templateHashOf } from './rejections.ts';
 
-/** The field selector of the pods that may wait for an image. */
+/** The field selector of the pods whose proxy may fail to start. */
 export const startingPods = 'status.phase=Pending,spec.nodeName!=';
 
 const pullFailures = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
+const startFailures = ['CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'];
 
-/** The image of one of Istio's containers that the pod's node cannot pull. */
-export function missingProxyImage(pod: JsonObject): string | undefined {
-  const failed = ['initContainerStatuses', 'containerStatuses']
+export interface ProxyFailure {
+  readonly container: string;
+  readonly image: string;
+  /** `pull`: the node cannot pull the image. `run`: the container cannot start, or has crashed. */
+  readonly step: 'pull' | 'run';
+}
+
+/** The first of Istio's containers in a pending pod that has failed. */
+export function proxyFailure(pod: JsonObject): ProxyFailure | undefined {
+  return ['initContainerStatuses', 'containerStatuses']
     .flatMap((key) => objectsAt(objectAt(pod, 'status'), key))
-    .find(lacksImage);
-  return failed && (textAt(failed, 'image') ?? '');
+    .filter((each) => isIstioContainer(nameOf(each)) && each['ready'] !== true)
+    .flatMap((each) => {
+      const step = failedStep(each);
+      return step === undefined ? [] : { container: nameOf(each), image: textAt(each, 'image') ?? '', step };
+    })[0];
 }
 
-function lacksImage(container: JsonObject): boolean {
-  const reason = textAt(objectAt(objectAt(container, 'state'), 'waiting'), 'reason') ?? '';
-  return isIstioContainer(nameOf(container)) && pullFailures.includes(reason);
+function failedStep({ state, lastState }: JsonObject): ProxyFailure['step'] | undefined {
+  const { waiting, terminated = asObject(lastState)['terminated'] } = asObject(state);
+  const reason = textAt(asObject(waiting), 'reason') ?? '';
+  if (pullFailures.includes(reason)) return 'pull';
+  const { exitCode = 0 } = asObject(terminated);
+  return exitCode !== 0 || startFailures.includes(reason) ? 'run' : undefined;
 }
+
+/** Long enough for a controller to replace a deleted pod, and short because the cause may be gone. */
+const afterDeletionMs = 120_000;
 
 /** Keys consist of a controller's template and a revision. */
-export class MissingImages {
-  /** The keys of the pods that wait for the image, by their uid. */
+export class FailingProxies {
+  /** The keys of the failing pods, by their uid. */
   readonly #keys = new Map<string, string>();
   readonly #podCounts = new Map<string, number>();
   /** When such a pod was last deleted. Its successor must not get the same revision. */
@@ -36,7 +53,7 @@ export class MissingImages {
     const metadata = objectAt(asObject(pod), 'metadata');
     const uid = textAt(metadata, 'uid') ?? '';
     this.remove(uid);
-    const key = missingProxyImage(asObject(pod)) === undefined ? undefined : keyOfPod(metadata);
+    const key = proxyFailure(asObject(pod)) === undefined ? undefined : keyOfPod(metadata);
     if (key === undefined || key.length > maxOriginLength) return;
     if (textAt(metadata, 'deletionTimestamp') !== undefined) return setNewest(this.#deletedMs, key, nowMs);
     this.#keys.set(uid, key);
@@ -50,11 +67,11 @@ export class MissingImages {
     this.#keys.delete(uid);
   }
 
-  /** Whether such a pod waits for the image of this revision, or was deleted without it in the last 20 minutes. */
+  /** Whether such a pod fails with this revision, or did so until its deletion in the last two minutes. */
   has(origin: Origin, revision: string, nowMs: number): boolean {
     const key = keyOf(origin, revision);
     const deletedMs = this.#deletedMs.get(key);
-    return this.#podCounts.has(key) || (deletedMs !== undefined && nowMs - deletedMs < retryAfterMs);
+    return this.#podCounts.has(key) || (deletedMs !== undefined && nowMs - deletedMs < afterDeletionMs);
   }
 
   #count(key: string, change: number): void {

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readFailingProxies, readFailingRevisions } from './failing-proxies.ts';
+import { listServer } from './testing/list-server.ts';
+
+for (const [key, name, reason, count] of [
+  ['initContainerStatuses', 'istio-init', 'ImagePullBackOff', 1],
+  ['containerStatuses', 'istio-proxy', 'ErrImagePull', 1],
+  ['containerStatuses', 'istio-proxy', 'PodInitializing', 0],
+  ['containerStatuses', 'app', 'ErrImagePull', 0],
+] as const)
+  test(`${name} waits with ${reason}: ${count} warnings`, async () => {
+    const pod = { metadata: { name: 'web' }, status: { [key]: [{ name, state: { waiting: { reason } } }] } };
+    assert.equal((await readFailingProxies(listServer({ pods: [pod] }))).length, count);
+  });
+
+const crashed = { terminated: { exitCode: 1 } };
+
+function podWith(status: object): object {
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"new"}' };
+  return {
+    metadata: { name: 'web', namespace: 'shop', annotations },
+    status: { initContainerStatuses: [{ name: 'istio-init', ...status }] },
+  };
+}
+
+for (const [what, status, codes] of [
+  ['has crashed', { state: crashed }, 'proxy-failing'],
+  [
+    'waits for its restart',
+    { state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState: crashed },
+    'proxy-failing',
+  ],
+  ['cannot be created', { state: { waiting: { reason: 'CreateContainerError' } } }, 'proxy-failing'],
+  ['has succeeded after a crash', { state: { terminated: { exitCode: 0 } }, lastState: crashed }, ''],
+  ['is ready after a crash', { state: { running: {} }, lastState: crashed, ready: true }, ''],
+] as const)
+  test(`a container of Istio that ${what}: ${codes || 'no warning'}`, async () => {
+    const problems = await readFailingProxies(listServer({ pods: [podWith(status)] }));
+    assert.equal(problems.map(({ code }) => code).join(), codes);
+  });
+
+test('only a revision whose proxy fails is reported, and only once', async () => {
+  const cluster = listServer({ pods: [podWith({ state: crashed }), podWith({ state: crashed })] });
+  const pathsOf = async (revision: string) =>
+    (await readFailingRevisions(cluster, new Set([revision]))).map(({ path }) => path);
+  assert.deepEqual([await pathsOf('new'), await pathsOf('old')], [['new'], []]);
+});
