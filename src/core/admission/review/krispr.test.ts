@@ -390,5 +390,7 @@ for (const [tagged, expected] of [
       namespaceLabels: () => ({ 'istio-injection': 'enabled' }),
       revisionBehind: (label) => (label === 'default' ? tagged : label),
     };
-    assert.equal(summary(reviewKrispr(pod({ name: 'p', labels: { 'istio.io/rev': 'a-1' } }), withTag, 0)), expected);
+    const outcome = reviewKrispr(pod({ name: 'p', labels: { 'istio.io/rev': 'a-1' } }), withTag, 0);
+    assert.equal(summary(outcome), expected);
+    assert.deepEqual(outcome.kind === 'decided' && outcome.answer.warnings, []);
   });

@@ -3,21 +3,14 @@
 import { type Holds } from '../../rollout/hold/index.ts';
 import { outsideMesh, type PatchOperation, type Subject } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
-import {
-  brokenAgentReason,
-  limitName,
-  requestedByNamespace,
-  revisionKey,
-  textMap,
-  versionOfRevision,
-} from '../../workload/index.ts';
+import { brokenAgentReason, limitName, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
 import { decide } from './decide.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import { type Answer, type PassReason, type PodRequest, readReview } from './envelope.ts';
 import { type GuardContext, guardPod } from './guard.ts';
 import { type HarmContext, harmTest } from './harm.ts';
 import { controllerOf, type OwnerReference } from './owner.ts';
-import { changeOf } from './pod-change.ts';
+import { changeOf, requestedIn } from './pod-change.ts';
 import { podSubject } from './pod-subject.ts';
 import type { ProvenKinds } from './proven-kinds.ts';
 import { type Origin, type Rejections, templateHashOf } from './rejections.ts';
@@ -118,11 +111,6 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
     keepsKindWith: change.isProven === true ? (revision ?? label) : undefined,
     summary: { pod: podName(namespace, metadata), workload, dryRun, guarded },
   };
-}
-
-function requestedIn(namespace: string, { namespaceLabels, revisionBehind = (label) => label }: ReviewContext) {
-  const requested = requestedByNamespace(namespaceLabels(namespace) ?? {});
-  return requested === undefined ? undefined : [requested, revisionBehind(requested)];
 }
 
 function breakTest(pod: Subject, label: string, { versionOf = versionOfRevision }: ReviewContext['rules']) {

@@ -1,5 +1,6 @@
 // The patch for a verdict: the pod's label and its kind of sidecar.
 import { patchOf, type Remark, revisionLabel, type Subject } from '../../rollout/mutate/index.ts';
+import { requestedByNamespace } from '../../workload/index.ts';
 import type { OwnerReference } from './owner.ts';
 import type { ProvenKinds } from './proven-kinds.ts';
 import type { Origin, Rejections } from './rejections.ts';
@@ -39,15 +40,24 @@ export function changeOf(
 }
 
 /** Uses the same mutator as CI. */
-function labelPod(subject: Subject, revision: string, { namespaceLabels, rules }: Context) {
+function labelPod(subject: Subject, revision: string, context: Context) {
+  const { namespaceLabels, rules } = context;
+  const isRequested = requestedIn(subject.namespace ?? '', context)?.includes(revision) === true;
   const mutator = revisionLabel({
     revisionOf: () => ({ kind: 'assigned', revision }),
     labelsOf: namespaceLabels,
     unlabelled: rules.unlabelled,
   });
   const verdict = mutator.applies(subject);
-  const remarks = verdict.kind === 'applies' ? verdict.remarks : [];
+  const remarks =
+    verdict.kind === 'applies' ? verdict.remarks.filter(({ code }) => code !== 'shadowed' || !isRequested) : [];
   return { patch: patchOf(mutator, subject), warnings: remarks.filter(isForOwners).map(({ message }) => message) };
+}
+
+/** What a label of the namespace requests: its value, and the revision for which that stands. */
+export function requestedIn(namespace: string, { namespaceLabels, revisionBehind = (label) => label }: Context) {
+  const requested = requestedByNamespace(namespaceLabels(namespace) ?? {});
+  return requested === undefined ? undefined : [requested, revisionBehind(requested)];
 }
 
 /** Every object of an API server has managedFields, so the warning about exported objects is left out. Krispr keeps the kind of sidecar itself. */
