@@ -40,8 +40,12 @@ test("the templates of an operator's pod are tried with its label and with the r
 const withLabel = (revision: string) => ({ metadata: { labels: { 'istio.io/rev': revision } } });
 
 /** The namespace has the label 1-26-0, and rollouts.yml gives it 1-27-0. */
-async function adoptShop(template: JsonObject, lists = {}) {
-  const configurations = [injectorOf('1-26-0'), injectorOf('1-27-0')] as Configuration[];
+async function adoptShop(template: JsonObject, lists = {}, isHeld = false) {
+  const tag = {
+    ...injectorOf('prod'),
+    metadata: { name: 'tag', labels: { 'istio.io/rev': '1-27-0', 'istio.io/tag': 'prod' } },
+  };
+  const configurations = [injectorOf('1-26-0'), injectorOf('1-27-0'), tag] as Configuration[];
   const object = { metadata: { name: 'web', namespace: 'shop' }, spec: { template } };
   const workloads = [workloadFacts(leanWorkload(object, { group: 'apps', kind: 'Deployment' }, ['spec', 'template']))];
   const namespaces = [{ name: 'shop', labels: { 'istio.io/rev': '1-26-0' } }];
@@ -50,6 +54,7 @@ async function adoptShop(template: JsonObject, lists = {}) {
     labelsUnlabelled: () => true,
     isRetired: () => false,
     versionOf: versionOfRevision,
+    isHeld: () => isHeld,
   } as never;
   const nodes = [{ metadata: { name: 'n' }, status: { nodeInfo: { kubeletVersion: 'v1.35.0' } } }];
   const endpointslices = [{ endpoints: [{ addresses: ['10.0.0.1'], conditions: { ready: true } }] }];
@@ -67,14 +72,16 @@ test('adoption warns of init containers that get the other kind of sidecar', asy
   assert.deepEqual(codes, ['sidecar-kind']);
 });
 
-for (const [label, selected, expected] of [
+for (const [label, selected, expected, isHeld = false] of [
+  ['prod', 'prod', ['remove']],
+  ['prod', 'prod', ['configure', 'shop/NetworkPolicy/allow'], true],
   ['1-26-0', '1-26-0', ['configure', 'shop/NetworkPolicy/allow']],
   ['1-26-0', '1-27-0', ['remove']],
   ['1-27-0', '1-26-0', ['remove']],
 ] as const)
-  test(`with pods of ${label} and a NetworkPolicy for ${selected}, the step is ${expected[0]}`, async () => {
+  test(`with ${isHeld ? 'held ' : ''}pods of ${label} and a NetworkPolicy for ${selected}, the step is ${expected[0]}`, async () => {
     const spec = { podSelector: { matchLabels: { 'istio.io/rev': selected } } };
     const networkpolicies = [{ metadata: { name: 'allow', namespace: 'shop' }, spec }];
-    const { step, affected = [] } = await adoptShop(withLabel(label), { networkpolicies });
+    const { step, affected = [] } = await adoptShop(withLabel(label), { networkpolicies }, isHeld);
     assert.deepEqual([step, ...affected], expected);
   });

@@ -16,12 +16,14 @@ export function ruleFacts(
 ): RuleFacts | undefined {
   if (read === undefined) return undefined;
   const { rules } = read;
+  const wanted = (namespace: string) =>
+    wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions });
   return {
     versionOf: proxyVersions(read.fleet, images).versionOf,
     isLowerVersion: (revision, than) => isLowerVersion(revision, than, read.fleet, images),
     isRetired: rules.isRetired,
-    revisionOf: (namespace) =>
-      wantedRevision(namespace, { rules, holds: cluster?.holds, served: cluster?.served.revisions })?.revision,
+    revisionOf: (namespace) => wanted(namespace)?.revision,
+    isHeld: (namespace) => wanted(namespace)?.hold !== undefined,
     isUnassigned: (namespace) => isUnassigned(rules.assignmentOf(namespace)),
     ageLimitMs: (namespace, revision) => {
       const assignment = rules.assignmentOf(namespace);

@@ -68,7 +68,7 @@ export function withConfiguration(
   return affected.length === 0 ? next : { step: 'configure', affected };
 }
 
-/** The pods that need another label once their namespace has none. A revision tag stays. */
+/** The pods that need another label once their namespace has none. A revision tag stays, except in a hold. */
 function relabelledPods(
   templates: readonly PodTemplate[],
   { rules, injectors }: AdoptionFacts,
@@ -76,7 +76,7 @@ function relabelledPods(
   return templates.filter(hasRevision).flatMap(({ namespace, labels: before }) => {
     const from = before[revisionKey] ?? '';
     const to = rules?.revisionOf(namespace) ?? from;
-    const stays = from === to || revisionBehind(injectors, from) !== from;
+    const stays = from === to || (revisionBehind(injectors, from) !== from && rules?.isHeld?.(namespace) !== true);
     return stays ? [] : { namespace, before, after: { ...before, [revisionKey]: to } };
   });
 }

@@ -67,6 +67,8 @@ export interface RuleFacts {
   readonly isRetired: (revision: string) => boolean;
   /** Undefined if the namespace has none or is not in the mesh. */
   readonly revisionOf: (namespace: string) => string | undefined;
+  /** Whether that revision comes from a hold. */
+  readonly isHeld?: (namespace: string) => boolean;
   /** Whether rollouts.yml could give the namespace a revision by its exact name, but does not. */
   readonly isUnassigned: (namespace: string) => boolean;
   readonly versionOf: (revision: string) => string | undefined;
