@@ -33,6 +33,7 @@ export async function readNextSidecarProblems(
     workloads: templateUsers(snapshot),
     kinds: running.length === 0 ? new Map() : await readSidecarKinds(cluster, snapshot.rules?.versionOf),
     reported,
+    skipsFailing: true,
   });
   return [...problems, ...(await readLaterGrowth(cluster, kept, trials))];
 }

@@ -27,9 +27,10 @@ export async function readFailingRevisions(
     const injected = injectedRevision(metadata);
     if (injected === undefined || !revisions.has(revisionName(injected))) return [];
     const path = revisionName(injected);
+    const hint = 'find the cause in that pod before you restart others';
     const prefix = `more pods will get this revision, but in the namespace ${metadata.namespace}`;
     return problemsOf(asObject(pod)).map(
-      (each) => [path, { ...each, path, message: `${prefix} ${each.message}` }] as const,
+      (each) => [path, { ...each, path, hint, message: `${prefix} ${each.message}` }] as const,
     );
   }).catch(noneIfForbidden);
   return [...new Map(found.flat()).values()];

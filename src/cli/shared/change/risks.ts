@@ -15,6 +15,8 @@ interface Changes extends KnownKinds {
   readonly workloads: readonly TemplateUser[];
   /** For a caller that needs only what is rejected. */
   readonly skipsPods?: boolean;
+  /** For a caller that reports each workload with a failing proxy itself. */
+  readonly skipsFailing?: boolean;
 }
 
 interface ChangeRisks {
@@ -30,10 +32,8 @@ export async function readChangeRisks(cluster: ApiServer, trials: Trials, given:
   const changes = given.changes.filter(({ from, to }) => from !== to);
   const { compared = changes } = given;
   const differences = await readRevisionDifferences(cluster, compared);
-  const failing = await readFailingRevisions(
-    cluster,
-    new Set(compared.flatMap(({ from, to }) => (from === to ? [] : to))),
-  );
+  const targets = new Set(compared.flatMap(({ from, to }) => (from === to ? [] : to)));
+  const failing = given.skipsFailing === true ? [] : await readFailingRevisions(cluster, targets);
   const templates = await readTemplateRejections(cluster, given.workloads, trials);
   const sidecars = await readSidecarRejections(cluster, changes, trials);
   // Whole pods are large. Those of many namespaces are read only if their next sidecar is known to differ.

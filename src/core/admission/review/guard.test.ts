@@ -100,7 +100,7 @@ const proving = (isGuarded: boolean) => ({
 for (const [name, changes, guarded] of [
   [
     'was rejected with the guard',
-    { rejections: { has: () => false, hasKeptKind: () => false, hasGuarded: () => true } },
+    { rejections: { has: () => false, hasFailed: () => false, hasKeptKind: () => false, hasGuarded: () => true } },
     false,
   ],
   ['ran with a classic sidecar and no guard', proving(false), false],

@@ -9,6 +9,7 @@ const rules: ReviewContext['rules'] = {
   isRetired: () => false,
   unlabelled: () => 'label',
   isNewer: (a, b) => a > b,
+  isOlder: (a, b) => a < b,
 };
 const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-1', uid: 'u', controller: true };
 
@@ -38,6 +39,7 @@ function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway', apiVe
 }
 
 const rejections = {
+  hasFailed: () => false,
   hasKeptKind: () => false,
   hasGuarded: () => false,
   has: ({ uid }: { readonly uid: string }, revision: string) => uid === 'u' && revision === '1-26-0',
@@ -69,7 +71,22 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
     ['a proxy fails, but has started in another pod', failing('1-26-0'), 'label forced 1-26-0'],
     ['a proxy fails, and no pod has started', failing(), 'label forced 1-26-0'],
     ['a proxy fails, and the last revision is gone', failing('1-24-0'), 'label forced 1-26-0'],
+    [
+      'a proxy fails, and the last revision has no routes',
+      { ...failing('1-25-2'), ...gateways('1-26-0') },
+      'label forced 1-26-0',
+    ],
+    [
+      'a proxy fails, and the ages of the revisions are unknown',
+      { ...failing('1-25-2'), rules: { ...rules, isOlder: () => false } },
+      'label forced 1-26-0',
+    ],
     ['a proxy fails in a rollback', failing('1-27-0'), 'label forced 1-26-0'],
+    [
+      'a proxy fails, and pods cannot be created',
+      { ...failing('1-25-2'), rejections: { ...rejections, has: () => false, hasFailed: () => true } },
+      'label forced 1-26-0',
+    ],
     ['a proxy fails in a hold', { ...failing('1-25-2'), holds: new Map([['shop', hold]]) }, 'label held 1-26-0'],
     [
       'a proxy fails that the namespace requests',

@@ -21,7 +21,7 @@ import type { Harm, Rules } from './verdict.ts';
 export interface HarmContext {
   readonly rules: Rules;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
-  readonly rejections?: Pick<Rejections, 'has'> | undefined;
+  readonly rejections?: Pick<Rejections, 'has' | 'hasFailed'> | undefined;
   readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
   /** The revision of the controller's newest pod that has started. */
   readonly lastRevision?: ((controller: Controller) => string | undefined) | undefined;
@@ -61,9 +61,11 @@ function proxyHarm(
   const { rules, holds, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
   const fails = (revision: string): boolean => failingProxies?.has(controller, revision, nowMs) === true;
   const last = fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined;
-  if (last === undefined || fails(last)) return undefined;
+  if (last === undefined || fails(last) || gatewayHarm(pod, last, context) !== undefined) return undefined;
+  // The injector of the last revision may be down.
+  if (context.rejections?.hasFailed(controller, nowMs) === true) return undefined;
   const { namespace } = controller;
-  if (holds?.get(namespace) !== undefined || rules.isNewer(last, revisionBehind(to))) return undefined;
+  if (holds?.get(namespace) !== undefined || rules.isOlder?.(last, revisionBehind(to)) !== true) return undefined;
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
   // Krispr has not chosen the revision of these pods.
   if (label === to || requestedByNamespace(namespaceLabels(namespace) ?? {}) !== undefined) return undefined;

@@ -23,7 +23,7 @@ export interface ReviewContext extends GuardContext, HarmContext {
   readonly served: Served | undefined;
   readonly holds?: Holds;
   readonly selectors?: Selectors | undefined;
-  readonly rejections?: Pick<Rejections, 'has' | 'hasKeptKind' | 'hasGuarded'> | undefined;
+  readonly rejections?: Pick<Rejections, 'has' | 'hasFailed' | 'hasKeptKind' | 'hasGuarded'> | undefined;
   readonly provenKinds?: Pick<ProvenKinds, 'of'> | undefined;
   /** A dry run must not record when an owner was first seen. */
   readonly ownersOf: (

@@ -71,3 +71,14 @@ test('deleted and invented owners need limited memory, and displace no others', 
   assert.ok(kinds.size <= 1000);
   assert.equal(of(db)?.isNative, false);
 });
+
+test('a move in place changes the last revision, also if a newer pod was seen before', () => {
+  const { kinds } = start(db);
+  const annotations = { 'sidecar.istio.io/status': '{"containers":["istio-proxy"],"revision":"1-25-2"}' };
+  const moved = { ...annotations, 'fairway.dev/moved-proxy': '{"revision":"1-26-0"}' };
+  const revisions = [{ annotations, ...newer }, { annotations: moved }].map((metadata) => {
+    kinds.put(podOf(db, 'containers', metadata));
+    return kinds.revisionOf({ ...db, templateHash: '' });
+  });
+  assert.deepEqual(revisions, ['1-25-2', '1-26-0']);
+});

@@ -6,7 +6,9 @@ import {
   guardAnnotation,
   hasNativeSidecar,
   injectedRevision,
+  movedProxyKey,
   nativeSidecarKey,
+  proxyRevision,
   textMap,
   usesCniPlugin,
   validRevisionName,
@@ -35,6 +37,8 @@ export interface ProvenKind {
 interface Proof extends Origin, Omit<ProvenKind, 'isOutdated'> {
   readonly createdMs: number;
   readonly revision: string | undefined;
+  /** It has changed its proxy in place. */
+  readonly isMoved: boolean;
   /** Its init containers ran before the traffic rules. */
   readonly precededRules: boolean;
 }
@@ -87,7 +91,7 @@ export class ProvenKinds {
     };
   }
 
-  /** The revision that has injected that pod. */
+  /** The revision of that pod's proxy, or that of a later move in place. */
   revisionOf(controller: OwnerReference & Origin): string | undefined {
     return this.#find(controller).proof?.revision;
   }
@@ -135,7 +139,6 @@ function proofOf(pod: unknown): Proof | undefined {
   const annotations = textMap(metadata['annotations']);
   const isNative = hasNativeSidecar({ annotations });
   if (controller === undefined || !groups.includes(controller.group) || isNative === undefined) return undefined;
-  const revision = validRevisionName(injectedRevision({ annotations }) ?? '');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     uid: controller.uid,
@@ -144,13 +147,17 @@ function proofOf(pod: unknown): Proof | undefined {
     isNative,
     precededRules: !isNative && usesCniPlugin({ annotations }) === false,
     isGuarded: guardAnnotation in annotations,
-    chosenBy: nativeSidecarKey in annotations ? undefined : revision,
-    revision,
+    chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
+    revision: validRevisionName(proxyRevision({ annotations }) ?? ''),
+    isMoved: movedProxyKey in annotations,
   };
 }
 
 function keepNewest(proofs: Map<string, Proof>, key: string, proof: Proof): void {
-  if (proof.createdMs >= (proofs.get(key)?.createdMs ?? 0)) proofs.set(key, proof);
+  const known = proofs.get(key);
+  if (known === undefined || proof.createdMs >= known.createdMs) proofs.set(key, proof);
+  // The newest pod may have been deleted before the move.
+  else if (proof.isMoved) proofs.set(key, { ...known, revision: proof.revision });
 }
 
 function cronJobOf({ controller }: OwnerRecord): OwnerReference | undefined {

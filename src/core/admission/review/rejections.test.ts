@@ -110,3 +110,17 @@ test('Krispr gives up the kept kind of sidecar first, and the label only if pods
     [true, true],
   ]);
 });
+
+for (const [message, minutes, hasFailed] of [
+  ['failed calling webhook', 19, true],
+  ['failed calling webhook', 20, false],
+  ['exceeded quota', 0, false],
+] as const)
+  test(`${minutes} minutes after "${message}", the controller ${hasFailed ? 'counts' : 'does not count'} as failing`, () => {
+    const rejections = new Rejections();
+    rejections.failed({ metadata: { namespace: 'shop' }, involvedObject: { uid: 'web' }, message }, 0);
+    assert.equal(
+      rejections.hasFailed({ namespace: 'shop', uid: 'web', templateHash: '' }, minutes * 60_000),
+      hasFailed,
+    );
+  });

@@ -64,6 +64,7 @@ export class Rejections {
   readonly #labels: Attempts = new Map();
   readonly #kinds: Attempts = new Map();
   readonly #guards: Attempts = new Map();
+  readonly #failedMs = new Map<string, number>();
 
   /** Krispr has given a pod this revision. */
   labelled(origin: Origin, revision: string, nowMs: number): void {
@@ -84,6 +85,7 @@ export class Rejections {
     const { metadata, involvedObject } = asObject(event);
     const key = `${textAt(asObject(metadata), 'namespace')}/${textAt(asObject(involvedObject), 'uid')}`;
     const message = textAt(asObject(event), 'message')?.slice(0, 2000) ?? '';
+    if (key.length <= maxOriginLength && !isFullQuota(message)) setNewest(this.#failedMs, key, nowMs);
     const mayBeGuard = mayRejectGuard(message);
     const guard = fail(this.#guards, key, { message, nowMs, isCause: mayBeGuard });
     if (mayBeGuard && guard?.isRejected === true && (guard.repeats ?? 0) <= otherReplicas) return;
@@ -96,6 +98,12 @@ export class Rejections {
   /** Whether such a pod was rejected with this revision in the last 20 minutes. */
   has(origin: Origin, revision: string, nowMs: number): boolean {
     return latestRejected(this.#labels, origin, nowMs)?.revision === revision;
+  }
+
+  /** Whether the controller has failed to create a pod in the last 20 minutes, for any reason but a full quota. */
+  hasFailed({ namespace, uid }: Origin, nowMs: number): boolean {
+    const failedMs = this.#failedMs.get(`${namespace}/${uid}`);
+    return failedMs !== undefined && nowMs - failedMs < retryAfterMs;
   }
 
   /** As `has`, for a pod that kept its kind of sidecar. */
@@ -150,7 +158,11 @@ function afterFailure(attempt: Attempt, { message, isCause, nowMs }: Failure): A
     if (ageMs > eventDelayMs) return undefined;
     return isCause ? { ...attempt, isRejected: true, sinceMs: nowMs } : attempt;
   }
-  if (ageMs <= settleMs || message.includes('exceeded quota')) return attempt;
+  if (ageMs <= settleMs || isFullQuota(message)) return attempt;
   const { repeats = 0 } = attempt;
   return isCause && repeats < mostRepeats ? { ...attempt, repeats: repeats + 1 } : undefined;
+}
+
+function isFullQuota(message: string): boolean {
+  return message.includes('exceeded quota');
 }

@@ -19,7 +19,7 @@ import {
   rolloutPaths,
   type TextFile,
 } from '../../rollout/index.ts';
-import { isNewer } from '../../rollout/plan/index.ts';
+import { isNewer, isOlder } from '../../rollout/plan/index.ts';
 import { createResolver, type Resolver } from '../../rollout/spec/index.ts';
 import type { Rules } from './verdict.ts';
 
@@ -93,6 +93,7 @@ function rulesOf(resolver: Resolver, fleet: Fleet): Rules {
     isRetired: (revision) => fleet.revisions?.get(revision)?.retired === true,
     unlabelled: remember(unlabelledAction(fleet)),
     versionOf: proxyVersions(fleet).versionOf,
+    isOlder: (revision, than) => isOlder(revision, than, fleet),
     isNewer: (revision, than) => isNewer(revision, than, fleet),
   };
 }

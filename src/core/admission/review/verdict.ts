@@ -11,6 +11,8 @@ export interface Rules {
   readonly unlabelled: (namespace: string) => 'leave' | 'label';
   /** Whether the first revision is newer than the second. */
   readonly isNewer: (revision: string, than: string) => boolean;
+  /** Whether the first revision is known to be older. Unlike `isNewer`, it does not order names such as `canary` and `stable`. */
+  readonly isOlder?: (revision: string, than: string) => boolean;
   /** The version of Istio. Default: the one in the name. */
   readonly versionOf?: (revision: string) => string | undefined;
 }
