@@ -162,7 +162,7 @@ test('pods keep a label that a Service selects, or that the unknown selector of 
     metadata: { generateName: 'x-', labels: { 'istio.io/rev': 'a-1', ...labels }, ownerReferences },
   });
   const canonical = 'service.istio.io/canonical-name';
-  const spec = { clusterIP: 'None', selector: { ...selector, [canonical]: 'front' } };
+  const spec = { clusterIP: 'None', selector: { ...selector, [canonical]: 'front', role: 'primary' } };
   apply({ apiVersion: 'v1', kind: 'Service', metadata, spec });
   await becomes(withLabels(selector), 'a-1');
   const owner = (apiVersion: string, kind: string) => ({ apiVersion, kind, name: 'x', uid: 'u', controller: true });

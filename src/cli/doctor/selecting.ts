@@ -2,23 +2,16 @@
 import {
   type Injector,
   type RuleFacts,
-  type RunningLabels,
   revisionBehind,
   type Snapshot,
   selectingFindings,
   type TemplateLabels,
 } from '../../core/admission/injectors/index.ts';
-import { isWatchedKind } from '../../core/rollout/reach/index.ts';
-import {
-  managedGatewayKey,
-  ownerOf,
-  type ProxyVersions,
-  proxyRevision,
-  qualifiedKind,
-} from '../../core/workload/index.ts';
+import { managedGatewayKey, type ProxyVersions } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import type { Named } from '../shared/list-objects.ts';
+import { runningLabels } from '../shared/pods.ts';
 import { readSelecting } from '../shared/selecting-objects.ts';
 import { workloadFacts } from '../shared/workloads.ts';
 
@@ -37,10 +30,12 @@ export async function readLost(
 ): Promise<Pick<Snapshot, 'lost' | 'selectingServices'>> {
   const selecting = await readSelecting(cluster);
   if (selecting.length === 0) return { lost: [], selectingServices: [] };
+  const running = runningLabels(pods);
   const lost = selectingFindings({
     selecting,
-    templates: [...templateLabels(workloads), ...runningLabels(pods.filter(lacksTemplate))],
-    running: runningLabels(pods),
+    // A pod can have more labels than its template, or no template.
+    templates: [...templateLabels(workloads), ...running],
+    running,
     rules,
     versions,
     revisionBehind: (label) => revisionBehind(injectors, label),
@@ -56,23 +51,4 @@ function templateLabels(workloads: readonly Workload[]): readonly TemplateLabels
       namespace: metadata.namespace ?? '',
       labels: spec?.template?.metadata?.labels ?? {},
     }));
-}
-
-/** The pods of operators and bare pods show the labels of their successors. A ReplicaSet can belong to an unknown kind. */
-function lacksTemplate(pod: Named): boolean {
-  const owner = ownerOf(pod);
-  if (owner?.kind === 'ReplicaSet') return pod.metadata.labels?.['pod-template-hash'] === undefined;
-  return owner === undefined || !isWatchedKind(qualifiedKind(owner) ?? owner.kind, []);
-}
-
-/** Returns the labels of pods with a proxy. Replicas with the same labels count once. */
-function runningLabels(pods: readonly Named[]): readonly RunningLabels[] {
-  const distinct = new Map<string, RunningLabels>();
-  for (const { metadata } of pods) {
-    const { namespace = '', labels = {} } = metadata;
-    const revision = proxyRevision(metadata);
-    if (revision !== undefined)
-      distinct.set(JSON.stringify([namespace, labels, revision]), { namespace, labels, revision });
-  }
-  return [...distinct.values()];
 }

@@ -1,5 +1,5 @@
 // Reads the running pods of a cluster: who owns them, and the revisions of their proxies.
-import type { RunningProxies, Snapshot } from '../../core/admission/injectors/index.ts';
+import type { RunningLabels, RunningProxies, Snapshot } from '../../core/admission/injectors/index.ts';
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
 import { hasUnfinishedCall, unfinishedCallHint } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -51,7 +51,14 @@ export interface PodOptions {
 
 type FactsOfPods = Pick<
   Snapshot,
-  'unwatched' | 'barePods' | 'proxies' | 'uninjected' | 'unfinishedCalls' | 'operatorPods' | 'templatePods'
+  | 'unwatched'
+  | 'barePods'
+  | 'proxies'
+  | 'uninjected'
+  | 'unfinishedCalls'
+  | 'operatorPods'
+  | 'templatePods'
+  | 'distinctPods'
 >;
 
 /** Owners of pods whose kinds Krispr does not watch, pods of the mesh without an owner, and the revisions of the proxies of each workload. */
@@ -64,6 +71,7 @@ export function podFacts({ pods, replicaSets, kinds, workloads = [] }: PodOption
   const counts = Map.groupBy([...unwatched, ...indirect], kindOf);
   return {
     operatorPods: labelledPods(unwatched),
+    distinctPods: runningLabels(pods.filter(({ metadata }) => injectedRevision(metadata) !== undefined)),
     templatePods: podsWithTemplates(unwatched),
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
@@ -119,6 +127,18 @@ function labelledPods(owned: readonly OwnedPod[]): NonNullable<Snapshot['operato
       ...(mayHaveOutdatedAgent((at) => valueAt(asObject(pod), at)) && { hasOutdatedAgent: true as const }),
     }));
   return [...new Map(found.map((each) => [`${each.workload} ${each.labels[revisionKey]}`, each])).values()];
+}
+
+/** Returns the labels of pods with a proxy. Replicas with the same labels count once. */
+export function runningLabels(pods: readonly Named[]): readonly RunningLabels[] {
+  const distinct = new Map<string, RunningLabels>();
+  for (const { metadata } of pods) {
+    const { namespace = '', labels = {} } = metadata;
+    const revision = proxyRevision(metadata);
+    if (revision !== undefined)
+      distinct.set(JSON.stringify([namespace, labels, revision]), { namespace, labels, revision });
+  }
+  return [...distinct.values()];
 }
 
 function podsWithTemplates(owned: readonly OwnedPod[]): NonNullable<Snapshot['templatePods']> {

@@ -6,6 +6,8 @@ import type { JsonObject } from '../../core/std/json.ts';
 import { versionOfRevision } from '../../core/workload/index.ts';
 import { injectorOf } from '../testing/mesh-objects.ts';
 import { leanWorkload } from './lean-workload.ts';
+import type { Named } from './list-objects.ts';
+import { podFacts } from './pods.ts';
 import { adoptionFacts, readAdoptions, templateUsers } from './read-adoptions.ts';
 import { listServer } from './testing/list-server.ts';
 import { workloadFacts } from './workloads.ts';
@@ -40,7 +42,7 @@ test("the templates of an operator's pod are tried with its label and with the r
 const withLabel = (revision: string) => ({ metadata: { labels: { 'istio.io/rev': revision } } });
 
 /** The namespace has the label 1-26-0, and rollouts.yml gives it 1-27-0. */
-async function adoptShop(template: JsonObject, lists = {}, isHeld = false) {
+async function adoptShop(template: JsonObject, lists = {}, isHeld = false, pods: readonly Named[] = []) {
   const tag = {
     ...injectorOf('prod'),
     metadata: { name: 'tag', labels: { 'istio.io/rev': '1-27-0', 'istio.io/tag': 'prod' } },
@@ -62,7 +64,10 @@ async function adoptShop(template: JsonObject, lists = {}, isHeld = false) {
   const send: typeof lister.send = async (request) =>
     request.method === 'POST' ? { status: 201, body: withLabel('1-27-0') } : await lister.send(request);
   const codes: string[] = [];
-  const facts = adoptionFacts({ configurations, namespaces, workloads, rules }, true);
+  const facts = adoptionFacts(
+    { ...podFacts({ pods, replicaSets: [], kinds: [] }), configurations, namespaces, workloads, rules },
+    true,
+  );
   const [shop] = await readAdoptions({ send }, facts, (found) => codes.push(...found.map(({ code }) => code)));
   return { ...shop, codes };
 }
@@ -85,3 +90,13 @@ for (const [label, selected, expected, isHeld = false] of [
     const { step, affected = [] } = await adoptShop(withLabel(label), { networkpolicies }, isHeld);
     assert.deepEqual([step, ...affected], expected);
   });
+
+test('adoption waits for a policy that selects a label which only running pods have', async () => {
+  const labels = { role: 'primary', 'istio.io/rev': '1-26-0' };
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"1-26-0"}' };
+  const networkpolicies = [
+    { metadata: { name: 'allow', namespace: 'shop' }, spec: { podSelector: { matchLabels: labels } } },
+  ];
+  const pods = [{ metadata: { name: 'db-0', namespace: 'shop', labels, annotations } }];
+  assert.equal((await adoptShop(withLabel('1-26-0'), { networkpolicies }, false, pods)).step, 'configure');
+});

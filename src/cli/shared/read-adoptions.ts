@@ -99,7 +99,10 @@ export function templateUsers(adoptions: readonly Pick<Adoption, 'namespace' | '
 
 /** The facts before any dry run. */
 export function adoptionFacts(
-  objects: Pick<Snapshot, 'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods' | 'templatePods'>,
+  objects: Pick<
+    Snapshot,
+    'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods' | 'templatePods' | 'distinctPods'
+  >,
   isPolicyBound: boolean,
 ): AdoptionFacts {
   const { configurations, namespaces, workloads, rules, operatorPods = [], templatePods = [] } = objects;
@@ -114,6 +117,7 @@ export function adoptionFacts(
       .filter(({ isIndirect, revision }) => isIndirect !== true || revision !== undefined)
       .map(templateOf),
     operatorPods,
+    runningLabels: Map.groupBy(objects.distinctPods ?? [], ({ namespace }) => namespace),
     templatePods,
     indirectTemplates: meshed.filter(({ isIndirect }) => isIndirect === true).map(templateOf),
     ambientTemplates: workloads.map(templateOf).filter(({ labels }) => labels[dataplaneModeKey] === 'ambient'),

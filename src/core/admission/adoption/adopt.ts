@@ -79,7 +79,9 @@ function adoptionOf(
   const withRelabelled = [...templates, ...relabelled];
   const unguarded = facts.isPolicy === true ? withRelabelled : templates;
   const first = withRejections(withSidecarKinds(unpinned, withRelabelled, change, facts), unguarded, change, facts);
-  const step = ambientStep(change, progress, facts) ?? withConfiguration(first, newPods, change, facts);
+  const step =
+    ambientStep(change, progress, facts) ??
+    withConfiguration(first, [...newPods, ...successorsIn(name, facts)], change, facts);
   const revisions = { now: unique(newPods.flatMap(revisionsNow)), after: unique(newPods.flatMap(revisionsThen)) };
   const labelled = templates.filter(hasRevision).length;
   return { namespace: name, namespaceLabels, workloads: templates.length, labelled, ...step, coverage, ...revisions };
@@ -98,6 +100,16 @@ function labelledByKrispr(
     ...indirectTemplates.filter((each) => each.namespace === namespace),
   ];
   return [...templates, ...others].map((each) => ({ ...each, labels: { ...each.labels, [revisionKey]: revision } }));
+}
+
+/** The next pods are assumed to get the labels of the running ones. Without a revision label, only Krispr gives them a sidecar. */
+function successorsIn(namespace: string, facts: AdoptionFacts): readonly PodTemplate[] {
+  const running = (facts.runningLabels?.get(namespace) ?? []).map(({ labels }) => ({
+    workload: '',
+    namespace,
+    labels,
+  }));
+  return [...running.filter(hasRevision), ...labelledByKrispr(namespace, running, facts)];
 }
 
 /** The revisions that inject the pods of a template in a namespace with these labels. */

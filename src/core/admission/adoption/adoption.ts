@@ -30,6 +30,8 @@ export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
   readonly templates: readonly PodTemplate[];
   /** Running pods that stand for the template of an owner that Krispr does not watch. They keep their revision label. */
   readonly operatorPods?: readonly PodTemplate[];
+  /** The different labels of running pods with a sidecar, by namespace. A pod can have more labels than its template, or no template. */
+  readonly runningLabels?: ReadonlyMap<string, readonly Pick<PodTemplate, 'labels'>[]>;
   /** Of workloads that CI cannot label, such as those of operators. */
   readonly indirectTemplates?: readonly PodTemplate[];
   /** Running pods of operators that name their own injection templates. */

@@ -46,6 +46,8 @@ export interface Snapshot extends AgingFacts {
   readonly uninjected: readonly UninjectedPod[];
   /** One pod for each revision label of an owner that Krispr does not watch. */
   readonly operatorPods?: readonly RunningPod[];
+  /** One running pod with a sidecar for each set of labels. */
+  readonly distinctPods?: readonly Pick<RunningPod, 'namespace' | 'labels'>[];
   /** The pods of such owners that name their own injection templates. */
   readonly templatePods?: readonly (RunningPod & Pick<WorkloadFacts, 'customInjection'>)[];
   /** About pods that `fairway move` has not finished. */

@@ -149,8 +149,10 @@ const isSelectorKnown = [
 ].join(' || ');
 const serviceSelectors = `params.spec.services[?(request.namespace + "/" + ${label})].orValue("").split(";")`;
 const [pairKey, pairValue] = ['p.split("=")[0]', 'p.split("=")[1]'];
-const missingValue = `${pairKey} in ${JSON.stringify(injectedKeys)} ? ${pairValue} : ""`;
-const hasPair = `object.metadata.?labels[?${pairKey}].orValue(${missingValue}) == ${pairValue}`;
+const podValue = `object.metadata.?labels[?${pairKey}]`;
+const hasNoOtherValue = `s.split(",").all(p, ${podValue}.orValue(${pairValue}) == ${pairValue})`;
+const namesOwnLabel = `s.split(",").exists(p, ${pairKey} != "${revisionKey}" && ${podValue}.hasValue())`;
+const needsNoOwnLabel = `s.split(",").all(p, ${pairKey} in ${JSON.stringify([revisionKey, ...injectedKeys])})`;
 
 const isRequesting = `(${labelOf(injectKey)}.orValue("") == "true" && (request.namespace + "${requestingSuffix}") in params.spec.unlabelled)`;
 
@@ -174,7 +176,7 @@ const conditions: readonly KubeObject[] = [
   { name: 'selector-known', expression: `${label} == "" || ${controllers}.all(o, ${isSelectorKnown})` },
   {
     name: 'not-selected-by-service',
-    expression: `!${serviceSelectors}.exists(s, s != "" && s.split(",").all(p, ${hasPair}))`,
+    expression: `!${serviceSelectors}.exists(s, s != "" && ${hasNoOtherValue} && (${namesOwnLabel} || ${needsNoOwnLabel}))`,
   },
 ];
 

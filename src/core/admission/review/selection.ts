@@ -56,10 +56,14 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
 }
 
-/** Labels that an injector adds later are assumed to match. Reads only the selector's keys, because a pod can have thousands of labels. */
+/**
+ * Labels that the pod may get later are assumed to match: those of an injector, and any other if the selector names one of the pod's own labels.
+ * Databases label their primary that way. Reads only the selector's keys, because a pod can have thousands of labels.
+ */
 function maySelect(selector: Labels, labels: Labels): boolean {
+  const namesOwnLabel = Object.keys(selector).some((key) => key !== revisionKey && Object.hasOwn(labels, key));
   return Object.entries(selector).every(([key, value]) =>
-    Object.hasOwn(labels, key) ? labels[key] === value : injectedKeys.includes(key),
+    Object.hasOwn(labels, key) ? labels[key] === value : namesOwnLabel || injectedKeys.includes(key),
   );
 }
 

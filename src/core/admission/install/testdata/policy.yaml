@@ -544,7 +544,7 @@ spec:
     - name: selector-known
       expression: object.metadata.?labels[?"istio.io/rev"].orValue("") == "" || object.metadata.?ownerReferences.orValue([]).filter(o, o.?controller.orValue(false)).all(o, o.apiVersion in ["v1", "apps/v1"] || (o.apiVersion == "batch/v1" && o.uid in ["batch.kubernetes.io/controller-uid", "controller-uid"].map(k, object.metadata.?labels[?k].orValue(""))) || (o.apiVersion.split("/")[0] + "/" + o.kind) in params.spec.kinds)
     - name: not-selected-by-service
-      expression: '!params.spec.services[?(request.namespace + "/" + object.metadata.?labels[?"istio.io/rev"].orValue(""))].orValue("").split(";").exists(s, s != "" && s.split(",").all(p, object.metadata.?labels[?p.split("=")[0]].orValue(p.split("=")[0] in ["service.istio.io/canonical-name","service.istio.io/canonical-revision","security.istio.io/tlsMode","topology.istio.io/network"] ? p.split("=")[1] : "") == p.split("=")[1]))'
+      expression: '!params.spec.services[?(request.namespace + "/" + object.metadata.?labels[?"istio.io/rev"].orValue(""))].orValue("").split(";").exists(s, s != "" && s.split(",").all(p, object.metadata.?labels[?p.split("=")[0]].orValue(p.split("=")[1]) == p.split("=")[1]) && (s.split(",").exists(p, p.split("=")[0] != "istio.io/rev" && object.metadata.?labels[?p.split("=")[0]].hasValue()) || s.split(",").all(p, p.split("=")[0] in ["istio.io/rev","service.istio.io/canonical-name","service.istio.io/canonical-revision","security.istio.io/tlsMode","topology.istio.io/network"])))'
   mutations:
     - patchType: JSONPatch
       jsonPatch:
