@@ -97,14 +97,13 @@ export function templateUsers(adoptions: readonly Pick<Adoption, 'namespace' | '
   });
 }
 
+type ClusterObjects = Pick<
+  Snapshot,
+  'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods' | 'templatePods' | 'distinctPods'
+>;
+
 /** The facts before any dry run. */
-export function adoptionFacts(
-  objects: Pick<
-    Snapshot,
-    'configurations' | 'namespaces' | 'workloads' | 'rules' | 'operatorPods' | 'templatePods' | 'distinctPods'
-  >,
-  isPolicyBound: boolean,
-): AdoptionFacts {
+export function adoptionFacts(objects: ClusterObjects, isPolicyBound: boolean): AdoptionFacts {
   const { configurations, namespaces, workloads, rules, operatorPods = [], templatePods = [] } = objects;
   const meshed = workloads.filter(({ isOutside }) => isOutside !== true);
   return {

@@ -27,6 +27,22 @@ export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selecto
   };
 }
 
+/**
+ * Whether a Service's selector names one of the pod's own labels. The pod may then get the selector's other labels at run time, as the primary
+ * of a database does.
+ */
+export function namesOwnLabel(selector: Labels, labels: Labels): boolean {
+  return Object.keys(selector).some((key) => key !== revisionKey && Object.hasOwn(labels, key));
+}
+
+/** A Service's selector without the labels that the pod may get at run time. */
+export function withoutLaterLabels(selector: Selector, labels: Labels): Selector {
+  const { matchLabels = {} } = selector;
+  if (!namesOwnLabel(matchLabels, labels)) return selector;
+  const isKept = (key: string): boolean => key === revisionKey || Object.hasOwn(labels, key) || isAddedLabel(key);
+  return { ...selector, matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKept(key))) };
+}
+
 /** Whether both are equal without the added labels and the revision. */
 export function haveSameOwnLabels(a: Labels, b: Labels): boolean {
   const isIn = (some: Labels, other: Labels): boolean =>

@@ -1,5 +1,5 @@
 // Which objects lose pods that get another revision: a Service its endpoints, Istio's configuration its proxies.
-import { forTemplate, isAddedLabel } from './added-labels.ts';
+import { forTemplate, isAddedLabel, withoutLaterLabels } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { controlPlaneNamespace, type Labels, revisionKey } from './labels.ts';
 import { replacementTest } from './replacements.ts';
@@ -54,9 +54,12 @@ function lossTest(all: readonly Selecting[], versions: ProxyVersions) {
     selects(applicable(withRevisions(one, pods, versions), pods), labels),
   );
   return (selecting: Selecting, pods: ChangedPods): boolean => {
-    if (!isNear(selecting, pods.namespace) || hasOtherValue(selecting.selector, pods.before)) return false;
+    if (!isNear(selecting, pods.namespace)) return false;
+    const selector =
+      selecting.kind === 'Service' ? withoutLaterLabels(selecting.selector, pods.before) : selecting.selector;
+    if (hasOtherValue(selector, pods.before)) return false;
     if (selecting.isTooLarge === true || gains(selecting, pods)) return true;
-    return loses(withRevisions(selecting, pods, versions), pods) && !isReplaced(selecting, pods);
+    return loses(withRevisions({ ...selecting, selector }, pods, versions), pods) && !isReplaced(selecting, pods);
   };
 }
 

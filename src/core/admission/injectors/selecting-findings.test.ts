@@ -37,6 +37,12 @@ const rows: readonly (readonly [what: string, objects: readonly SelectingObject[
     [service({ app: 'web', 'istio.io/rev': 'a-1' })],
     ['selector-loses-pods shop/Service/web'],
   ],
+  [
+    'a Service for a label that pods get at run time',
+    [service({ app: 'web', role: 'primary', 'istio.io/rev': 'a-1' })],
+    ['selector-loses-pods shop/Service/web'],
+  ],
+  ['a Service that names no label of the pods', [service({ role: 'primary', 'istio.io/rev': 'a-1' })], []],
   ['a Service for the current revision', [service({ app: 'web', 'istio.io/rev': 'b-2' })], []],
   ['a Service without the label', [service({ app: 'web' })], []],
   ['a Service of other pods', [service({ app: 'istiod', 'istio.io/rev': 'a-1' })], []],

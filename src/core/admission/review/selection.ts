@@ -1,7 +1,7 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
 import { asObject, textAt } from '../../std/json.ts';
-import { injectedKeys, type Labels, revisionKey, textMap } from '../../workload/index.ts';
+import { injectedKeys, type Labels, namesOwnLabel, revisionKey, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 
@@ -56,14 +56,11 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
 }
 
-/**
- * Labels that the pod may get later are assumed to match: those of an injector, and any other if the selector names one of the pod's own labels.
- * Databases label their primary that way. Reads only the selector's keys, because a pod can have thousands of labels.
- */
+/** Labels that the pod may get later are assumed to match. Reads only the selector's keys, because a pod can have thousands of labels. */
 function maySelect(selector: Labels, labels: Labels): boolean {
-  const namesOwnLabel = Object.keys(selector).some((key) => key !== revisionKey && Object.hasOwn(labels, key));
+  const mayGetAny = namesOwnLabel(selector, labels);
   return Object.entries(selector).every(([key, value]) =>
-    Object.hasOwn(labels, key) ? labels[key] === value : namesOwnLabel || injectedKeys.includes(key),
+    Object.hasOwn(labels, key) ? labels[key] === value : mayGetAny || injectedKeys.includes(key),
   );
 }
 
