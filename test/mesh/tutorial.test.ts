@@ -29,7 +29,7 @@ test('the first tutorial moves an application to the new revision and back', asy
 
 test('the tutorial for production moves a share of the namespaces and takes it back', async () => {
   const { stdout, stderr } = await follow('production-upgrade.md');
-  assert.match(stderr, /1-26-0 is the revision of rollouts\.yml for accounts, but its pods move only when/);
+  assert.match(stderr, /1-26-0 is the assigned revision of accounts, but its pods move only when/);
   const moves = Array.from(stdout.matchAll(/^(\w+)\/.*: moved from \S+ to (\S+) in /gm), ([, name, to]) => [name, to]);
   const expected = [
     ['accounts', '1-26-0'],
