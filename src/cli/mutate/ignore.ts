@@ -7,7 +7,7 @@ import { UsageError } from '../../core/std/errors.ts';
 
 const fileName = '.fairwayignore';
 
-/** The time to match a line grows with the depth of the path, to the power of the line's number of `**`. */
+/** Each `**` in a pattern multiplies the time to match it by the depth of the path. */
 const maxDoubleStars = 3;
 const maxDepth = 40;
 

@@ -108,7 +108,7 @@ export function joinsOthers({ from, to }: Pick<Sides, 'from' | 'to'>, cluster: s
   return !hadFile(cluster) && [...(from.fleet.clusters?.keys() ?? [])].some(hadFile);
 }
 
-/** Whether the inventory may lack namespaces of an exact bucket that exist. */
+/** Whether the inventory may lack existing namespaces of an exact bucket. */
 function mayLackNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventory, cluster: string | undefined): boolean {
   const hasNames = [...(lock ?? [])].some(
     ([name, { names }]) => names.size > 0 && fleet.buckets.get(name)?.mode === 'exact',
@@ -119,7 +119,7 @@ function mayLackNames({ lock, fleet }: RolloutFiles, { namespaces }: Inventory, 
   return hasNames && (isShared || namespaces.length === 0);
 }
 
-/** For an incomplete inventory. A namespace of an exact bucket can move if its name is dropped. @throws UsageError with --forget */
+/** Call this if the inventory is incomplete, because a namespace can move if the lock loses its name. @throws UsageError if --forget is set */
 export function refuseToForget({ forget = false }: PlanFlags): void {
   if (forget)
     throw new UsageError('--forget would drop namespaces from the lock that may still exist', {

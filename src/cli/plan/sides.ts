@@ -37,7 +37,7 @@ export async function loadSides(flags: SideFlags, io: Io): Promise<Sides> {
   if (cluster === undefined || from === undefined) return named;
   const [before, after] = [fileOf(from.fleet, cluster), fileOf(to.fleet, cluster)];
   if (before === after) return named;
-  // The cluster changes its file, and the flags name one of the two for both versions.
+  // The cluster changes its file. If the flags name the old or the new file, one version has loaded the wrong one.
   if (isAt(from, after)) return { ...named, from: { ...from, ...(await from.loadClusterFile()) } };
   return isAt(to, before) ? { ...named, to: await to.loadClusterFile() } : named;
 }

@@ -13,7 +13,7 @@
 //   an owner or a Service selects by the label        keep, with a warning, although a rule below would change it
 //   the selector of the owner is unknown              the same. If the owner is only not cached yet, the next rule still applies
 //   the label is retired, or no injector serves it    set, with a warning, because the pod would get no sidecar
-//   the new label would harm it (`harm.ts`)           keep, with a warning, or set another revision. This overrides every "set"
+//   the new label would harm it (`harm.ts`)           keep, with a warning, or set another revision. This can override any "set"
 //   its pinned proxy would not start                  keep, with a warning
 //   remutateAfter is 0                                set
 //   the last deploy is unknown                        keep, with a warning

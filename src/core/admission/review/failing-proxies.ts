@@ -18,7 +18,7 @@ export interface ProxyFailure {
   readonly step: 'pull' | 'run';
 }
 
-/** The first of Istio's containers in a pending pod that has failed. */
+/** Returns the first failed container that Istio has added to this pending pod. */
 export function proxyFailure(pod: JsonObject): ProxyFailure | undefined {
   return ['initContainerStatuses', 'containerStatuses']
     .flatMap((key) => objectsAt(objectAt(pod, 'status'), key))
@@ -40,7 +40,7 @@ function failedStep({ state, lastState }: JsonObject): ProxyFailure['step'] | un
 /** Long enough for a controller to replace a deleted pod, and short because the cause may be gone. */
 const afterDeletionMs = 120_000;
 
-/** Keys consist of a controller's template and a revision. */
+/** Counts the failing pods. Each key names a controller, its template and a revision. */
 export class FailingProxies {
   /** The keys of the failing pods, by their uid. */
   readonly #keys = new Map<string, string>();
@@ -67,7 +67,7 @@ export class FailingProxies {
     this.#keys.delete(uid);
   }
 
-  /** Whether such a pod fails with this revision, or did so until its deletion in the last two minutes. */
+  /** Whether a pod of this origin fails with this revision. A deleted pod still counts for two minutes. */
   has(origin: Origin, revision: string, nowMs: number): boolean {
     const key = keyOf(origin, revision);
     const deletedMs = this.#deletedMs.get(key);

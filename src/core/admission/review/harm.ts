@@ -49,8 +49,8 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
 }
 
 /**
- * The pod gets the revision of its running predecessors. That of its template may be much older, and its image gone. A failure can be brief,
- * so it never undoes a hold or a rollback.
+ * If the new proxy fails, the pod gets the revision of the running pods. The template's revision may be much older, and its image may be gone.
+ * This does not apply in a hold or a rollback, because the failure may be brief.
  */
 function proxyHarm(
   { pod, controller }: { readonly pod: Subject; readonly controller: Controller },

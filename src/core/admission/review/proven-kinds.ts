@@ -91,7 +91,7 @@ export class ProvenKinds {
     };
   }
 
-  /** The revision of that pod's proxy, or that of a later move in place. */
+  /** The revision of the controller's newest working pod. If a pod has moved in place since, its revision counts instead. */
   revisionOf(controller: OwnerReference & Origin): string | undefined {
     return this.#find(controller).proof?.revision;
   }
