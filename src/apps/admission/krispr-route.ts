@@ -59,6 +59,7 @@ function rememberChanges(
   if (origin === undefined || summary.dryRun) return;
   if (verdict.kind === 'label' && verdict.because !== 'rejected')
     rejections?.labelled(origin, verdict.revision, nowMs());
+  if (verdict.because === 'proxy-failing') rejections?.fellBack(origin, nowMs());
   if (summary.guarded) rejections?.guarded(origin, nowMs());
   if (keepsKindWith !== undefined) rejections?.keptKind(origin, keepsKindWith, nowMs());
 }
@@ -78,7 +79,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     injects: caches.injects,
     rejections: caches.rejections,
     failingProxies: caches.failingProxies,
-    lastRevision: (controller) => caches.provenKinds?.revisionOf(controller),
+    lastPod: (controller) => caches.provenKinds?.lastPodOf(controller),
     provenKinds: caches.provenKinds,
     gatewaysIn: caches.gatewaysIn,
     revisionBehind: caches.revisionBehind,

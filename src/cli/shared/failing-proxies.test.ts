@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ApiServer } from '../../ports/cluster.ts';
 import { readFailingProxies, readFailingRevisions } from './failing-proxies.ts';
 import { listServer } from './testing/list-server.ts';
 
@@ -46,3 +47,23 @@ test('only a revision whose proxy fails is reported, and only once', async () =>
     (await readFailingRevisions(cluster, new Set([revision]))).map(({ path }) => path);
   assert.deepEqual([await pathsOf('new'), await pathsOf('old')], [['new'], []]);
 });
+
+const proxy = (status: object) => ({ name: 'istio-proxy', ...status });
+const exited = { terminated: { exitCode: 0 } };
+
+for (const [what, fieldPath, status, count] of [
+  ['crashes', 'spec.containers{istio-proxy}', proxy({ state: crashed }), 1],
+  ['is restarted by its probe', 'spec.containers{istio-proxy}', proxy({ state: {}, lastState: exited }), 1],
+  ['has recovered', 'spec.containers{istio-proxy}', proxy({ lastState: crashed, ready: true }), 0],
+  ['has ended with its Job', 'spec.containers{istio-proxy}', proxy({ state: exited, lastState: crashed }), 0],
+  ['has no Event', 'spec.containers{app}', proxy({ state: crashed }), 0],
+] as const)
+  test(`the proxy of a running pod ${what}: ${count} warnings`, async () => {
+    const pod = { ...podWith({}), status: { containerStatuses: [status] } };
+    const events = [{ metadata: { name: 'web.1', namespace: 'shop' }, involvedObject: { fieldPath } }];
+    const cluster: ApiServer = {
+      send: (request) => listServer({ events, pods: request.path.includes('Running') ? [pod] : [] }).send(request),
+    };
+    assert.equal((await readFailingProxies(cluster)).length, count);
+    assert.equal((await readFailingRevisions(cluster, new Set(['new']))).length, count);
+  });

@@ -28,10 +28,21 @@ export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selecto
 }
 
 /**
+ * Whether a Service that selects by the revision selects a new pod. `possible`: only if the pod gets more labels at run time.
+ * Reads only the selector's keys, because a pod can have thousands of labels. `admission/install/policy.ts` has this rule as an expression.
+ */
+export function serviceMatch(selector: Labels, labels: Labels): 'certain' | 'possible' | undefined {
+  const differing = Object.keys(selector).filter((key) => labels[key] !== selector[key]);
+  if (differing.some((key) => key === revisionKey || Object.hasOwn(labels, key))) return undefined;
+  if (differing.every((key) => injectedKeys.includes(key))) return 'certain';
+  return namesOwnLabel(selector, labels) ? 'possible' : undefined;
+}
+
+/**
  * Whether a Service's selector names one of the pod's own labels. The pod may then get the selector's other labels at run time, as the primary
  * of a database does.
  */
-export function namesOwnLabel(selector: Labels, labels: Labels): boolean {
+function namesOwnLabel(selector: Labels, labels: Labels): boolean {
   return Object.keys(selector).some((key) => key !== revisionKey && Object.hasOwn(labels, key));
 }
 

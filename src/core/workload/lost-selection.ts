@@ -87,6 +87,9 @@ function withRevisions(
   return { matchLabels, matchExpressions: [...matchExpressions, { key: revisionKey, operator: 'In', values }] };
 }
 
+/** These select only pods of their own namespace, also if that is Istio's. */
+const localKinds: ReadonlySet<string> = new Set(['Service', 'PodDisruptionBudget']);
+
 /** Whether the selector can select pods of the namespace. */
 export function isNear(selecting: Selecting, ofPods: string | undefined): boolean {
   const { kind, crossesNamespaces, namespace, namespaces } = selecting;
@@ -94,6 +97,7 @@ export function isNear(selecting: Selecting, ofPods: string | undefined): boolea
   if (ofPods === undefined) return true;
   const isOwn = namespace === undefined || namespace === ofPods;
   if (namespaces !== undefined) return namespaces.includes(ofPods) || (isOwn && namespaces.includes('.'));
+  if (localKinds.has(kind)) return isOwn;
   // Istio's objects in its own namespace are for the whole mesh, and so are Gateways and the subsets of a host.
   return isOwn || crossesNamespaces || isOfRoot(selecting) || kind === 'Gateway' || kind === 'DestinationRule';
 }

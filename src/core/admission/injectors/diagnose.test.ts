@@ -428,6 +428,19 @@ const gateway = {
 const everywhere: Partial<Snapshot> = {
   rules: { ...healthy.rules, revisionOf: () => 'a-1' } as NonNullable<Snapshot['rules']>,
 };
+const primary: Partial<Snapshot> = {
+  workloads: workload('gone').map((each) => ({ ...each, podLabels: { app: 'db', 'istio.io/rev': 'gone' } })),
+  selectingServices: [
+    {
+      kind: 'Service',
+      namespace: 'shop',
+      name: 'db',
+      path: [],
+      crossesNamespaces: false,
+      selector: { matchLabels: { app: 'db', role: 'primary', 'istio.io/rev': 'gone' } },
+    },
+  ],
+};
 const silent = (name: string, isTrusted: boolean): Partial<Snapshot> => ({
   trust: [{ kind: 'silent', webhook: 'w', service: { namespace: 'istio-system', name }, isTrusted }],
 });
@@ -509,6 +522,12 @@ const severities: readonly (readonly [name: string, changes: Partial<Snapshot>, 
     },
     ['error revision-in-use'],
   ],
+  [
+    'an unserved template that a Service selects only with another label',
+    { ...everywhere, ...primary },
+    ['warning revision-in-use'],
+  ],
+  ['the same in policy mode', { ...everywhere, ...underPolicy({}), ...primary }, ['error revision-in-use', 'warning policy-no-age']],
   [
     'an unserved template without Krispr',
     { ...everywhere, configurations: injectors, workloads: workload('gone') },

@@ -77,6 +77,7 @@ export function diagnose(snapshot: Snapshot, nextSteps?: ReadonlyMap<string, str
   const injection: Injection = {
     injectors,
     hasKrispr,
+    isPolicy: krisprs.length === 0,
     rules,
     selectingServices,
     labelsOf: (at) => labels.get(at) ?? {},

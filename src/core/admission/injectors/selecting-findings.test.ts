@@ -44,6 +44,7 @@ const rows: readonly (readonly [what: string, objects: readonly SelectingObject[
   ],
   ['a Service that names no label of the pods', [service({ role: 'primary', 'istio.io/rev': 'a-1' })], []],
   ['a Service for the current revision', [service({ app: 'web', 'istio.io/rev': 'b-2' })], []],
+  ["a Service in Istio's namespace", [service({ app: 'web', 'istio.io/rev': 'a-1' }, 'istio-system')], []],
   ['a Service without the label', [service({ app: 'web' })], []],
   ['a Service of other pods', [service({ app: 'istiod', 'istio.io/rev': 'a-1' })], []],
   ['a Service elsewhere', [service({ app: 'web', 'istio.io/rev': 'a-1' }, 'bank')], []],

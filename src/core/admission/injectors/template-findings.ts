@@ -11,7 +11,7 @@ import {
   rejectionProblems,
   revisionKey,
   type Selecting,
-  selects,
+  serviceMatch,
   systemNamespaces,
   versionOfRevision,
 } from '../../workload/index.ts';
@@ -24,6 +24,8 @@ export interface Injection {
   /** The labels of a namespace. */
   readonly labelsOf: (namespace: string) => Labels;
   readonly hasKrispr: boolean;
+  /** Krispr runs only as a policy, which does not know the served revisions. */
+  readonly isPolicy?: boolean;
   readonly rules: RuleFacts | undefined;
   /** The selectors of Services that contain the revision label. Krispr does not change the label of their pods. */
   readonly selectingServices?: readonly Selecting[] | undefined;
@@ -133,11 +135,15 @@ export function isLabelledByKrispr(workload: WorkloadFacts, injection: Injection
 }
 
 /** Whether Krispr gives new pods of the workload a revision that an injector serves. */
-function isCorrected({ namespace, selectsRevision, podLabels = {} }: WorkloadFacts, injection: Injection): boolean {
-  const isSelected = injection.selectingServices?.some(
-    (each) => each.namespace === namespace && selects(forTemplate(each.selector, podLabels), podLabels),
-  );
-  return !selectsRevision && isSelected !== true && assignsServed(namespace, injection);
+function isCorrected(workload: WorkloadFacts, injection: Injection): boolean {
+  const { namespace, selectsRevision, revision = '', podLabels = {} } = workload;
+  const { selectingServices = [], isPolicy = false, injectors } = injection;
+  const matches = selectingServices
+    .filter((each) => each.namespace === namespace)
+    .map(({ selector }) => serviceMatch(forTemplate(selector, podLabels).matchLabels ?? {}, podLabels));
+  const countsPossible = isPolicy || namedRevisions(injectors).includes(revision);
+  const isSelected = matches.includes('certain') || (countsPossible && matches.includes('possible'));
+  return !selectsRevision && !isSelected && assignsServed(namespace, injection);
 }
 
 /** Whether Krispr can give new pods of the namespace a revision that an injector serves. Without rollouts.yml, ordinary namespaces count as assigned. */

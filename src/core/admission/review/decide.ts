@@ -20,13 +20,14 @@
 //   the last deploy was more than remutateAfter ago   set
 //   otherwise                                         keep: an owner who deploys an old build has rolled back
 //
-// After these rules, a gateway that would have no routes with its label gets the revision of its Gateway (`withRoutes`).
+// Two rules follow. A pod gets the label of its predecessors if a Service selects them by it (`withService`). A gateway that would have
+// no routes with its label gets the revision of its Gateway (`withRoutes`).
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned } from '../../rollout/spec/index.ts';
-import { versionOfRevision } from '../../workload/index.ts';
+import { revisionKey, versionOfRevision } from '../../workload/index.ts';
 import { ageMs, lastDeploy } from './deploy-age.ts';
-import { type Selectors, selectionOf } from './selection.ts';
+import { findService, type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
 import type { LabelReason, LeaveReason, NewPod, Rules, Verdict } from './verdict.ts';
 
@@ -42,7 +43,21 @@ interface Context {
 /** Decides about one pod. `note` becomes a warning for the client that creates the pod. */
 export function decide(pod: NewPod, context: Context): Verdict {
   const verdict = decideByRules(pod, context);
-  return (verdict.kind === 'leave' && verdict.because !== 'outside' ? withRoutes(pod, context) : undefined) ?? verdict;
+  if (verdict.because === 'outside') return verdict;
+  const selected = withService(pod, context, verdict);
+  return selected ?? (verdict.kind === 'leave' ? withRoutes(pod, context) : undefined) ?? verdict;
+}
+
+/** Krispr may have given the running pods a label that their template lacks, and a Service may select them by it. */
+function withService(pod: NewPod, context: Context, verdict: Verdict): Verdict | undefined {
+  const last = pod.lastLabel?.();
+  if (last === undefined || last === pod.label || !isServed(last, context)) return undefined;
+  if (verdict.kind === 'label' ? verdict.revision === last : verdict.because === 'unlabelled') return undefined;
+  const labels = { ...pod.labels, [revisionKey]: last };
+  const service = findService({ namespace: pod.namespace, labels }, context.selectors, 'certain');
+  if (service === undefined || pod.isInjected?.(last) === false || pod.harmOf?.(last) !== undefined) return undefined;
+  const note = `using ${last}: Service/${service.name} selects the running pods by this label`;
+  return labelVerdict(pod, context, last, { because: 'selector', note });
 }
 
 /** After a rollback or a restart, a gateway's template can have a revision that its Gateway has left. The label stays if its version is unknown. */
@@ -117,8 +132,11 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
 }
 
 /** Whether pods with this revision get a sidecar. */
-export function isServed(revision: string, { rules, served }: Pick<Context, 'rules' | 'served'>): boolean {
-  if (rules.isRetired(revision)) return false;
+export function isServed(revision: string, context: Pick<Context, 'rules' | 'served'>): boolean {
+  return !context.rules.isRetired(revision) && hasInjector(revision, context);
+}
+
+function hasInjector(revision: string, { served }: Pick<Context, 'served'>): boolean {
   return served === undefined || served.revisions.has(revision) || served.tags.has(revision);
 }
 
@@ -132,7 +150,8 @@ function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Ve
   if (!requested.includes(revision) && label !== undefined && isServed(label, context)) return leave('namespace-label');
   if (pod.isInjected?.() === true && !pod.isInjected(revision))
     return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
-  const selection = selectionOf(pod, context.selectors);
+  const isUnserved = label !== undefined && !hasInjector(label, context);
+  const selection = selectionOf({ ...pod, isUnserved }, context.selectors);
   if (selection !== undefined) {
     const by = `${selection.by.kind}/${selection.by.name}`;
     if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);

@@ -1,7 +1,7 @@
 // Finds the controllers with a pod whose proxy fails to start. If Krispr gave their next pods the same revision, the workload
 // would lose one pod after the other.
 import { asObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { injectedRevision, isIstioContainer, revisionName, textMap } from '../../workload/index.ts';
+import { injectedRevision, isIstioContainer, proxyName, revisionName, textMap } from '../../workload/index.ts';
 import { controllerOf } from './owner.ts';
 import { maxOriginLength, type Origin, setNewest, templateHashOf } from './rejections.ts';
 
@@ -18,7 +18,7 @@ export interface ProxyFailure {
   readonly step: 'pull' | 'run';
 }
 
-/** Returns the first failed container that Istio has added to this pending pod. */
+/** Returns the first failed container that Istio has added to this pod. */
 export function proxyFailure(pod: JsonObject): ProxyFailure | undefined {
   return ['initContainerStatuses', 'containerStatuses']
     .flatMap((key) => objectsAt(objectAt(pod, 'status'), key))
@@ -29,12 +29,15 @@ export function proxyFailure(pod: JsonObject): ProxyFailure | undefined {
     })[0];
 }
 
-function failedStep({ state, lastState }: JsonObject): ProxyFailure['step'] | undefined {
-  const { waiting, terminated = asObject(lastState)['terminated'] } = asObject(state);
+function failedStep({ name, state, lastState }: JsonObject): ProxyFailure['step'] | undefined {
+  const { terminated: lastEnd } = asObject(lastState);
+  const { waiting, terminated = lastEnd } = asObject(state);
   const reason = textAt(asObject(waiting), 'reason') ?? '';
   if (pullFailures.includes(reason)) return 'pull';
   const { exitCode = 0 } = asObject(terminated);
-  return exitCode !== 0 || startFailures.includes(reason) ? 'run' : undefined;
+  // Istio's agent exits with 0 if the kubelet stops it after a failed startup probe.
+  const wasRestarted = name === proxyName && lastEnd !== undefined && terminated === lastEnd;
+  return exitCode !== 0 || wasRestarted || startFailures.includes(reason) ? 'run' : undefined;
 }
 
 /** Long enough for a controller to replace a deleted pod, and short because the cause may be gone. */

@@ -100,7 +100,14 @@ const proving = (isGuarded: boolean) => ({
 for (const [name, changes, guarded] of [
   [
     'was rejected with the guard',
-    { rejections: { has: () => false, hasFailed: () => false, hasKeptKind: () => false, hasGuarded: () => true } },
+    {
+      rejections: {
+        has: () => false,
+        hasRejectedFallback: () => false,
+        hasKeptKind: () => false,
+        hasGuarded: () => true,
+      },
+    },
     false,
   ],
   ['ran with a classic sidecar and no guard', proving(false), false],

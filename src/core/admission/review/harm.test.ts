@@ -39,7 +39,7 @@ function verdictOf(changes: Partial<ReviewContext>, templates = 'gateway', apiVe
 }
 
 const rejections = {
-  hasFailed: () => false,
+  hasRejectedFallback: () => false,
   hasKeptKind: () => false,
   hasGuarded: () => false,
   has: ({ uid }: { readonly uid: string }, revision: string) => uid === 'u' && revision === '1-26-0',
@@ -51,7 +51,7 @@ const unserved = (...others: readonly string[]): Partial<ReviewContext> => ({
 });
 const failing = (last?: string): Partial<ReviewContext> => ({
   failingProxies: rejections,
-  lastRevision: () => last,
+  lastPod: () => ({ uid: 'p', revision: last, label: last }),
   served: { revisions: new Set(['1-25-2', '1-25-3', '1-26-0', '1-27-0']), tags: new Set() },
 });
 const hold = { namespace: 'shop', revision: '1-26-0', untilMs: 1, because: '' };
@@ -83,11 +83,20 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
     ],
     ['a proxy fails in a rollback', failing('1-27-0'), 'label forced 1-26-0'],
     [
-      'a proxy fails, and pods cannot be created',
-      { ...failing('1-25-2'), rejections: { ...rejections, has: () => false, hasFailed: () => true } },
+      'a proxy fails, and pods cannot be created with the last revision',
+      { ...failing('1-25-2'), rejections: { ...rejections, has: () => false, hasRejectedFallback: () => true } },
       'label forced 1-26-0',
     ],
-    ['a proxy fails in a hold', { ...failing('1-25-2'), holds: new Map([['shop', hold]]) }, 'label held 1-26-0'],
+    [
+      'a proxy fails in a hold on a newer revision',
+      { ...failing('1-25-2'), holds: new Map([['shop', hold]]) },
+      'leave proxy-failing',
+    ],
+    [
+      'a proxy fails in a hold on an older revision',
+      { ...failing('1-27-0'), holds: new Map([['shop', hold]]) },
+      'label held 1-26-0',
+    ],
     [
       'a proxy fails that the namespace requests',
       { ...failing('1-25-2'), namespaceLabels: () => ({ 'istio.io/rev': '1-26-0' }) },

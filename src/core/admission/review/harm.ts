@@ -1,5 +1,4 @@
 // Finds out whether a new label would harm a pod: it would be rejected, its proxy would fail, or it would lose its routes.
-import type { Holds } from '../../rollout/hold/index.ts';
 import { type Subject, textOf } from '../../rollout/mutate/index.ts';
 import {
   defaultRevision,
@@ -15,17 +14,16 @@ import {
 } from '../../workload/index.ts';
 import type { FailingProxies } from './failing-proxies.ts';
 import type { OwnerReference } from './owner.ts';
+import type { LastPod } from './proven-kinds.ts';
 import type { Origin, Rejections } from './rejections.ts';
 import type { Harm, Rules } from './verdict.ts';
 
 export interface HarmContext {
   readonly rules: Rules;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
-  readonly rejections?: Pick<Rejections, 'has' | 'hasFailed'> | undefined;
+  readonly rejections?: Pick<Rejections, 'has' | 'hasRejectedFallback'> | undefined;
   readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
-  /** The revision of the controller's newest pod that has started. */
-  readonly lastRevision?: ((controller: Controller) => string | undefined) | undefined;
-  readonly holds?: Holds;
+  readonly lastPod?: ((controller: Controller) => LastPod | undefined) | undefined;
   readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
   /** The revision for which a label stands. */
   readonly revisionBehind?: ((label: string) => string) | undefined;
@@ -50,7 +48,7 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
 
 /**
  * If the new proxy fails, the pod gets the revision of the running pods. The template's revision may be much older, and its image may be gone.
- * This does not apply in a hold or a rollback, because the failure may be brief.
+ * This does not apply in a rollback, because the failure may be brief.
  */
 function proxyHarm(
   { pod, controller }: { readonly pod: Subject; readonly controller: Controller },
@@ -58,14 +56,14 @@ function proxyHarm(
   context: HarmContext,
   nowMs: number,
 ): Harm | undefined {
-  const { rules, holds, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
+  const { rules, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
   const fails = (revision: string): boolean => failingProxies?.has(controller, revision, nowMs) === true;
-  const last = fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined;
+  const last = fails(revisionBehind(to)) ? context.lastPod?.(controller)?.revision : undefined;
   if (last === undefined || fails(last) || gatewayHarm(pod, last, context) !== undefined) return undefined;
   // The injector of the last revision may be down.
-  if (context.rejections?.hasFailed(controller, nowMs) === true) return undefined;
+  if (context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
   const { namespace } = controller;
-  if (holds?.get(namespace) !== undefined || rules.isOlder?.(last, revisionBehind(to)) !== true) return undefined;
+  if (rules.isOlder?.(last, revisionBehind(to)) !== true) return undefined;
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
   // Krispr has not chosen the revision of these pods.
   if (label === to || requestedByNamespace(namespaceLabels(namespace) ?? {}) !== undefined) return undefined;

@@ -23,7 +23,7 @@ export interface ReviewContext extends GuardContext, HarmContext {
   readonly served: Served | undefined;
   readonly holds?: Holds;
   readonly selectors?: Selectors | undefined;
-  readonly rejections?: Pick<Rejections, 'has' | 'hasFailed' | 'hasKeptKind' | 'hasGuarded'> | undefined;
+  readonly rejections?: Pick<Rejections, 'has' | 'hasRejectedFallback' | 'hasKeptKind' | 'hasGuarded'> | undefined;
   readonly provenKinds?: Pick<ProvenKinds, 'of'> | undefined;
   /** A dry run must not record when an owner was first seen. */
   readonly ownersOf: (
@@ -90,6 +90,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
+      lastLabel: () => origin && context.lastPod?.(origin)?.label,
       harmOf: harmTest(subject, origin, context, nowMs),
     },
     { rules, served, holds, selectors, nowMs },

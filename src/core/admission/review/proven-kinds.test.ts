@@ -72,13 +72,18 @@ test('deleted and invented owners need limited memory, and displace no others', 
   assert.equal(of(db)?.isNative, false);
 });
 
-test('a move in place changes the last revision, also if a newer pod was seen before', () => {
+test('the last revision follows a move in place and its failure, also if a newer pod was seen before', () => {
   const { kinds } = start(db);
   const annotations = { 'sidecar.istio.io/status': '{"containers":["istio-proxy"],"revision":"1-25-2"}' };
   const moved = { ...annotations, 'fairway.dev/moved-proxy': '{"revision":"1-26-0"}' };
-  const revisions = [{ annotations, ...newer }, { annotations: moved }].map((metadata) => {
+  const revisions = [
+    { annotations, ...newer, uid: 'b' },
+    { annotations: moved, uid: 'a' },
+    { annotations, uid: 'c' },
+    { annotations, uid: 'a' },
+  ].map((metadata) => {
     kinds.put(podOf(db, 'containers', metadata));
-    return kinds.revisionOf({ ...db, templateHash: '' });
+    return kinds.lastPodOf({ ...db, templateHash: '' })?.revision;
   });
-  assert.deepEqual(revisions, ['1-25-2', '1-26-0']);
+  assert.deepEqual(revisions, ['1-25-2', '1-26-0', '1-26-0', '1-25-2']);
 });

@@ -111,16 +111,16 @@ test('Krispr gives up the kept kind of sidecar first, and the label only if pods
   ]);
 });
 
-for (const [message, minutes, hasFailed] of [
-  ['failed calling webhook', 19, true],
-  ['failed calling webhook', 20, false],
-  ['exceeded quota', 0, false],
+for (const [what, fellBackMs, message, minutes, isRejected] of [
+  ['a webhook has failed 19 minutes ago', 0, 'failed calling webhook', 19, true],
+  ['a webhook has failed 21 minutes ago', 0, 'failed calling webhook', 21, false],
+  ['a quota is full', 0, 'exceeded quota', 1, false],
+  ['a webhook has failed before the first fallback', undefined, 'failed calling webhook', 1, false],
+  ['a webhook has failed long after the last fallback', -120_000, 'failed calling webhook', 1, false],
 ] as const)
-  test(`${minutes} minutes after "${message}", the controller ${hasFailed ? 'counts' : 'does not count'} as failing`, () => {
-    const rejections = new Rejections();
-    rejections.failed({ metadata: { namespace: 'shop' }, involvedObject: { uid: 'web' }, message }, 0);
-    assert.equal(
-      rejections.hasFailed({ namespace: 'shop', uid: 'web', templateHash: '' }, minutes * 60_000),
-      hasFailed,
-    );
+  test(`the fallback ${isRejected ? 'ends' : 'continues'} if ${what}`, () => {
+    const [rejections, origin] = [new Rejections(), { namespace: 'shop', uid: 'web', templateHash: '' }];
+    if (fellBackMs !== undefined) rejections.fellBack(origin, fellBackMs);
+    rejections.failed({ metadata: { namespace: 'shop' }, involvedObject: { uid: 'web' }, message }, 100);
+    assert.equal(rejections.hasRejectedFallback(origin, minutes * 60_000), isRejected);
   });

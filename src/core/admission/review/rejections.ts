@@ -49,7 +49,7 @@ export function templateHashOf(labels: Labels): string {
 
 interface Attempt {
   readonly templateHash: string;
-  /** Empty for the guard. */
+  /** Empty for the guard and the fallback. */
   readonly revision: string;
   readonly isRejected: boolean;
   readonly sinceMs: number;
@@ -64,7 +64,7 @@ export class Rejections {
   readonly #labels: Attempts = new Map();
   readonly #kinds: Attempts = new Map();
   readonly #guards: Attempts = new Map();
-  readonly #failedMs = new Map<string, number>();
+  readonly #fallbacks: Attempts = new Map();
 
   /** Krispr has given a pod this revision. */
   labelled(origin: Origin, revision: string, nowMs: number): void {
@@ -80,12 +80,17 @@ export class Rejections {
     begin(this.#guards, origin, '', nowMs);
   }
 
+  /** Krispr has given a pod the revision of the running pods, because the new proxy fails. */
+  fellBack(origin: Origin, nowMs: number): void {
+    begin(this.#fallbacks, origin, '', nowMs);
+  }
+
   /** Takes a new or changed Event of `failedCreations`. The guard and the kind are given up before the label, so that the workload still moves. */
   failed(event: unknown, nowMs: number): void {
     const { metadata, involvedObject } = asObject(event);
     const key = `${textAt(asObject(metadata), 'namespace')}/${textAt(asObject(involvedObject), 'uid')}`;
     const message = textAt(asObject(event), 'message')?.slice(0, 2000) ?? '';
-    if (key.length <= maxOriginLength && !isFullQuota(message)) setNewest(this.#failedMs, key, nowMs);
+    fail(this.#fallbacks, key, { message, nowMs, isCause: !isFullQuota(message) });
     const mayBeGuard = mayRejectGuard(message);
     const guard = fail(this.#guards, key, { message, nowMs, isCause: mayBeGuard });
     if (mayBeGuard && guard?.isRejected === true && (guard.repeats ?? 0) <= otherReplicas) return;
@@ -100,10 +105,9 @@ export class Rejections {
     return latestRejected(this.#labels, origin, nowMs)?.revision === revision;
   }
 
-  /** Whether the controller has failed to create a pod in the last 20 minutes, for any reason but a full quota. */
-  hasFailed({ namespace, uid }: Origin, nowMs: number): boolean {
-    const failedMs = this.#failedMs.get(`${namespace}/${uid}`);
-    return failedMs !== undefined && nowMs - failedMs < retryAfterMs;
+  /** As `has`, for a pod of `fellBack`. Every reason but a full quota counts, because the old injector may be down. */
+  hasRejectedFallback(origin: Origin, nowMs: number): boolean {
+    return latestRejected(this.#fallbacks, origin, nowMs) !== undefined;
   }
 
   /** As `has`, for a pod that kept its kind of sidecar. */

@@ -1,7 +1,7 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
 import { asObject, textAt } from '../../std/json.ts';
-import { injectedKeys, type Labels, namesOwnLabel, revisionKey, textMap } from '../../workload/index.ts';
+import { type Labels, revisionKey, serviceMatch, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 
@@ -27,6 +27,8 @@ export interface SelectedPod {
   /** All its labels. */
   readonly labels?: Labels;
   readonly owners: () => OwnerFacts;
+  /** No injector serves its label. A Service that may never select the pod is then no reason to start it without a sidecar. */
+  readonly isUnserved?: boolean;
 }
 
 export interface Selection {
@@ -43,8 +45,8 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   if (selecting !== undefined) return { kind: 'selects', by: selecting };
   // No selector requires a label that the pod does not have.
   if (pod.label === undefined) return undefined;
-  for (const { name, selector } of selectors?.servicesIn(namespace) ?? [])
-    if (maySelect(selector, labels)) return { kind: 'selects', by: { kind: 'Service', name } };
+  const service = findService({ namespace, labels }, selectors, pod.isUnserved === true ? 'certain' : 'possible');
+  if (service !== undefined) return { kind: 'selects', by: { kind: 'Service', name: service.name } };
   const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
@@ -56,12 +58,17 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
 }
 
-/** Labels that the pod may get later are assumed to match. Reads only the selector's keys, because a pod can have thousands of labels. */
-function maySelect(selector: Labels, labels: Labels): boolean {
-  const mayGetAny = namesOwnLabel(selector, labels);
-  return Object.entries(selector).every(([key, value]) =>
-    Object.hasOwn(labels, key) ? labels[key] === value : mayGetAny || injectedKeys.includes(key),
-  );
+/** The first Service that selects a pod with these labels by its revision. A certain match always counts. */
+export function findService(
+  { namespace, labels }: { readonly namespace: string; readonly labels: Labels },
+  selectors: Selectors | undefined,
+  leastMatch: 'certain' | 'possible',
+): SelectingService | undefined {
+  for (const service of selectors?.servicesIn(namespace) ?? []) {
+    const match = serviceMatch(service.selector, labels);
+    if (match === 'certain' || match === leastMatch) return service;
+  }
+  return undefined;
 }
 
 /** Only the metadata of Jobs is watched. Unless a Job has `manualSelector`, it selects by its uid. No Job of a CronJob has that field. */

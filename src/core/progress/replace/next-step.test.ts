@@ -39,7 +39,8 @@ function summaryOf(step: Step): string {
 for (const [title, observed, expected] of [
   ['the new pod is available', seen({}), 'evict, or wait'],
   ['it is available after the deadline', seen({ pod: old(late) }), 'evict, or undo not-evicted'],
-  ['the new pod has a proxy', beside('00:05:01', status), 'evict, or wait'],
+  ['the new pod has the new proxy', beside('00:05:01', { [injectionStatusKey]: '{"revision":"b"}' }), 'evict, or wait'],
+  ['it has the old proxy', beside('00:05:01', status), 'undo other-proxy'],
   ['it has none', beside('00:05:01', {}), 'undo no-proxy'],
   ['an older pod has none', beside('00:01:00', {}), 'evict, or wait'],
   ['a hold wants another revision', { ...seen({}), isRecalled: true }, 'undo changed'],

@@ -1,7 +1,7 @@
 // The next step of a replacement that has begun.
 //
 //   released ── enough other pods are available ─────────────────▶ evicted
-//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod without a proxy or with a defect
+//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod with no proxy, another one, or a defect
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
@@ -76,7 +76,9 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   const desired = replicas.deployment.spec.replicas;
   // If a revision makes all pods unready, they must still be able to leave it one after the other.
   const needed = isPodReady(pod) ? desired : Math.min(desired, record.others + 1);
-  if (countOthers(pod, replicas) >= needed) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
+  const hasEnough = countOthers(pod, replicas) >= needed;
+  if (hasEnough && hasOnlyOtherProxies(observed, record)) return undo(observed, record, 'other-proxy');
+  if (hasEnough) return { kind: 'evict', ifDenied: waitOrUndo('not-evicted') };
   if (set === undefined || podsOf(set, replicas).every(isPodReady)) return waitOrUndo('changed');
   if (!newPodsOf(observed, record).every(isPodReady)) return waitOrUndo(isPodReady(pod) ? 'not-ready' : 'never-ready');
   const { minReadySeconds = 0 } = replicas.deployment.spec;
@@ -103,6 +105,12 @@ const createdMs = ({ metadata }: Pod): number => parseRfc3339(metadata.creationT
 function hasNewPodWithoutProxy(observed: Remaining, record: Replacement): boolean {
   const hasProxy = ({ metadata }: Pod): boolean => proxyRevision(metadata) !== undefined;
   return hasProxy(observed.pod) && !newPodsOf(observed, record).every(hasProxy);
+}
+
+/** Krispr keeps pods on their old revision if the new proxy fails. The eviction would then count as proof that it works. */
+function hasOnlyOtherProxies(observed: Remaining, record: Replacement): boolean {
+  const revisions = newPodsOf(observed, record).flatMap(({ metadata }) => proxyRevision(metadata) ?? []);
+  return revisions.length > 0 && !revisions.map(revisionName).includes(record.to);
 }
 
 /** A scale-up can add hundreds of pods. */

@@ -29,15 +29,20 @@ export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outc
   // This says nothing about the new revision, so it must not stop the moves of other workloads.
   if (undone === 'never-ready') return refused(`neither the pod nor a new one with ${to} is ready`);
   if (undone === 'no-proxy')
-    return {
-      kind: 'refused',
-      because: `a new pod of Deployment ${deployment} got no proxy, so the replacement was undone`,
-      hint: 'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
-    };
+    return wrongProxy(
+      `a new pod of Deployment ${deployment} got no proxy`,
+      'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
+    );
+  if (undone === 'other-proxy')
+    return wrongProxy(`a new pod of Deployment ${deployment} did not get ${to}`, "Krispr's Events show why");
   if (undone === 'others') return refused(`another old pod of Deployment ${deployment} is not ready`);
   if (undone === 'not-released') return notReleased;
   if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
   return refused(`Deployment ${deployment} changed or got no new pod, so the replacement was undone`);
+}
+
+function wrongProxy(what: string, hint: string): Outcome {
+  return { kind: 'refused', because: `${what}, so the replacement was undone`, hint };
 }
 
 export function refused(because: string): Outcome {

@@ -22,7 +22,17 @@ const schema = z.object({
   others: z.number(),
   /** Why the label was restored. */
   undone: z
-    .enum(['not-ready', 'never-ready', 'others', 'not-released', 'not-evicted', 'no-proxy', 'defect', 'changed'])
+    .enum([
+      'not-ready',
+      'never-ready',
+      'others',
+      'not-released',
+      'not-evicted',
+      'no-proxy',
+      'other-proxy',
+      'defect',
+      'changed',
+    ])
     .optional(),
   /** What the proxy of a new pod lacked. */
   defect: z.string().optional(),

@@ -390,6 +390,11 @@ test('plan: a revision with a share but without a namespace is a warning', () =>
 
 const exact = 'buckets: {production: {mode: exact}}\n';
 
+test('plan: the hint for an empty share does not suggest the mode that the bucket has', () => {
+  const to = side('production: {1-24-5: 99.99, 1-26-0: 0.01}\n', undefined, exact);
+  assert.equal(planOf(undefined, to).problems.find(({ code }) => code === 'share-empty')?.hint, 'raise the share');
+});
+
 test('next lock: an exact bucket meets its shares by name, and moves the fewest names', () => {
   const one = side('production: {1-24-5: 90, 1-25-2: 10}\n', undefined, exact);
   const first = nextLock({ from: undefined, to: one, inventory }).lock;

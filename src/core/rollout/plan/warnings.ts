@@ -46,7 +46,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...needlessMoves(findings.needless),
     ...(findings.wayBack ?? []),
     ...findings.removedVersions,
-    ...findings.shares.flatMap(emptyShare),
+    ...findings.shares.flatMap((row) => emptyShare(row, findings.to.fleet)),
   ];
   return [
     ...(file === undefined ? ofTheFile : ofTheFile.map((problem) => ({ ...problem, file }))),
@@ -81,10 +81,11 @@ function needlessMoves({ count, of }: Findings['needless']): Problem[] {
   return [{ code: 'needless-moves', severity: 'warning', message, hint }];
 }
 
-function emptyShare({ bucket, revision, wanted, count, of }: ShareRow): Problem[] {
+function emptyShare({ bucket, revision, wanted, count, of }: ShareRow, fleet: Findings['to']['fleet']): Problem[] {
   if (wanted === 0 || count > 0) return [];
   const message = `${bucket}: ${revision} has a share of ${percentText(wanted)} %, but gets none of ${pluralize(of, 'namespace')}`;
-  const hint = 'raise the share, or set `mode: exact` for this bucket in fairway.yml';
+  const isExact = fleet.buckets.get(bucket)?.mode === 'exact';
+  const hint = isExact ? 'raise the share' : 'raise the share, or set `mode: exact` for this bucket in fairway.yml';
   return [{ code: 'share-empty', severity: 'warning', message, hint }];
 }
 

@@ -127,7 +127,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'recreate the workload without the label in its selector',
   ],
   service: [
-    'a Service selects the pods by istio.io/rev, so a deploy with the new label would take them from the Service; so does each restart, unless their template has the selected label',
+    'a Service selects the pods by istio.io/rev, so a deploy with the new label would take them from the Service; so can a restart, if their template lacks the selected label',
     'remove istio.io/rev from the selector of the Service before the next deploy',
   ],
   tag: [
