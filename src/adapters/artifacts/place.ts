@@ -36,8 +36,19 @@ interface Limits {
 
 /** `address` is an HTTP address or a folder. */
 export function placeAt(address: string, limits: Limits = {}): Place {
-  return /^https?:/i.test(address) ? webPlace(new URL(address), limits) : folderPlace(address, limits);
+  if (!/^https?:|:\/\//i.test(address)) return folderPlace(address, limits);
+  const url = URL.parse(address);
+  return url?.protocol === 'http:' || url?.protocol === 'https:' ? webPlace(url, limits) : invalidPlace;
 }
+
+/** Messages must not contain the address. It can have a password, and every host can read a machine's report. */
+const invalidPlace: Place = {
+  name: 'the store',
+  get: () => {
+    const hint = 'percent-encode characters such as / and # in a password';
+    return Promise.reject(new UsageError('the address of the store is not a valid HTTP or HTTPS address', { hint }));
+  },
+};
 
 function folderPlace(folder: string, { signal }: Limits): Place {
   return {

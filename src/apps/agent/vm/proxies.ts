@@ -9,7 +9,7 @@ import { type Folders, slotPath, slots } from './layout.ts';
 import { register, registerServing } from './register.ts';
 import {
   fetchAdmin,
-  findLastSlot,
+  findLast,
   findRunning,
   isReady,
   isRunning,
@@ -43,7 +43,7 @@ export class Proxies {
     this.#folders = folders;
     this.#host = host;
     this.#feed = feed;
-    this.#lastSlot = findLastSlot(host, folders);
+    this.#lastSlot = findLast(host, folders)?.slot ?? -1;
     for (const proxy of findRunning(host, folders)) this.#watch({ ...proxy, sinceMs: 0, isReported: true });
   }
 

@@ -34,9 +34,9 @@ export function findServing(host: Host, folders: Folders): Running | undefined {
     .find(({ isDraining }) => isDraining !== true);
 }
 
-/** The slot of the proxy that started last, also if its agent has ended; -1 if none has started. */
-export function findLastSlot(host: Host, folders: Folders): number {
-  return readRecords(host, folders).toSorted((a, b) => b.startTicks - a.startTicks)[0]?.slot ?? -1;
+/** The proxy that started last, also if its agent has ended. */
+export function findLast(host: Host, folders: Folders): Running | undefined {
+  return readRecords(host, folders).toSorted((a, b) => b.startTicks - a.startTicks)[0];
 }
 
 function readRecords(host: Host, folders: Folders): readonly Running[] {

@@ -4,7 +4,7 @@ import type { Host } from '../../../ports/host.ts';
 import { pause } from '../pause.ts';
 import { removeRules } from './interception.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
-import { fetchAdmin, findLastSlot, findRunning } from './running.ts';
+import { fetchAdmin, findLast, findRunning } from './running.ts';
 import { readState } from './state-file.ts';
 
 /** As long as Istio's service drains. */
@@ -20,9 +20,10 @@ export async function stopMachine(host: Host, folders: Folders): Promise<string 
   if (proxies.length > 0) await pause(host, drainMs);
   await endAgents(host, folders);
   for (const slot of slots) host.processes.killIn(slotPath(folders, slot));
-  const state = readState(host, folders);
-  const revision = state && revisionOfRules(state);
-  return revision && (await removeRules(host, folders, { revision, slot: findLastSlot(host, folders) }));
+  const [state, last] = [readState(host, folders), findLast(host, folders)];
+  // A machine whose first proxy has failed has rules too.
+  const revision = (state && revisionOfRules(state)) ?? last?.revision;
+  return revision && (await removeRules(host, folders, { revision, slot: last?.slot ?? -1 }));
 }
 
 /** A second signal ends the drain that the first one begins. */
