@@ -87,6 +87,9 @@ function unsupported(reason: string): never {
   throw new UnsupportedSyntax(reason);
 }
 
+/** Prints 0. The empty variable makes its value unknown, so that a comparison with it is not simulated. */
+const unknownDate: Word = [...word('0'), { kind: 'variable', name: '$(date)' }];
+
 const ok: Statement = { kind: 'status', code: 0 };
 
 const commands: ReadonlyMap<string, (call: Call) => Statement> = new Map<string, (call: Call) => Statement>([
@@ -101,7 +104,7 @@ const commands: ReadonlyMap<string, (call: Call) => Statement> = new Map<string,
   ['mkdir', ({ args }) => each(paths(args), (path) => ({ kind: 'touch', path, isAlwaysAllowed: true }))],
   ['echo', print],
   ['printf', print],
-  ['date', (call) => print({ ...call, args: [word('0')] })],
+  ['date', (call) => print({ ...call, args: [unknownDate] })],
   [
     'cat',
     ({ args, output }) =>

@@ -29,6 +29,12 @@ function firstUnknown(word: Word, known: ReadonlySet<string>): string | undefine
 function namesIn(word: Word): readonly string[] {
   return word.flatMap((piece) => {
     if (piece.kind === 'sum') return piece.terms.flatMap((term) => namesIn(term.word));
+    if (piece.kind === 'output') return piece.statements.flatMap(printedNames);
     return piece.kind === 'variable' ? [piece.name] : [];
   });
+}
+
+function printedNames(statement: Statement): readonly string[] {
+  if (statement.kind === 'either') return [statement.first, statement.second].flatMap(printedNames);
+  return statement.kind === 'print' ? namesIn(statement.text) : [];
 }
