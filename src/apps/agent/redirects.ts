@@ -26,10 +26,16 @@ export async function followRedirects<T extends Result>(
 
 /** A body that is not read keeps its connection and its timer, and so delays the agent's exit. */
 export function discard(response: Result): void {
-  const close = async (): Promise<void> => {
-    if (response.kind === 'answer') for await (const _ of response.body) return;
-  };
-  close().catch(() => {});
+  if (response.kind === 'answer') void closeBody(response.body);
+}
+
+/** Resolves when the connection of the body is closed. Never rejects. */
+export async function closeBody(body: AsyncIterable<unknown> | Iterable<unknown>): Promise<void> {
+  try {
+    for await (const _ of body) return;
+  } catch {
+    // The connection has failed, so it is closed too.
+  }
 }
 
 function redirected(request: HttpRequest, response: Result): HttpRequest | undefined {

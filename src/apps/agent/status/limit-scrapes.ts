@@ -2,6 +2,7 @@
 // of the application, which go through the same server, would time out, and the kubelet would restart the application.
 // Each client has its own limit, so that no pod can keep Prometheus out.
 import type { HostClock, RequestHandler, ServerResponse } from '../../../ports/host.ts';
+import { withEnd } from './with-end.ts';
 
 /** Of one client: at once, and within a second. Prometheus needs one in 15 seconds. */
 export const mostScrapes = 25;
@@ -26,7 +27,11 @@ export function limitScrapes(scrape: RequestHandler, clock: HostClock): RequestH
     const cancel = clock.after(longestMs, finish);
     try {
       const response = await scrape(request);
-      return { ...response, body: withEnd(response.body, finish) };
+      const { body } = response;
+      if (typeof body !== 'string' && !(body instanceof Uint8Array))
+        return { ...response, body: withEnd(body, finish) };
+      finish();
+      return response;
     } catch (error) {
       finish();
       throw error;
@@ -46,24 +51,4 @@ function once(run: () => void): () => void {
     if (!done) run();
     done = true;
   };
-}
-
-/** Calls back when the body was read or given up. The `finally` of a generator would not run if it is never read. */
-function withEnd(body: ServerResponse['body'], ended: () => void): ServerResponse['body'] {
-  if (typeof body === 'string' || body instanceof Uint8Array) {
-    ended();
-    return body;
-  }
-  const iterator = body[Symbol.asyncIterator]();
-  const next = async (): Promise<IteratorResult<Uint8Array>> => {
-    const result = await iterator.next();
-    if (result.done === true) ended();
-    return result;
-  };
-  const stop = async (): Promise<IteratorResult<Uint8Array>> => {
-    ended();
-    await iterator.return?.();
-    return { done: true, value: undefined };
-  };
-  return { [Symbol.asyncIterator]: () => ({ next, return: stop }) };
 }

@@ -4,8 +4,9 @@
 import { acceptHeader, commonFormat, isOpenMetrics, type MetricsPart } from '../../../core/sidecar/proxy/index.ts';
 import type { FetchResult, HttpRequest, RequestHandler, ServerRequest, StreamResult } from '../../../ports/host.ts';
 import type { Context } from '../part.ts';
-import { discard, followRedirects } from '../redirects.ts';
+import { closeBody, discard, followRedirects } from '../redirects.ts';
 import type { MetricsOptions } from './options.ts';
+import { withEnd } from './with-end.ts';
 
 /** Counts of the agent's own metrics. */
 export interface Scrapes {
@@ -49,7 +50,9 @@ export function metricsHandler(
       scrapeEnvoy(scrape),
       options.targets.length > 1 ? scrapeTargets(scrape) : scrapeTarget(scrape),
     ]);
-    const body = concatenate(agentMetrics({ total, failures }), [...envoy, ...apps.texts], reportFailure);
+    const unread = [...envoy, ...apps.texts];
+    const closeUnread = () => Promise.all(unread.splice(0).map((each) => closeBody(each.body)));
+    const body = withEnd(concatenate(agentMetrics({ total, failures }), unread, reportFailure), closeUnread);
     return { status: 200, headers: { 'content-type': apps.format }, body };
   };
 }
@@ -146,17 +149,18 @@ function requestFor(
 
 const encoder = new TextEncoder();
 
+/** Removes each part from `unread` when it begins to read it. */
 async function* concatenate(
   agentText: string,
-  texts: readonly PartText[],
+  unread: PartText[],
   reportFailure: ReportFailure,
 ): AsyncIterable<Uint8Array> {
   yield encoder.encode(agentText);
-  for (const { part, body } of texts) {
+  for (let text = unread.shift(); text !== undefined; text = unread.shift()) {
     try {
-      yield* body;
+      yield* text.body;
     } catch (error) {
-      reportFailure(part, String(error));
+      reportFailure(text.part, String(error));
       yield encoder.encode('\n'); // the text may have stopped within a line
     }
   }

@@ -290,6 +290,27 @@ test('the answer of a failed scrape is closed', async () => {
   assert.equal(body.readableEnded, false);
 });
 
+for (const pieces of [0, 1, 2])
+  test(`a scrape that is given up after ${pieces} pieces closes the answers of Envoy and the application`, async () => {
+    const bodies: Readable[] = [];
+    const openBody = () => {
+      const body = Readable.from(['a 1\n', 'b 2\n']).on('error', () => {});
+      bodies.push(body);
+      return Promise.resolve({ kind: 'answer', status: 200, headers: {}, body } as const);
+    };
+    const fake = fakeHost();
+    const context = { host: { ...fake, net: { ...fake.net, open: openBody } }, log: () => {} };
+    const options = { targets: [{ port: 80, path: '/' }], loopback: '127.0.0.1', envoyPort: 1, localhostOnly: false };
+    const { body } = await metricsHandler(options, context, () => '')(from('10.0.0.9', 'GET', '/metrics'));
+    const iterator = (body as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
+    for (let i = 0; i < pieces; i++) await iterator.next();
+    await iterator.return?.();
+    assert.deepEqual(
+      bodies.map(({ destroyed }) => destroyed),
+      [true, true],
+    );
+  });
+
 const open = 'application/openmetrics-text; version=1.0.0; charset=utf-8';
 
 test("merged metrics have the agent's, Envoy's and the application's, with the content type of the application", async () => {
