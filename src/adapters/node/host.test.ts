@@ -1,6 +1,8 @@
 // Tests the host with real sockets (on loopback), files and processes.
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createHttp2 } from 'node:http2';
 import { type AddressInfo, createServer as createTcp, type Server } from 'node:net';
@@ -178,4 +180,14 @@ test('fetch accepts a response with long headers and without CR, as the kubelet 
   t.after(() => server.close());
   const request = { method: 'GET', host: '127.0.0.1', port: await listening(server), path: '/', timeoutMs: 60_000 };
   assert.partialDeepStrictEqual(await host.net.fetch(request), { status: 200 });
+});
+
+test('the processes in a folder are killed, also if its path has a symbolic link', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'fairway-kill-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  symlinkSync(folder, join(folder, 'link'));
+  const child = spawn('sleep', ['20'], { cwd: folder });
+  await once(child, 'spawn');
+  host.processes.killIn(join(folder, 'link'));
+  assert.deepEqual(await once(child, 'exit'), [null, 'SIGKILL']);
 });

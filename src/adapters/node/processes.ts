@@ -1,7 +1,7 @@
 // Child processes and signals. Each child has its own process group, so that Ctrl-C in a terminal reaches only the agent, which then
 // drains. If the agent exits, it kills its children.
 import { spawn } from 'node:child_process';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { Child, ChildExit, HostProcesses, Program, RunResult } from '../../ports/processes.ts';
 import { areShared, othersRun } from './shared-processes.ts';
@@ -87,7 +87,9 @@ function sendSignal(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-function killIn(folder: string): void {
+function killIn(path: string): void {
+  // The kernel shows working folders without symbolic links, such as /var/run.
+  const folder = existsSync(path) ? realpathSync(path) : path;
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
     try {
       if (readlinkSync(`/proc/${pid}/cwd`) === folder) process.kill(Number(pid), 'SIGKILL');

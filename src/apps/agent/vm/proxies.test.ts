@@ -34,7 +34,7 @@ function machine() {
   const fed: string[] = [];
   const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
   const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
-  return { proxies, running, killed, closed, fed, agent, spawned: fake.spawned, advance: fake.advance };
+  return { host, proxies, running, killed, closed, fed, agent, spawned: fake.spawned, advance: fake.advance };
 }
 
 for (const [what, revisions, inputs] of [
@@ -162,4 +162,24 @@ for (const [what, problem, signals] of [
     agent.problem = problem;
     await advance(120_000);
     assert.equal(killed.length, signals);
+  });
+
+for (const [what, rejected, inputs] of [
+  ['a new proxy with a defect does not replace the old one', 'b', ['ready a', 'exited b']],
+  ['the old proxy is not compared with the new one', 'a', ['ready a', 'ready b']],
+] as const)
+  test(`after a restart of the daemon, ${what}`, async () => {
+    const { host, running, agent } = machine();
+    const [folders, fed] = [{ state: '/state', run: '/run' }, [] as string[]];
+    // The new proxy has the lower slot, so it is examined first.
+    for (const [slot, revision] of ['b', 'a'].entries()) {
+      running.push(20 - slot);
+      host.files.write(`/run/${slot}.json`, JSON.stringify({ revision, pid: slot, startTicks: 20 - slot }));
+      if (revision === rejected) agent.rejectsAt = portsOf(slot).admin;
+    }
+    const proxies = new Proxies(folders, host, (input) => void fed.push(Object.values(input).slice(0, 2).join(' ')));
+    for (const revision of ['a', 'b']) proxies.start(revision);
+    await proxies.poll();
+    await proxies.poll();
+    assert.deepEqual(fed, inputs);
   });

@@ -52,7 +52,7 @@ export class Proxies {
   }
 
   hasReady(): boolean {
-    return this.#ready() !== undefined;
+    return this.#open().some(({ isReported }) => isReported);
   }
 
   /** Whether all proxies drain, or none runs. */
@@ -142,7 +142,8 @@ export class Proxies {
 
   async #examine(proxy: Watched, hasStarted: boolean): Promise<void> {
     const { revision } = proxy;
-    const old = this.#ready();
+    if (await this.#awaitsOlder(proxy)) return;
+    const old = this.#open().find(({ isReported, startTicks }) => isReported && startTicks <= proxy.startTicks);
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
     const waitedMs = this.#host.clock.nowMs() - proxy.sinceMs;
     const because =
@@ -156,8 +157,10 @@ export class Proxies {
     this.#feed({ kind: 'ready', revision });
   }
 
-  #ready(): Watched | undefined {
-    return this.#open().find(({ isReported }) => isReported);
+  /** After a restart of the daemon, all proxies are reported again. The older one comes first, so that the new one is compared with it. */
+  async #awaitsOlder(proxy: Watched): Promise<boolean> {
+    const older = this.#open().find(({ isReported, startTicks }) => !isReported && startTicks < proxy.startTicks);
+    return older !== undefined && (await isReady(this.#host, older.slot));
   }
 
   /** The proxies that do not drain. */
