@@ -27,11 +27,7 @@ export function limitScrapes(scrape: RequestHandler, clock: HostClock): RequestH
     const cancel = clock.after(longestMs, finish);
     try {
       const response = await scrape(request);
-      const { body } = response;
-      if (typeof body !== 'string' && !(body instanceof Uint8Array))
-        return { ...response, body: withEnd(body, finish) };
-      finish();
-      return response;
+      return { ...response, body: withEnd(response.body, finish) };
     } catch (error) {
       finish();
       throw error;
