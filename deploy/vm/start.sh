@@ -23,7 +23,7 @@ service=${ISTIO_SERVICE:-rawvm}
 [ ! -f "$version/istio-version" ] || PROXY_VERSION=$(tr -d '[:space:]' < "$version/istio-version")
 [ -z "${PROXY_VERSION:-}" ] || export ISTIO_META_ISTIO_VERSION="$PROXY_VERSION"
 
-address=$(cat "$version/discovery-address")
+address=$(tr -d '[:space:]' < "$version/discovery-address")
 # istioctl writes the istiod of one revision into CA_ADDR. Any other CA stays, with its root.
 case ${CA_ADDR:-istiod} in
   istiod* | "$address") export CA_ADDR="$address" CA_ROOT_CA="$version/root-cert.pem" ;;

@@ -3,7 +3,7 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { basicLogin } from '../../core/std/basic-login.ts';
+import { basicLogin, hasUnclearHost } from '../../core/std/basic-login.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { trustMachineRoots } from '../node/machine-roots.ts';
 
@@ -37,7 +37,7 @@ interface Limits {
 /** `address` is an HTTP address or a folder. */
 export function placeAt(address: string, limits: Limits = {}): Place {
   if (!/^https?:|:\/\//i.test(address)) return folderPlace(address, limits);
-  const url = URL.parse(address);
+  const url = hasUnclearHost(address) ? null : URL.parse(address);
   return url?.protocol === 'http:' || url?.protocol === 'https:' ? webPlace(url, limits) : invalidPlace;
 }
 
@@ -45,8 +45,8 @@ export function placeAt(address: string, limits: Limits = {}): Place {
 const invalidPlace: Place = {
   name: 'the store',
   get: () => {
-    const hint = 'percent-encode characters such as / and # in a password';
-    return Promise.reject(new UsageError('the address of the store is not a valid HTTP or HTTPS address', { hint }));
+    const remedy = 'percent-encode /, ? and # in a password, and @ after the host';
+    return Promise.reject(new UsageError(`the address of the store is not a valid HTTP or HTTPS address; ${remedy}`));
   },
 };
 

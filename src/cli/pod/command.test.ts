@@ -219,6 +219,15 @@ test('pod explain: a container that was not running at the deletion is a finding
   assert.match(stdout, /Findings\n +warning: the termination of app is not simulated.*\[drain-unknown\]/s);
 });
 
+test("pod explain names the container's own stop signal", async () => {
+  const command = ['sh', '-c', 'trap "exit 0" TERM; while true; do sleep 1; done'];
+  const containers = [{ name: 'app', image: 'x', command, lifecycle: { stopSignal: 'SIGQUIT' } }];
+  const spec = { os: { name: 'linux' }, containers };
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+  const args = ['pod', 'explain', '--feature-gates', 'ContainerStopSignals=true', '-'];
+  assert.match((await capture(args, { cwd, stdin })).stdout, /did not end after SIGQUIT.*handler\s+for\s+SIGQUIT/s);
+});
+
 test('pod simulate: Kubernetes 1.33 accepts a sleep of 0 seconds', async () => {
   const containers = [{ name: 'app', image: 'x', lifecycle: { preStop: { sleep: { seconds: 0 } } } }];
   const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec: { containers } });

@@ -1,5 +1,6 @@
 // The places that `--config` can name: a folder, a bundle on a web server, or a folder of a Git repository. Git addresses have the forms of
 // Terraform's module sources and of Kustomize's remote targets.
+import { hasUnclearHost } from '../../core/std/basic-login.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { withoutCredentials } from '../../core/std/without-credentials.ts';
 
@@ -37,9 +38,9 @@ export function parseConfigPlace(text: string): ConfigPlace {
   return /\.git$|[^:]\/\//.test(address) ? gitPlace(text) : bundlePlace(text);
 }
 
-/** After a password with one of these characters, any part of the address may be secret. So the error shows none. */
+/** The error shows no part of the address. */
 export function requireClearHost(text: string, flag: string): void {
-  if (!/(?<!file):\/\/[^/\\?#]*[/\\?#].*@/s.test(text)) return;
+  if (!hasUnclearHost(text)) return;
   throw new UsageError(`the address in ${flag} has an @ after the host`, {
     hint: 'in a password, write / as %2F, ? as %3F, # as %23 and \\ as %5C; after the host, write @ as %40',
   });

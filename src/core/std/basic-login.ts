@@ -10,3 +10,8 @@ export function basicLogin(url: { readonly username: string; readonly password: 
   const parts = `${url.username}:${url.password}`.match(/%[\da-f]{2}|./gi) ?? [];
   return `Basic ${base64(parts.map((part) => (part.length === 1 ? part.charCodeAt(0) : Number.parseInt(part.slice(1), 16))))}`;
 }
+
+/** Whether an address has an @ after its host. A password may then contain / or ?, so any part of the address may be secret. */
+export function hasUnclearHost(address: string): boolean {
+  return /(?<!file):\/\/[^/\\?#]*[/\\?#].*@/s.test(address);
+}

@@ -12,7 +12,7 @@ import { findRunning, startProxy } from './running.ts';
 const folder = mkdtempSync(join(tmpdir(), 'fairway-scripts-'));
 after(() => rmSync(folder, { recursive: true }));
 cpSync('deploy/vm', folder, { recursive: true });
-writeFileSync(join(folder, 'discovery-address'), 'mesh.test:15012\n');
+writeFileSync(join(folder, 'discovery-address'), 'mesh.test:15012 \n');
 const stubs = {
   chown: '',
   sysctl: 'exit 1',
@@ -32,7 +32,7 @@ const rows: readonly (readonly [script: string, env: Readonly<Record<string, str
   ['start.sh', { ISTIO_SERVICE: 'vm.shop' }, /serviceCluster: 'vm\.shop'/],
   ['start.sh', { ISTIO_AGENT_FLAGS: '--proxyLogLevel debug' }, /proxy sidecar --proxyLogLevel debug$/m],
   ['start.sh', { ISTIO_INBOUND_INTERCEPTION_MODE: 'TPROXY', ENVOY_USER: 'daemon' }, /--reuid root --regid [1-9]/],
-  ['start.sh', { CA_ADDR: 'istiod-1-25-2.istio-system.svc:15012' }, /^CA_ADDR=mesh\.test/m],
+  ['start.sh', { CA_ADDR: 'istiod-1-25-2.istio-system.svc:15012' }, /^CA_ADDR=mesh\.test:15012$/m],
   ['start.sh', { CA_ROOT_CA: '/old.pem' }, /^CA_ROOT_CA=.*\/root-cert\.pem$/m],
   ['start.sh', { CA_ADDR: 'ca.test:443' }, /^CA_ADDR=ca\.test:443$/m],
   ['start.sh', { CA_ADDR: 'ca.test:443', CA_ROOT_CA: 'SYSTEM' }, /^CA_ROOT_CA=SYSTEM$/m],

@@ -69,6 +69,7 @@ type Reason = Readonly<Record<'why' | 'hint', string>>;
 
 function reason(end: ContainerTermination, killMs: number, termination: Drilled, { graceMs, steps }: Budget): Reason {
   const termMs = end.signal?.atMs ?? killMs;
+  const signal = `SIG${end.signal?.name ?? 'TERM'}`;
   const remaining = timeText(killMs - termMs);
   const grace = timeText(graceMs);
   const waitsFor = steps.find(({ container }) => container === end.container)?.waitsFor ?? [];
@@ -78,12 +79,12 @@ function reason(end: ContainerTermination, killMs: number, termination: Drilled,
   const slowest = slow.join(' and ');
   if (end.hook?.what === 'cut')
     return {
-      why: `its preStop hook was still running at the end of the grace period of ${grace}; SIGTERM was sent only then, and the container had not ended ${remaining} later`,
+      why: `its preStop hook was still running at the end of the grace period of ${grace}; ${signal} was sent only then, and the container had not ended ${remaining} later`,
       hint: `shorten the preStop hook, or ${raiseTo(termination)}`,
     };
   if (slowest !== '' && termMs >= graceMs)
     return {
-      why: `it is a sidecar, which receives SIGTERM only after ${slowest} ${slow.length === 1 ? 'has' : 'have'} ended; that took the whole grace period of ${grace}, and ${remaining} were left`,
+      why: `it is a sidecar, which receives ${signal} only after ${slowest} ${slow.length === 1 ? 'has' : 'have'} ended; that took the whole grace period of ${grace}, and ${remaining} were left`,
       hint: `make ${slowest} end sooner, or ${raiseTo(termination)}; all containers share the grace period`,
     };
   const hook =
@@ -92,11 +93,11 @@ function reason(end: ContainerTermination, killMs: number, termination: Drilled,
       : `its preStop hook took ${timeText(termMs)} of the grace period of ${grace}; `;
   if (end.needsMs === undefined)
     return {
-      why: `${hook}it did not end after SIGTERM, which it received at ${timeText(termMs)}`,
-      hint: 'install a handler for SIGTERM: PID 1 of a container ignores the signal without one, and a shell does not forward it',
+      why: `${hook}it did not end after ${signal}, which it received at ${timeText(termMs)}`,
+      hint: `install a handler for ${signal}: PID 1 of a container ignores the signal without one, and a shell does not forward it`,
     };
   return {
-    why: `${hook}after SIGTERM at ${timeText(termMs)} it needs ${timeText(end.needsMs)} to end, but had ${remaining}`,
+    why: `${hook}after ${signal} at ${timeText(termMs)} it needs ${timeText(end.needsMs)} to end, but had ${remaining}`,
     hint: raiseTo(termination),
   };
 }
