@@ -12,6 +12,9 @@ export type GoModule = 'cni' | 'containerd' | 'etcd' | 'istio' | 'kubernetes' | 
 /** Modules whose main package and program have different names. */
 const renamed: Partial<Record<GoModule, readonly [from: string, to: string]>> = { etcd: ['server', 'etcd'] };
 
+/** With less garbage collection, Go's compiler needs 0.6 times the processor time. The programs stay the same. */
+export const compilerMemory = { GOGC: '1000', GOMEMLIMIT: '3GiB' };
+
 /** Builds missing programs and returns a PATH that begins with their folders. */
 export function pathWith(modules: readonly GoModule[]): string {
   return [...modules.map(goTools), process.env['PATH'] ?? '', '/usr/sbin', '/sbin'].join(delimiter);
@@ -26,7 +29,7 @@ export function goTools(module: GoModule): string {
   const partial = mkdtempSync(join(layout.cache, `.${module}-`));
   const done = spawnSync('go', ['build', '-trimpath', ...buildFlags(module), '-o', `${partial}/`, 'tool'], {
     cwd: join(layout.modules, module),
-    env: { ...process.env, CGO_ENABLED: module === 'runc' ? '1' : '0' }, // runc enters namespaces in C, before Go starts
+    env: { ...compilerMemory, ...process.env, CGO_ENABLED: module === 'runc' ? '1' : '0' }, // runc enters namespaces in C, before Go starts
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   if (done.status !== 0) {
