@@ -17,8 +17,8 @@ for (const [key, name, reason, count] of [
 
 const crashed = { terminated: { exitCode: 1 } };
 
-function podWith(status: object): object {
-  const annotations = { 'sidecar.istio.io/status': '{"revision":"new"}' };
+function podWith(status: object, more: object = {}): object {
+  const annotations = { 'sidecar.istio.io/status': '{"revision":"new"}', ...more };
   return {
     metadata: { name: 'web', namespace: 'shop', annotations },
     status: { initContainerStatuses: [{ name: 'istio-init', ...status }] },
@@ -51,19 +51,39 @@ test('only a revision whose proxy fails is reported, and only once', async () =>
 const proxy = (status: object) => ({ name: 'istio-proxy', ...status });
 const exited = { terminated: { exitCode: 0 } };
 
-for (const [what, fieldPath, status, count] of [
-  ['crashes', 'spec.containers{istio-proxy}', proxy({ state: crashed }), 1],
-  ['is restarted by its probe', 'spec.containers{istio-proxy}', proxy({ state: {}, lastState: exited }), 1],
-  ['has recovered', 'spec.containers{istio-proxy}', proxy({ lastState: crashed, ready: true }), 0],
-  ['has ended with its Job', 'spec.containers{istio-proxy}', proxy({ state: exited, lastState: crashed }), 0],
-  ['has no Event', 'spec.containers{app}', proxy({ state: crashed }), 0],
+const ofProxy = { name: 'web', fieldPath: 'spec.containers{istio-proxy}' };
+const moving = {
+  'fairway.dev/moved-proxy': '{"revision":"new","image":"new","from":{"revision":"old","image":"old"},"call":"1"}',
+};
+
+for (const [what, involvedObject, status, count, annotations] of [
+  ['crashes', ofProxy, proxy({ state: crashed }), 1],
+  ['has exited with 0 and was restarted', ofProxy, proxy({ state: {}, lastState: exited }), 1],
+  ['restarts in a move', ofProxy, proxy({ state: {}, lastState: exited }), 0, moving],
+  ['has recovered', ofProxy, proxy({ lastState: crashed, ready: true }), 0],
+  ['has ended with its Job', ofProxy, proxy({ state: exited, lastState: crashed }), 0],
+  [
+    'has no Event, but its application',
+    { ...ofProxy, fieldPath: 'spec.containers{app}' },
+    proxy({ state: crashed }),
+    0,
+  ],
+  ['has no Event, but that of another pod', { ...ofProxy, name: 'db' }, proxy({ state: crashed }), 0],
 ] as const)
   test(`the proxy of a running pod ${what}: ${count} warnings`, async () => {
-    const pod = { ...podWith({}), status: { containerStatuses: [status] } };
-    const events = [{ metadata: { name: 'web.1', namespace: 'shop' }, involvedObject: { fieldPath } }];
+    const pod = { ...podWith({}, annotations), status: { containerStatuses: [status] } };
+    const events = [{ metadata: { name: 'web.1', namespace: 'shop' }, involvedObject }];
     const cluster: ApiServer = {
       send: (request) => listServer({ events, pods: request.path.includes('Running') ? [pod] : [] }).send(request),
     };
     assert.equal((await readFailingProxies(cluster)).length, count);
     assert.equal((await readFailingRevisions(cluster, new Set(['new']))).length, count);
   });
+
+test('pending pods are reported although the list of Events fails', async () => {
+  const { send } = listServer({ pods: [podWith({ state: crashed })] });
+  const cluster: ApiServer = {
+    send: (request) => (request.path.includes('/events') ? Promise.resolve({ status: 400, body: {} }) : send(request)),
+  };
+  assert.equal((await readFailingProxies(cluster)).length, 1);
+});

@@ -1,11 +1,12 @@
-// Finds pods whose proxy cannot start, or crashes. These are only warnings, because a tenant can break its own proxy.
+// Finds pods whose proxy cannot start, or crashes. `doctor` only warns of them, because a tenant can break its own proxy.
 import { proxyFailure } from '../../core/admission/review/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
+import { hasUnfinishedCall } from '../../core/sidecar/handover/index.ts';
+import { type Problem, TransientError } from '../../core/std/errors.ts';
 import { asObject, type JsonObject, objectAt, textAt } from '../../core/std/json.ts';
 import { limitName, proxyName, proxyRevision, revisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { inBatches } from './in-batches.ts';
-import { list, listIfServed, type Named, noneIfForbidden } from './list-objects.ts';
+import { list, type Named, noneIfForbidden } from './list-objects.ts';
 import { podsPath } from './pods.ts';
 import { readWorkloadProblems } from './workload-problems.ts';
 
@@ -13,8 +14,7 @@ const wayBack = 'until then, roll back and delete the failing pods';
 
 /** One problem for each workload. */
 export async function readFailingProxies(cluster: ApiServer): Promise<readonly Problem[]> {
-  const searches = (await readPodPaths(cluster)).map((path) => ({ path, problemsOf }));
-  return await readWorkloadProblems(cluster, searches);
+  return await readWorkloadProblems(cluster, await readSearches(cluster));
 }
 
 /** One problem for each of these revisions whose proxy fails in any namespace. None if the account may not list all pods. */
@@ -23,37 +23,51 @@ export async function readFailingRevisions(
   revisions: ReadonlySet<string>,
 ): Promise<readonly Problem[]> {
   if (revisions.size === 0) return [];
-  const byRevision = (pod: unknown) => {
+  const byRevision = (pod: unknown, problems: readonly Problem[]) => {
     const { metadata } = pod as Named;
     const revision = proxyRevision(metadata);
     if (revision === undefined || !revisions.has(revisionName(revision))) return [];
     const path = revisionName(revision);
     const hint = 'find the cause in that pod before you restart others';
     const prefix = `more pods will get this revision, but in the namespace ${metadata.namespace}`;
-    return problemsOf(asObject(pod)).map(
-      (each) => [path, { ...each, path, hint, message: `${prefix} ${each.message}` }] as const,
-    );
+    return problems.map((each) => [path, { ...each, path, hint, message: `${prefix} ${each.message}` }] as const);
   };
-  const read = (path: string) => list(cluster, path, undefined, byRevision).catch(noneIfForbidden);
-  return [...new Map((await inBatches(await readPodPaths(cluster), read)).flat(2)).values()];
+  const found = await inBatches(await readSearches(cluster), (search) =>
+    list(cluster, search.path, undefined, (pod) => byRevision(pod, search.problemsOf(asObject(pod)))).catch(
+      noneIfForbidden,
+    ),
+  );
+  return [...new Map(found.flat(2)).values()];
 }
 
 /**
- * The lists of pods to search. A pod with a crashing classic proxy has the phase Running, and whole pods are large.
- * So running pods are read only in the namespaces where an Event reports such a crash.
+ * A pod with a crashing classic proxy has the phase Running, and whole pods are large. So running pods count only if an Event
+ * reports their crash. A proxy that restarts in a move does not count.
  */
-async function readPodPaths(cluster: ApiServer): Promise<readonly string[]> {
-  const events = listIfServed(cluster, '/api/v1/events?fieldSelector=reason%3DBackOff', undefined, namespaceOfCrash);
-  const namespaces = new Set((await events.catch(noneIfForbidden))?.flat());
-  return [
-    podsPath('status.phase=Pending'),
-    ...Array.from(namespaces, (each) => podsPath('status.phase=Running', each)),
-  ];
+async function readSearches(cluster: ApiServer) {
+  const crashes = Map.groupBy(await readCrashes(cluster), ({ namespace }) => namespace);
+  const ofRunning = Array.from(crashes, ([namespace, some]) => {
+    const names = new Set(some.map(({ name }) => name));
+    const counts = (pod: Named): boolean => names.has(pod.metadata.name) && !hasUnfinishedCall(pod);
+    return {
+      path: podsPath('status.phase=Running', namespace),
+      problemsOf: (pod: JsonObject) => (counts(pod as unknown as Named) ? problemsOf(pod) : []),
+    };
+  });
+  return [{ path: podsPath('status.phase=Pending'), problemsOf }, ...ofRunning];
 }
 
-function namespaceOfCrash(event: unknown): readonly string[] {
-  const isOfProxy = textAt(objectAt(asObject(event), 'involvedObject'), 'fieldPath')?.endsWith(`{${proxyName}}`);
-  return isOfProxy === true ? [(event as Named).metadata.namespace ?? ''] : [];
+/** None if the list is forbidden or fails. API servers do not cache Events, so it can time out in a large cluster. */
+async function readCrashes(cluster: ApiServer) {
+  const found = await list(cluster, '/api/v1/events?fieldSelector=reason%3DBackOff', undefined, (event) => {
+    const pod = objectAt(asObject(event), 'involvedObject');
+    const isOfProxy = textAt(pod, 'fieldPath')?.endsWith(`{${proxyName}}`) === true;
+    return isOfProxy ? [{ namespace: (event as Named).metadata.namespace ?? '', name: textAt(pod, 'name') }] : [];
+  }).catch((error: unknown) => {
+    if (error instanceof TransientError) return [];
+    throw error;
+  });
+  return found.flat();
 }
 
 function problemsOf(pod: JsonObject): readonly Problem[] {

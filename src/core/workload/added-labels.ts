@@ -29,7 +29,7 @@ export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selecto
 
 /**
  * Whether a Service that selects by the revision selects a new pod. `possible`: only if the pod gets more labels at run time.
- * Reads only the selector's keys, because a pod can have thousands of labels. `admission/install/policy.ts` has this rule as an expression.
+ * Reads only the selector's keys, because a pod can have thousands of labels.
  */
 export function serviceMatch(selector: Labels, labels: Labels): 'certain' | 'possible' | undefined {
   const differing = Object.keys(selector).filter((key) => labels[key] !== selector[key]);

@@ -9,7 +9,7 @@ import type { Scenario } from './scenario/format.ts';
 type Range = readonly [shortest: number, longest: number];
 
 /**
- * Returns a function that gives the duration of a hook. It is not exact if the hook depends on files that others write, or
+ * Returns a function that gives the duration of a hook. It is not exact if the hook reads files that others write, or
  * if neither the scenario nor the manifest defines all that the hook does.
  */
 export function hookDurationOf(scenario: Scenario, spec?: object): (container: Container, hook: HookName) => Range {

@@ -136,12 +136,12 @@ export function isLabelledByKrispr(workload: WorkloadFacts, injection: Injection
 
 /** Whether Krispr gives new pods of the workload a revision that an injector serves. */
 function isCorrected(workload: WorkloadFacts, injection: Injection): boolean {
-  const { namespace, selectsRevision, revision = '', podLabels = {} } = workload;
-  const { selectingServices = [], isPolicy = false, injectors } = injection;
+  const { namespace, selectsRevision, podLabels = {} } = workload;
+  const { selectingServices = [], isPolicy = false } = injection;
   const matches = selectingServices
     .filter((each) => each.namespace === namespace)
     .map(({ selector }) => serviceMatch(forTemplate(selector, podLabels).matchLabels ?? {}, podLabels));
-  const countsPossible = isPolicy || namedRevisions(injectors).includes(revision);
+  const countsPossible = isPolicy || isInjected(workload, injection);
   const isSelected = matches.includes('certain') || (countsPossible && matches.includes('possible'));
   return !selectsRevision && !isSelected && assignsServed(namespace, injection);
 }

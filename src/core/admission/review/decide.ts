@@ -25,9 +25,9 @@
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned } from '../../rollout/spec/index.ts';
-import { revisionKey, versionOfRevision } from '../../workload/index.ts';
+import { revisionKey, selects, versionOfRevision } from '../../workload/index.ts';
 import { ageMs, lastDeploy } from './deploy-age.ts';
-import { findService, type Selectors, selectionOf } from './selection.ts';
+import { type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
 import type { LabelReason, LeaveReason, NewPod, Rules, Verdict } from './verdict.ts';
 
@@ -48,14 +48,20 @@ export function decide(pod: NewPod, context: Context): Verdict {
   return selected ?? (verdict.kind === 'leave' ? withRoutes(pod, context) : undefined) ?? verdict;
 }
 
-/** Krispr may have given the running pods a label that their template lacks, and a Service may select them by it. */
+/**
+ * Krispr may have given the running pods a label that their template lacks, and a Service may select them by it.
+ * The Service must match the pod's own labels, because a guess could block the rollbacks of other workloads.
+ */
 function withService(pod: NewPod, context: Context, verdict: Verdict): Verdict | undefined {
   const last = pod.lastLabel?.();
-  if (last === undefined || last === pod.label || !isServed(last, context)) return undefined;
-  if (verdict.kind === 'label' ? verdict.revision === last : verdict.because === 'unlabelled') return undefined;
+  if (last === undefined || last === pod.label || !hasInjector(last, context)) return undefined;
+  if (verdict.kind === 'leave' && verdict.because === 'unlabelled') return undefined;
+  if (verdict.kind === 'label' && verdict.revision === last) return undefined;
+  const services = [...(context.selectors?.servicesIn(pod.namespace) ?? [])];
   const labels = { ...pod.labels, [revisionKey]: last };
-  const service = findService({ namespace: pod.namespace, labels }, context.selectors, 'certain');
-  if (service === undefined || pod.isInjected?.(last) === false || pod.harmOf?.(last) !== undefined) return undefined;
+  const service = services.find(({ selector }) => selects({ matchLabels: selector }, labels));
+  if (service === undefined || selectionOf(pod, context.selectors) !== undefined) return undefined;
+  if (pod.isInjected?.(last) === false || pod.harmOf?.(last) !== undefined) return undefined;
   const note = `using ${last}: Service/${service.name} selects the running pods by this label`;
   return labelVerdict(pod, context, last, { because: 'selector', note });
 }
@@ -150,8 +156,8 @@ function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Ve
   if (!requested.includes(revision) && label !== undefined && isServed(label, context)) return leave('namespace-label');
   if (pod.isInjected?.() === true && !pod.isInjected(revision))
     return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
-  const isUnserved = label !== undefined && !hasInjector(label, context);
-  const selection = selectionOf({ ...pod, isUnserved }, context.selectors);
+  const lacksSidecar = label !== undefined && !hasInjector(label, context) && pod.isInjected?.() !== true;
+  const selection = selectionOf(pod, context.selectors, lacksSidecar);
   if (selection !== undefined) {
     const by = `${selection.by.kind}/${selection.by.name}`;
     if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);

@@ -90,7 +90,8 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
-      lastLabel: () => origin && context.lastPod?.(origin)?.label,
+      // The last pod of a CronJob can be from an earlier template.
+      lastLabel: () => (origin?.group === 'apps' ? context.lastPod?.(origin)?.label : undefined),
       harmOf: harmTest(subject, origin, context, nowMs),
     },
     { rules, served, holds, selectors, nowMs },

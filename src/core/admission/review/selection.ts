@@ -1,5 +1,5 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
-// Service would lose its endpoints. `../install/policy.ts` has the same rules as expressions.
+// Service would lose its endpoints. `../install/policy.ts` has these rules as expressions, except `lacksSidecar`.
 import { asObject, textAt } from '../../std/json.ts';
 import { type Labels, revisionKey, serviceMatch, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
@@ -27,8 +27,6 @@ export interface SelectedPod {
   /** All its labels. */
   readonly labels?: Labels;
   readonly owners: () => OwnerFacts;
-  /** No injector serves its label. A Service that may never select the pod is then no reason to start it without a sidecar. */
-  readonly isUnserved?: boolean;
 }
 
 export interface Selection {
@@ -37,16 +35,26 @@ export interface Selection {
   readonly by: { readonly kind: string; readonly name: string };
 }
 
-/** Undefined if neither an owner nor a Service depends on the label. */
-export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined): Selection | undefined {
+/**
+ * Undefined if neither an owner nor a Service depends on the label.
+ * @param lacksSidecar whether the pod would get no sidecar with its label. A Service then counts only if it is certain to select the pod
+ */
+export function selectionOf(
+  pod: SelectedPod,
+  selectors: Selectors | undefined,
+  lacksSidecar = false,
+): Selection | undefined {
   const { namespace, labels = {} } = pod;
   const { chain, end } = pod.owners();
   const selecting = chain.find(({ selectsRevision }) => selectsRevision === true);
   if (selecting !== undefined) return { kind: 'selects', by: selecting };
   // No selector requires a label that the pod does not have.
   if (pod.label === undefined) return undefined;
-  const service = findService({ namespace, labels }, selectors, pod.isUnserved === true ? 'certain' : 'possible');
-  if (service !== undefined) return { kind: 'selects', by: { kind: 'Service', name: service.name } };
+  for (const { name, selector } of selectors?.servicesIn(namespace) ?? []) {
+    const match = serviceMatch(selector, labels);
+    if (match === 'certain' || (match === 'possible' && !lacksSidecar))
+      return { kind: 'selects', by: { kind: 'Service', name } };
+  }
   const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
@@ -56,19 +64,6 @@ export function selectionOf(pod: SelectedPod, selectors: Selectors | undefined):
     return { kind: 'unread', by: owner };
   // The other built-in kinds, such as Node and Pod, have no selector.
   return end.kind === 'missing' ? uncachedSelection(pod, owner, selectors) : undefined;
-}
-
-/** The first Service that selects a pod with these labels by its revision. A certain match always counts. */
-export function findService(
-  { namespace, labels }: { readonly namespace: string; readonly labels: Labels },
-  selectors: Selectors | undefined,
-  leastMatch: 'certain' | 'possible',
-): SelectingService | undefined {
-  for (const service of selectors?.servicesIn(namespace) ?? []) {
-    const match = serviceMatch(service.selector, labels);
-    if (match === 'certain' || match === leastMatch) return service;
-  }
-  return undefined;
 }
 
 /** Only the metadata of Jobs is watched. Unless a Job has `manualSelector`, it selects by its uid. No Job of a CronJob has that field. */

@@ -1,7 +1,7 @@
 // The next step of a replacement that has begun.
 //
 //   released ── enough other pods are available ─────────────────▶ evicted
-//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod with no proxy, another one, or a defect
+//      │ deadline, scaled to 0, Deployment deleted, hold, rollback, new pod with no proxy, the wrong proxy, or a defect
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted

@@ -34,7 +34,10 @@ export function outcomeOf({ undone, deployment, to, defect }: Replacement): Outc
       'delete that pod if it still exists; `fairway doctor` checks Krispr and the injectors',
     );
   if (undone === 'other-proxy')
-    return wrongProxy(`a new pod of Deployment ${deployment} did not get ${to}`, "Krispr's Events show why");
+    return wrongProxy(
+      `a new pod of Deployment ${deployment} did not get ${to}`,
+      "see the Deployment's Events; `fairway doctor` checks Krispr",
+    );
   if (undone === 'others') return refused(`another old pod of Deployment ${deployment} is not ready`);
   if (undone === 'not-released') return notReleased;
   if (undone === 'not-evicted') return refused('a PodDisruptionBudget or a policy denied the eviction of the pod');
