@@ -115,13 +115,20 @@ describe('replace', { concurrency: 12 }, () => {
     assert.ok(await workload.hasConverged('a'));
   });
 
-  test('refusals name the revision, the quota, the Service and the claim, and change nothing', async (t) => {
+  test('refusals name the revision, the quota, the DaemonSet, the Service and the claim, and change nothing', async (t) => {
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'web' } }];
     const [workload, pod] = await started(t, { podSpec: { volumes } });
     assert.match(await refusal(workload, { ...pod, metadata: { name: 'bare' } }), /only pods that a Deployment/);
     assert.match(await refusal(workload, pod, 'c'), /get b, not c, because the label of the namespace/);
     await workload.create('api/v1', 'resourcequotas', { hard: { pods: '1' } });
     await until('the quota', async () => (await refusal(workload, pod)).includes('exceeded quota'), 200);
+    const { 'pod-template-hash': _, ...matchLabels } = pod.metadata.labels ?? {};
+    const template = {
+      metadata: { labels: matchLabels },
+      spec: { nodeSelector: { pool: 'none' }, containers: [{ name: 'agent', image: 'agent' }] },
+    };
+    await workload.create('apis/apps/v1', 'daemonsets', { selector: { matchLabels }, template });
+    assert.match(await refusal(workload, pod), /DaemonSet web matches the pod too/);
     await workload.create('api/v1', 'services', { clusterIP: 'None', selector: pod.metadata.labels });
     assert.match(await refusal(workload, pod), /Service web selects pods by/);
     const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };

@@ -182,9 +182,7 @@ test('fetch accepts a response with long headers and without CR, as the kubelet 
   assert.partialDeepStrictEqual(await host.net.fetch(request), { status: 200 });
 });
 
-test('the processes in a folder are killed, also if its path has a symbolic link', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'fairway-kill-'));
-  t.after(() => rmSync(folder, { recursive: true }));
+test('the processes in a folder are killed, also if its path has a symbolic link', async () => {
   symlinkSync(folder, join(folder, 'link'));
   const child = spawn('sleep', ['20'], { cwd: folder });
   await once(child, 'spawn');

@@ -23,7 +23,7 @@ import { sourceOf } from './new-pod.ts';
 import { bodyOf, type PodName, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
 import { SuccessorCheck } from './replace-defects.ts';
-import { readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
+import { readAdoptionRefusal, readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
 
 export interface ReplaceDependencies {
   readonly cluster: Cluster;
@@ -123,6 +123,7 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
     workloadRefusal(observed) ??
     (await readClaimRefusal(cluster, wanted.namespace, set)) ??
     selectingRefusal(pod, await readSelecting(cluster, wanted.namespace, pod)) ??
+    (await readAdoptionRefusal(cluster, wanted.namespace, pod)) ??
     (await newPodRefusal(cluster, observed, wanted))
   );
 }

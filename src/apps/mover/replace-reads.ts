@@ -1,9 +1,11 @@
 // Reads what the replacement of a pod depends on. It uses no cache, because an eviction must follow from current counts.
 import {
+  adoptionRefusal,
   claimRefusal,
   claimsOf,
   type Deployment,
   dependsOnHash,
+  hashKey,
   type Observed,
   type Replacement,
   type ReplicaSet,
@@ -61,6 +63,21 @@ export async function readSelecting(cluster: Cluster, namespace: string, pod: Po
     });
   });
   return (await Promise.all(lists)).flat();
+}
+
+/** The kinds that adopt pods without an owner. The queries leave out the many objects that select by a hash or by their own uid. */
+const adoptingTypes = [
+  [['apps/v1', 'DaemonSet', 'daemonsets'], ''],
+  [['v1', 'ReplicationController', 'replicationcontrollers'], ''],
+  [['apps/v1', 'ReplicaSet', 'replicasets'], `?labelSelector=!${hashKey}`],
+  [['batch/v1', 'Job', 'jobs'], '?labelSelector=!controller-uid'],
+] as const;
+
+export async function readAdoptionRefusal(cluster: Cluster, namespace: string, pod: Pod): Promise<Refusal | undefined> {
+  const lists = adoptingTypes.map(([type, query]) =>
+    listAt(cluster, listPath(type, namespace) + query, (item) => adoptionRefusal(pod, { ...item, kind: type[1] })),
+  );
+  return (await Promise.all(lists)).flat()[0];
 }
 
 async function readReplicas(cluster: Cluster, namespace: string, name?: string): Promise<Replicas | undefined> {

@@ -72,12 +72,36 @@ for (const [what, involvedObject, status, count, annotations] of [
 ] as const)
   test(`the proxy of a running pod ${what}: ${count} warnings`, async () => {
     const pod = { ...podWith({}, annotations), status: { containerStatuses: [status] } };
-    const events = [{ metadata: { name: 'web.1', namespace: 'shop' }, involvedObject }];
+    const events = [{ metadata: { name: 'web.1', namespace: 'shop' }, reason: 'BackOff', involvedObject }];
     const cluster: ApiServer = {
       send: (request) => listServer({ events, pods: request.path.includes('Running') ? [pod] : [] }).send(request),
     };
     assert.equal((await readFailingProxies(cluster)).length, count);
     assert.equal((await readFailingRevisions(cluster, new Set(['new']))).length, count);
+  });
+
+for (const [container, job, messages] of [
+  ['istio-init', 'report', ['a pod is not ready, because its container istio-init fails with the image proxy:new']],
+  ['istio-proxy', 'report', []],
+  ['istio-init', 'other', []],
+] as const)
+  test(`${container} has ended with an error in a failed pod, and the Job ${job} has failed: ${messages.length} warnings`, async () => {
+    const ownerReferences = [{ kind: 'Job', name: 'report', controller: true }];
+    const pod = {
+      metadata: { name: 'report-x', namespace: 'shop', ownerReferences },
+      spec: { initContainers: [{ name: container, image: 'proxy:new' }] },
+      status: { initContainerStatuses: [{ name: container, image: 'proxy:old', state: crashed }] },
+    };
+    const events = [
+      { metadata: { name: 'e', namespace: 'shop' }, reason: 'BackoffLimitExceeded', involvedObject: { name: job } },
+    ];
+    const cluster: ApiServer = {
+      send: (request) => listServer({ events, pods: request.path.includes('Failed') ? [pod] : [] }).send(request),
+    };
+    assert.deepEqual(
+      (await readFailingProxies(cluster)).map(({ message }) => message),
+      messages,
+    );
   });
 
 test('pending pods are reported although the list of Events fails', async () => {

@@ -527,7 +527,11 @@ const severities: readonly (readonly [name: string, changes: Partial<Snapshot>, 
     { ...everywhere, ...primary },
     ['warning revision-in-use'],
   ],
-  ['the same in policy mode', { ...everywhere, ...underPolicy({}), ...primary }, ['error revision-in-use', 'warning policy-no-age']],
+  [
+    'the same in policy mode',
+    { ...everywhere, ...underPolicy({}), ...primary },
+    ['error revision-in-use', 'warning policy-no-age'],
+  ],
   [
     'an unserved template without Krispr',
     { ...everywhere, configurations: injectors, workloads: workload('gone') },

@@ -17,6 +17,10 @@ function pod({ name = 'istio-init', reason = 'ImagePullBackOff', revision = 'new
   };
 }
 
+const crashed = {
+  ...pod(),
+  status: { initContainerStatuses: [{ name: 'istio-init', state: { terminated: { exitCode: 1 } } }] },
+};
 const deleted = pod({ metadata: { deletionTimestamp: '2027-01-01T00:00:00Z' } });
 
 /** A text is the uid of a pod that leaves the watch. */
@@ -29,6 +33,8 @@ const rows: readonly (readonly [name: string, events: readonly unknown[], minute
   ['a later pull has succeeded', [pod(), pod({ reason: 'PodInitializing' })], 0, false],
   ['the pod has started', [pod({ reason: 'ErrImagePull' }), pod(), 'a'], 0, false],
   ['one of two pods has started', [pod(), pod({ metadata: { uid: 'b' } }), 'a'], 0, true],
+  ["a Job's pod has failed a minute ago", [{ ...crashed, spec: { restartPolicy: 'Never' } }, 'a'], 1, true],
+  ['a restarted container has succeeded', [{ ...crashed, spec: { restartPolicy: 'OnFailure' } }, 'a'], 1, false],
   ['the pod was deleted a minute ago', [pod(), deleted, 'a'], 1, true],
   ['the pod was deleted two minutes ago', [pod(), deleted, 'a'], 2, false],
 ];

@@ -25,8 +25,14 @@ export function proxyFailure(pod: JsonObject): ProxyFailure | undefined {
     .filter((each) => isIstioContainer(nameOf(each)) && each['ready'] !== true)
     .flatMap((each) => {
       const step = failedStep(each);
-      return step === undefined ? [] : { container: nameOf(each), image: textAt(each, 'image') ?? '', step };
+      return step === undefined ? [] : { container: nameOf(each), image: imageOf(pod, nameOf(each)), step };
     })[0];
+}
+
+/** The status can have any other name of the same image. */
+function imageOf(pod: JsonObject, name: string): string {
+  const containers = ['initContainers', 'containers'].flatMap((key) => objectsAt(objectAt(pod, 'spec'), key));
+  return textAt(containers.find((each) => nameOf(each) === name) ?? {}, 'image') ?? '';
 }
 
 function failedStep({ name, state, lastState }: JsonObject): ProxyFailure['step'] | undefined {
@@ -40,25 +46,29 @@ function failedStep({ name, state, lastState }: JsonObject): ProxyFailure['step'
   return exitCode !== 0 || wasRestarted || startFailures.includes(reason) ? 'run' : undefined;
 }
 
-/** Long enough for a controller to replace a deleted pod, and short because the cause may be gone. */
-const afterDeletionMs = 120_000;
+/** Long enough for a controller to replace a pod that has ended, and short because the cause may be gone. */
+const afterEndMs = 120_000;
 
 /** Counts the failing pods. Each key names a controller, its template and a revision. */
 export class FailingProxies {
   /** The keys of the failing pods, by their uid. */
   readonly #keys = new Map<string, string>();
   readonly #podCounts = new Map<string, number>();
-  /** When such a pod was last deleted. Its successor must not get the same revision. */
-  readonly #deletedMs = new Map<string, number>();
+  /** When such a pod was last deleted, or has failed. Its successor must not get the same revision. */
+  readonly #endedMs = new Map<string, number>();
 
   /** Takes a new or changed pod of `startingPods`. */
   put(pod: unknown, nowMs: number): void {
     const metadata = objectAt(asObject(pod), 'metadata');
     const uid = textAt(metadata, 'uid') ?? '';
     this.remove(uid);
-    const key = proxyFailure(asObject(pod)) === undefined ? undefined : keyOfPod(metadata);
+    const failure = proxyFailure(asObject(pod));
+    const key = failure === undefined ? undefined : keyOfPod(metadata);
     if (key === undefined || key.length > maxOriginLength) return;
-    if (textAt(metadata, 'deletionTimestamp') !== undefined) return setNewest(this.#deletedMs, key, nowMs);
+    // Without restarts, the pod fails at once and leaves the watch.
+    const isFinal = failure?.step === 'run' && objectAt(asObject(pod), 'spec')['restartPolicy'] === 'Never';
+    if (isFinal) setNewest(this.#endedMs, key, nowMs);
+    if (textAt(metadata, 'deletionTimestamp') !== undefined) return setNewest(this.#endedMs, key, nowMs);
     this.#keys.set(uid, key);
     this.#count(key, 1);
   }
@@ -70,11 +80,11 @@ export class FailingProxies {
     this.#keys.delete(uid);
   }
 
-  /** Whether a pod of this origin fails with this revision. A deleted pod still counts for two minutes. */
+  /** Whether a pod of this origin fails with this revision. A pod that has ended still counts for two minutes. */
   has(origin: Origin, revision: string, nowMs: number): boolean {
     const key = keyOf(origin, revision);
-    const deletedMs = this.#deletedMs.get(key);
-    return this.#podCounts.has(key) || (deletedMs !== undefined && nowMs - deletedMs < afterDeletionMs);
+    const endedMs = this.#endedMs.get(key);
+    return this.#podCounts.has(key) || (endedMs !== undefined && nowMs - endedMs < afterEndMs);
   }
 
   #count(key: string, change: number): void {

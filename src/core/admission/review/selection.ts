@@ -45,8 +45,7 @@ export function selectionOf(
   lacksSidecar = false,
 ): Selection | undefined {
   const { namespace, labels = {} } = pod;
-  const { chain, end } = pod.owners();
-  const selecting = chain.find(({ selectsRevision }) => selectsRevision === true);
+  const selecting = pod.owners().chain.find(({ selectsRevision }) => selectsRevision === true);
   if (selecting !== undefined) return { kind: 'selects', by: selecting };
   // No selector requires a label that the pod does not have.
   if (pod.label === undefined) return undefined;
@@ -55,6 +54,12 @@ export function selectionOf(
     if (match === 'certain' || (match === 'possible' && !lacksSidecar))
       return { kind: 'selects', by: { kind: 'Service', name } };
   }
+  return unknownSelection(pod, selectors);
+}
+
+/** Undefined if the selector of the pod's owner is known. */
+function unknownSelection(pod: SelectedPod, selectors: Selectors | undefined): Selection | undefined {
+  const [{ labels = {} }, { chain, end }] = [pod, pod.owners()];
   const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };

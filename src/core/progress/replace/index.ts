@@ -5,6 +5,7 @@ export type { Deployment, ListedSet, Observed, ReplicaSet, Replicas } from './ob
 export type { Outcome } from './outcome.ts';
 export { hashKey, notPruned, plannedRevision, type Replacement, releasePatch, replacementOf } from './record.ts';
 export {
+  adoptionRefusal,
   claimRefusal,
   claimsOf,
   dependsOnHash,

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../std/json.ts';
-import { claimRefusal, selectingRefusal, workloadRefusal } from './refusal.ts';
+import { adoptionRefusal, claimRefusal, selectingRefusal, workloadRefusal } from './refusal.ts';
 import { type Changes, example, labels, podOf } from './testing/example.ts';
 
 const workload = (changes: Changes) => workloadRefusal(example(changes));
 const surge = (maxSurge: number | string) => workload({ spec: { strategy: { rollingUpdate: { maxSurge } } } });
 const claim = (...accessModes: string[]) => claimRefusal({ spec: { accessModes } });
 const selecting = (kind: string, spec: JsonObject) => selectingRefusal(podOf('a'), [{ kind, spec }]);
+const adopting = (kind: string, selector: JsonObject) => adoptionRefusal(podOf('a'), { kind, spec: { selector } });
 const budget = (desiredHealthy: number, spec: JsonObject = {}) => ({
   kind: 'PodDisruptionBudget',
   spec: { selector: {}, ...spec },
@@ -38,6 +39,10 @@ for (const [title, refusal, expected] of [
   ['a subset by the hash', selecting('DestinationRule', { subsets: [{ labels }] }), /^DestinationRule/],
   ['a policy for pods without a hash', selecting('NetworkPolicy', { podSelector: withoutHash }), /^NetworkPolicy/],
   ['a Service for another hash', selecting('Service', { selector: { 'pod-template-hash': 'h2' } }), none],
+  ['a DaemonSet with fewer labels', adopting('DaemonSet', { matchLabels: { app: 'web' } }), /DaemonSet .*adopt/],
+  ['a ReplicationController with fewer labels', adopting('ReplicationController', { app: 'web' }), /adopt/],
+  ['a DaemonSet with another label', adopting('DaemonSet', { matchLabels: { app: 'web', part: 'agent' } }), none],
+  ["the pod's own ReplicaSet", adopting('ReplicaSet', { matchLabels: labels }), none],
   ['a budget that is just met', selectingRefusal(podOf('a'), [budget(2)]), none],
   ['a budget that is not met', selectingRefusal(podOf('a'), [budget(3)]), /too few/],
   ['a budget that the new pod meets', selectingRefusal(unready, [budget(3)]), none],

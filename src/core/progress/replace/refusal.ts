@@ -96,6 +96,20 @@ export function dependsOnHash({ metadata: { labels = {} } }: Pod): (object: Json
     selectorsByLabel(object, hashKey).some(({ selector }) => selects(selector, labels) !== selects(selector, released));
 }
 
+/**
+ * Whether a controller would adopt the released pod. It would then have a pod too many, and delete one at once.
+ * @param controller of the pod's namespace, with its `kind`
+ */
+export function adoptionRefusal({ metadata: { labels = {} } }: Pod, controller: JsonObject): Refusal | undefined {
+  const { [hashKey]: _, ...released } = labels;
+  const { selector } = objectAt(controller, 'spec');
+  if (!isObject(selector) || !selects(workloadSelector(selector), released)) return undefined;
+  return {
+    because: `the selector of ${titleOf(controller)} matches the pod too, so it would adopt and delete the released pod`,
+    hint,
+  };
+}
+
 /** The new pod adds one healthy pod, so a budget that is just met then allows the eviction. */
 function budgetRefusal(pod: Pod, objects: readonly JsonObject[]): Refusal | undefined {
   const [budget, second] = objects.filter((object) => isBudgetOf(pod, object));
