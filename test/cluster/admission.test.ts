@@ -339,23 +339,6 @@ test("the successor of a pod that cannot pull its proxy's image keeps its own la
   assert.deepEqual(labelAndInjected(await replacePod('app=unpulled')), ['a-1', 'a-1']);
 });
 
-test('a Service that selects a revision which Krispr has set keeps the pods until it no longer selects by it', async () => {
-  await serveAlone('--now-offset', '337h');
-  apply(deployment('selected'));
-  const first = await replacePod('app=selected');
-  assert.equal(revisionOf(first), 'b-2');
-  const pod = ['-n', 'ages', `pod/${first.metadata.name}`];
-  kubectl(['annotate', ...pod, '--overwrite', 'sidecar.istio.io/status={"containers":["istio-proxy"]}']);
-  kubectl(['patch', ...pod, '--subresource=status', '-p', '{"status":{"phase":"Running"}}']);
-  const spec = { selector: { app: 'selected', 'istio.io/rev': 'b-2' }, ports: [{ port: 80 }] };
-  apply({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'selected', namespace: 'ages' }, spec });
-  // The workload is young for this server, so its pods would get the label of the template.
-  await serveAlone();
-  assert.deepEqual(labelAndInjected(await replacePod('app=selected')), ['b-2', 'b-2']);
-  kubectl(['-n', 'ages', 'delete', 'service', 'selected']);
-  assert.deepEqual(labelAndInjected(await replacePod('app=selected')), ['a-1', 'a-1']);
-});
-
 test('a relabelled pod with an init container keeps the kind of sidecar with which its predecessor ran', async () => {
   const phases = { started: 'Running', hanging: 'Pending' };
   for (const [name, phase] of Object.entries(phases)) {

@@ -79,7 +79,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     injects: caches.injects,
     rejections: caches.rejections,
     failingProxies: caches.failingProxies,
-    lastPod: (controller) => caches.provenKinds?.lastPodOf(controller),
+    lastRevision: (controller) => caches.provenKinds?.revisionOf(controller),
     provenKinds: caches.provenKinds,
     gatewaysIn: caches.gatewaysIn,
     revisionBehind: caches.revisionBehind,

@@ -53,7 +53,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
 function serviceProblems(lost: readonly Problem[], { namespace }: Hold): readonly Problem[] {
   const services = lost.flatMap(({ path = '' }) => (path.startsWith(`${namespace}/Service/`) ? path : []));
   if (services.length === 0) return [];
-  const message = `new pods of ${listNames(services)} do not follow the hold, because they are selected by the label ${revisionKey}; if their template lacks the selected value, they can leave the Service instead`;
+  const message = `new pods of ${listNames(services)} do not follow the hold, because they are selected by the label ${revisionKey}; if their template lacks the selected value, they leave the Service instead`;
   const hint = 'remove that label from the selector';
   return [{ code: 'hold-ignored', severity: 'error', path: namespace, message, hint }];
 }

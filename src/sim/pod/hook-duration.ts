@@ -19,10 +19,9 @@ export function hookDurationOf(scenario: Scenario, spec?: object): (container: C
     if (handler === undefined) return [0, 0];
     const program = behaviour.hook(container, 0, hook, handler);
     const files = podFiles(spec).view(container, 'hook');
-    const missing = new Set<string>();
-    const alone = runAlone(program, recording(files, missing));
+    const alone = runAlone(program, files);
     const withFiles = runAlone(program, { ...everyFile, isWritable: (path) => files.isWritable(path) });
-    const isExact = missing.size === 0 && alone[0] === withFiles[0];
+    const isExact = alone[0] === withFiles[0];
     return [Math.min(alone[0], withFiles[0]), isExact ? Math.max(alone[1], withFiles[1]) : Number.POSITIVE_INFINITY];
   };
 }
@@ -47,30 +46,4 @@ export function runAlone(program: Program, files: FileView): Range {
     nowMs = progress.untilMs;
   }
   return [nowMs, process.isUncertain() ? Number.POSITIVE_INFINITY : nowMs];
-}
-
-/** A view that collects the files which a program looks for and has not written itself. */
-export function recording(files: FileView, missing: Set<string>): FileView {
-  const exists = (path: string): boolean => {
-    if (!files.exists(path)) missing.add(path);
-    return files.exists(path);
-  };
-  return {
-    get version() {
-      return files.version;
-    },
-    count: () => files.count(),
-    exists,
-    isWritable: (path) => files.isWritable(path),
-    read: (path) => (exists(path) ? files.read(path) : undefined),
-    write: (path, text) => {
-      // A command reads a file before it writes it.
-      missing.delete(path);
-      files.write(path, text);
-    },
-    remove: (path) => {
-      missing.delete(path);
-      files.remove(path);
-    },
-  };
 }

@@ -4,8 +4,8 @@ import type { Finding } from '../../core/std/errors.ts';
 import { asObject, nameOf, objectsAt } from '../../core/std/json.ts';
 import { runsOf, scenarioOf } from './behaviour.ts';
 import { containerCommand } from './container-command.ts';
-import { recording, runAlone } from './hook-duration.ts';
-import { mountAt, podFiles } from './process/files.ts';
+import { runAlone } from './hook-duration.ts';
+import { type FileView, mountAt, podFiles } from './process/files.ts';
 import type { Scenario } from './scenario/format.ts';
 
 /** One note for each container whose command reads such a file. */
@@ -38,6 +38,31 @@ function missingFiles(container: Container): readonly string[] {
   const missing = new Set<string>();
   runAlone(command.statements, recording(podFiles().view(container, 'run'), missing));
   return [...missing];
+}
+
+function recording(files: FileView, missing: Set<string>): FileView {
+  const exists = (path: string): boolean => {
+    if (!files.exists(path)) missing.add(path);
+    return files.exists(path);
+  };
+  return {
+    get version() {
+      return files.version;
+    },
+    count: () => files.count(),
+    exists,
+    isWritable: (path) => files.isWritable(path),
+    read: (path) => (exists(path) ? files.read(path) : undefined),
+    write: (path, text) => {
+      // A command reads a file before it writes it.
+      missing.delete(path);
+      files.write(path, text);
+    },
+    remove: (path) => {
+      missing.delete(path);
+      files.remove(path);
+    },
+  };
 }
 
 function finding({ name }: Container, path: string): Finding {

@@ -179,7 +179,6 @@ const selectors: Selectors = {
   servicesIn: (namespace) => [
     { namespace, name: 'front', selector: { app: 'web', 'istio.io/rev': '1-23-9' } },
     { namespace, name: 'api', selector: { ...api, [canonical]: 'api' } },
-    { namespace, name: 'old', selector: { app: 'old', 'istio.io/rev': '1-20-0' } },
     { namespace, name: 'gone', selector: { app: 'web', 'istio.io/rev': '1-19-0' } },
     ...['1-19-0', '1-20-0', '1-23-9'].map((name) => ({
       namespace,
@@ -189,43 +188,16 @@ const selectors: Selectors = {
   ],
 };
 const labelled = (label: string, labels: object) => ({ label, labels: { ...labels, 'istio.io/rev': label } });
-const picky: OwnerFacts = {
-  chain: deployed(0).chain.map((each) => ({ ...each, selectsRevision: true })),
-  end: { kind: 'top' },
-};
-const relabelled = { ...labelled('1-23-4', { app: 'web' }), lastLabel: () => '1-23-9' };
 const selections: readonly Row[] = [
   ['a Service may select it later', labelled('1-23-9', { team: 'a' }), 'leave selector !'],
   ['a Service may select it later, retired', labelled('1-20-0', { team: 'a' }), 'leave selector !'],
   ['a Service may select it later, without an injector', labelled('1-19-0', { team: 'a' }), 'label unserved 1-24-5 !'],
-  ['a Service selects it, without an injector', labelled('1-19-0', { app: 'web' }), 'leave selector !'],
-  ['a Service selects the label of its predecessors', relabelled, 'label selector 1-23-9 !'],
-  [
-    'the same, and its own label is current',
-    { ...relabelled, ...labelled('1-24-5', { app: 'web' }) },
-    'label selector 1-23-9 back !',
-  ],
-  ['the same, without a label', { ...relabelled, label: undefined, namespace: 'opted-in' }, 'label selector 1-23-9 !'],
-  ['the same, no longer opted in', { ...relabelled, label: undefined }, 'leave unlabelled'],
-  ['the same, but that label has no injector', { ...relabelled, lastLabel: () => '1-19-0' }, 'leave young'],
-  ['the same, but that injector skips it', { ...relabelled, isInjected: () => false }, 'leave young'],
-  [
-    'the same, but that label is retired',
-    { ...relabelled, ...labelled('1-23-4', { app: 'old' }), lastLabel: () => '1-20-0' },
-    'label selector 1-20-0 back !',
-  ],
-  ['the same, but its owner selects its own label', { ...relabelled, owners: () => picky }, 'leave young'],
-  [
-    'a Service selects predecessors by a label of the injector',
-    { ...relabelled, ...labelled('1-23-4', { app: 'api' }) },
-    'leave young',
-  ],
   [
     'a Service may select it later, and its namespace gives it a sidecar',
     { ...labelled('1-19-0', { team: 'a' }), isInjected: () => true },
     'leave selector !',
   ],
-  ['a Service may select its predecessors', { ...relabelled, ...labelled('1-23-4', { team: 'a' }) }, 'leave young'],
+  ['a Service selects it, without an injector', labelled('1-19-0', { app: 'web' }), 'leave selector !'],
   ['a Service selects it', { labels: { app: 'web', 'istio.io/rev': '1-23-9' } }, 'leave selector !'],
   ['a Service selects other pods', { labels: { app: 'db', 'istio.io/rev': '1-23-9' } }, 'label forced 1-24-5'],
   ['a Service selects it by a label of the injector', { labels: api }, 'leave selector !'],

@@ -20,12 +20,11 @@
 //   the last deploy was more than remutateAfter ago   set
 //   otherwise                                         keep: an owner who deploys an old build has rolled back
 //
-// Two rules follow. A pod gets the label of its predecessors if a Service selects them by it (`withService`). A gateway that would have
-// no routes with its label gets the revision of its Gateway (`withRoutes`).
+// After these rules, a gateway that would have no routes with its label gets the revision of its Gateway (`withRoutes`).
 
 import { describeHold, type Hold, type Holds, wantedRevision } from '../../rollout/hold/index.ts';
 import type { Assigned } from '../../rollout/spec/index.ts';
-import { revisionKey, selects, versionOfRevision } from '../../workload/index.ts';
+import { versionOfRevision } from '../../workload/index.ts';
 import { ageMs, lastDeploy } from './deploy-age.ts';
 import { type Selectors, selectionOf } from './selection.ts';
 import type { Served } from './served.ts';
@@ -43,27 +42,7 @@ interface Context {
 /** Decides about one pod. `note` becomes a warning for the client that creates the pod. */
 export function decide(pod: NewPod, context: Context): Verdict {
   const verdict = decideByRules(pod, context);
-  if (verdict.because === 'outside') return verdict;
-  const selected = withService(pod, context, verdict);
-  return selected ?? (verdict.kind === 'leave' ? withRoutes(pod, context) : undefined) ?? verdict;
-}
-
-/**
- * Krispr may have given the running pods a label that their template lacks, and a Service may select them by it.
- * The Service must match the pod's own labels, because a guess could block the rollbacks of other workloads.
- */
-function withService(pod: NewPod, context: Context, verdict: Verdict): Verdict | undefined {
-  const last = pod.lastLabel?.();
-  if (last === undefined || last === pod.label || !hasInjector(last, context)) return undefined;
-  if (verdict.kind === 'leave' && verdict.because === 'unlabelled') return undefined;
-  if (verdict.kind === 'label' && verdict.revision === last) return undefined;
-  const services = [...(context.selectors?.servicesIn(pod.namespace) ?? [])];
-  const labels = { ...pod.labels, [revisionKey]: last };
-  const service = services.find(({ selector }) => selects({ matchLabels: selector }, labels));
-  if (service === undefined || selectionOf(pod, context.selectors) !== undefined) return undefined;
-  if (pod.isInjected?.(last) === false || pod.harmOf?.(last) !== undefined) return undefined;
-  const note = `using ${last}: Service/${service.name} selects the running pods by this label`;
-  return labelVerdict(pod, context, last, { because: 'selector', note });
+  return (verdict.kind === 'leave' && verdict.because !== 'outside' ? withRoutes(pod, context) : undefined) ?? verdict;
 }
 
 /** After a rollback or a restart, a gateway's template can have a revision that its Gateway has left. The label stays if its version is unknown. */

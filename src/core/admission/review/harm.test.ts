@@ -51,7 +51,7 @@ const unserved = (...others: readonly string[]): Partial<ReviewContext> => ({
 });
 const failing = (last?: string): Partial<ReviewContext> => ({
   failingProxies: rejections,
-  lastPod: () => ({ uid: 'p', revision: last, label: last }),
+  lastRevision: () => last,
   served: { revisions: new Set(['1-25-2', '1-25-3', '1-26-0', '1-27-0']), tags: new Set() },
 });
 const hold = { namespace: 'shop', revision: '1-26-0', untilMs: 1, because: '' };
@@ -175,25 +175,3 @@ test('a gateway whose new ReplicaSet is not cached yet stays with its Gateway', 
 
 test('a rejected gateway does not fall back to a revision that ignores its Gateway', () =>
   assert.equal(verdictOf({ ...unserved('1-24-5'), ...gateways('1-26-0') }), 'label unserved 1-26-0'));
-
-for (const [apiVersion, verdict] of [
-  ['apps/v1', 'label selector 1-25-3'],
-  ['batch/v1', 'leave current'],
-] as const)
-  test(`a Service selects the last pod of an owner of ${apiVersion}: ${verdict}`, () => {
-    const service = { namespace: 'shop', name: 'web', selector: { 'istio.io/rev': '1-25-3' } };
-    const job = {
-      ...owner,
-      group: 'batch',
-      namespace: 'shop',
-      createdMs: 0,
-      controller: { ...owner, group: 'batch', kind: 'CronJob' },
-    };
-    const context: Partial<ReviewContext> = {
-      rules: { ...rules, assignmentOf: (namespace) => assigned(namespace, '1-25-2') },
-      ownersOf: () => ({ chain: [job], end: { kind: 'top' } }),
-      lastPod: () => ({ uid: 'p', revision: '1-25-3', label: '1-25-3' }),
-      selectors: { owners: () => [], servicesIn: () => [service] },
-    };
-    assert.equal(verdictOf(context, 'sidecar', apiVersion), verdict);
-  });

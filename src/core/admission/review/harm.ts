@@ -14,7 +14,6 @@ import {
 } from '../../workload/index.ts';
 import type { FailingProxies } from './failing-proxies.ts';
 import type { OwnerReference } from './owner.ts';
-import type { LastPod } from './proven-kinds.ts';
 import type { Origin, Rejections } from './rejections.ts';
 import type { Harm, Rules } from './verdict.ts';
 
@@ -23,7 +22,8 @@ export interface HarmContext {
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly rejections?: Pick<Rejections, 'has' | 'hasRejectedFallback'> | undefined;
   readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
-  readonly lastPod?: ((controller: Controller) => LastPod | undefined) | undefined;
+  /** The revision of the controller's newest pod that has started. */
+  readonly lastRevision?: ((controller: Controller) => string | undefined) | undefined;
   readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
   /** The revision for which a label stands. */
   readonly revisionBehind?: ((label: string) => string) | undefined;
@@ -58,7 +58,7 @@ function proxyHarm(
 ): Harm | undefined {
   const { rules, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
   const fails = (revision: string): boolean => failingProxies?.has(controller, revision, nowMs) === true;
-  const last = fails(revisionBehind(to)) ? context.lastPod?.(controller)?.revision : undefined;
+  const last = fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined;
   if (last === undefined || fails(last) || gatewayHarm(pod, last, context) !== undefined) return undefined;
   // The injector of the last revision may be down.
   if (context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;

@@ -90,8 +90,6 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
-      // The last pod of a CronJob can be from an earlier template.
-      lastLabel: () => (origin?.group === 'apps' ? context.lastPod?.(origin)?.label : undefined),
       harmOf: harmTest(subject, origin, context, nowMs),
     },
     { rules, served, holds, selectors, nowMs },

@@ -83,7 +83,7 @@ test('the last revision follows a move in place and its failure, also if a newer
     { annotations, uid: 'a' },
   ].map((metadata) => {
     kinds.put(podOf(db, 'containers', metadata));
-    return kinds.lastPodOf({ ...db, templateHash: '' })?.revision;
+    return kinds.revisionOf({ ...db, templateHash: '' });
   });
   assert.deepEqual(revisions, ['1-25-2', '1-26-0', '1-26-0', '1-25-2']);
 });

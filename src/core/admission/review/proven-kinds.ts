@@ -9,7 +9,6 @@ import {
   movedProxyKey,
   nativeSidecarKey,
   proxyRevision,
-  revisionKey,
   textMap,
   usesCniPlugin,
   validRevisionName,
@@ -35,17 +34,11 @@ export interface ProvenKind {
   readonly isOutdated: boolean;
 }
 
-/** A controller's newest working pod, or one that has moved in place since. */
-export interface LastPod {
-  readonly uid: string;
-  /** Of its proxy. */
-  readonly revision: string | undefined;
-  readonly label: string | undefined;
-}
-
 interface Proof extends Origin, Omit<ProvenKind, 'isOutdated'> {
   readonly createdMs: number;
-  readonly lastPod: LastPod;
+  readonly revision: string | undefined;
+  /** The uid of the pod that has this revision. */
+  readonly podUid: string;
   /** It has changed its proxy in place. */
   readonly isMoved: boolean;
   /** Its init containers ran before the traffic rules. */
@@ -100,8 +93,9 @@ export class ProvenKinds {
     };
   }
 
-  lastPodOf(controller: OwnerReference & Origin): LastPod | undefined {
-    return this.#find(controller).proof?.lastPod;
+  /** The revision of the controller's newest working pod. If a pod has moved in place since, its revision counts instead. */
+  revisionOf(controller: OwnerReference & Origin): string | undefined {
+    return this.#find(controller).proof?.revision;
   }
 
   #find(controller: OwnerReference & Origin) {
@@ -147,18 +141,17 @@ function proofOf(pod: unknown): Proof | undefined {
   const annotations = textMap(metadata['annotations']);
   const isNative = hasNativeSidecar({ annotations });
   if (controller === undefined || !groups.includes(controller.group) || isNative === undefined) return undefined;
-  const labels = textMap(metadata['labels']);
-  const revision = validRevisionName(proxyRevision({ annotations }) ?? '');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     uid: controller.uid,
-    templateHash: templateHashOf(labels),
+    templateHash: templateHashOf(textMap(metadata['labels'])),
     createdMs: parseTimestamp(metadata['creationTimestamp']) ?? 0,
     isNative,
     precededRules: !isNative && usesCniPlugin({ annotations }) === false,
     isGuarded: guardAnnotation in annotations,
     chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
-    lastPod: { uid: textAt(metadata, 'uid') ?? '', revision, label: labels[revisionKey] || undefined },
+    revision: validRevisionName(proxyRevision({ annotations }) ?? ''),
+    podUid: textAt(metadata, 'uid') ?? '',
     isMoved: movedProxyKey in annotations,
   };
 }
@@ -167,8 +160,8 @@ function keepNewest(proofs: Map<string, Proof>, key: string, proof: Proof): void
   const known = proofs.get(key);
   if (known === undefined || proof.createdMs >= known.createdMs) proofs.set(key, proof);
   // The newest pod may have been deleted before the move. A move can also fail, or be undone.
-  else if (proof.isMoved || proof.lastPod.uid === known.lastPod.uid)
-    proofs.set(key, { ...known, lastPod: proof.lastPod });
+  else if (proof.isMoved || proof.podUid === known.podUid)
+    proofs.set(key, { ...known, revision: proof.revision, podUid: proof.podUid });
 }
 
 function cronJobOf({ controller }: OwnerRecord): OwnerReference | undefined {

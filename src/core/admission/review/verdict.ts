@@ -27,8 +27,6 @@ export interface NewPod extends SelectedPod {
   readonly breaksWith?: (revision: string) => string | undefined;
   /** Whether an injector selects it with its own labels, or with this revision. */
   readonly isInjected?: (revision?: string) => boolean;
-  /** The label of its controller's newest working pod. */
-  readonly lastLabel?: () => string | undefined;
   readonly harmOf?: (revision: string) => Harm | undefined;
 }
 
@@ -65,12 +63,4 @@ export type LeaveReason =
   | 'pinned-image'
   | Harm['because']
   | 'young';
-export type LabelReason =
-  | 'held'
-  | 'unlabelled'
-  | 'retired'
-  | 'unserved'
-  | 'forced'
-  | 'age'
-  | 'selector'
-  | Harm['because'];
+export type LabelReason = 'held' | 'unlabelled' | 'retired' | 'unserved' | 'forced' | 'age' | Harm['because'];

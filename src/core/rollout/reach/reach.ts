@@ -127,8 +127,8 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
     'recreate the workload without the label in its selector',
   ],
   service: [
-    'a Service selects the pods by istio.io/rev, so a deploy with the new label would take them from the Service; so can a restart, if their template lacks the selected label',
-    'remove istio.io/rev from the selector of the Service before the next deploy or restart',
+    'a Service selects the pods by istio.io/rev, so a deploy with the new label would take them from the Service; so does each restart, unless their template has the selected label',
+    'remove istio.io/rev from the selector of the Service before the next deploy',
   ],
   tag: [
     'the label of the pods is a revision tag, which Krispr keeps, so only a deploy with the new label or the tag itself moves them',

@@ -39,7 +39,7 @@ export interface Process {
   signal(name: string, nowMs: number): Progress;
   /** Whether the signal has no effect. */
   ignores(name: string): boolean;
-  /** Whether it has run a command that is not simulated, so its duration and exit code are not certain. */
+  /** Whether its duration is not certain: it has run a command that is not simulated, or missed a file that may really exist. */
   isUncertain(): boolean;
 }
 
@@ -61,7 +61,7 @@ export function createProcess(
     wake: (nowMs) => advance(self, nowMs),
     signal: (name, nowMs) => receive(self, name, nowMs),
     ignores: (name) => exitBy(self, name) === undefined && trapOf(self, name) === undefined,
-    isUncertain: () => self.counts.unknown > 0,
+    isUncertain: () => self.counts.unknown + self.counts.misses > 0,
   };
 }
 
@@ -74,7 +74,7 @@ function newSelf(files: FileView, { maxStatements = defaultMaxStatements, isPid1
     pending: [],
     status: 0,
     output: undefined,
-    counts: { statements: 0, waits: 0, reads: 0, changes: 0, unknown: 0 },
+    counts: { statements: 0, waits: 0, reads: 0, misses: 0, changes: 0, unknown: 0 },
     steadyAt: undefined,
     maxStatements,
     isPid1,

@@ -11,7 +11,8 @@ export interface ShellState {
   status: number;
   /** The output of the current `$(…)`. */
   output: string | undefined;
-  readonly counts: { statements: number; waits: number; reads: number; changes: number; unknown: number };
+  /** `misses`: tests and reads of files that do not exist. */
+  readonly counts: Record<'statements' | 'waits' | 'reads' | 'misses' | 'changes' | 'unknown', number>;
   /** Runs the statements of a `$(…)` up to the first wait. */
   readonly runUntilWait: (statements: readonly Statement[]) => void;
 }
@@ -35,10 +36,9 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
       print(shell, `${expand(shell, statement.text)}\n`);
       return done(shell, 0);
     case 'cat': {
-      shell.counts.reads++;
       const text = shell.files.read(expand(shell, statement.path));
       print(shell, text ?? '');
-      return done(shell, text === undefined ? 1 : 0);
+      return done(shell, countRead(shell, text !== undefined) ? 0 : 1);
     }
     case 'trap':
       for (const signal of statement.signals) change(shell, shell.traps, signalName(signal), statement.does);
@@ -52,8 +52,10 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
     case 'status':
       return done(shell, statement.code);
     case 'exists':
-      shell.counts.reads++;
-      return done(shell, shell.files.exists(expand(shell, statement.path)) === statement.negate ? 1 : 0);
+      return done(
+        shell,
+        countRead(shell, shell.files.exists(expand(shell, statement.path))) === statement.negate ? 1 : 0,
+      );
     case 'compare':
       return done(
         shell,
@@ -63,6 +65,12 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
       change(shell, shell.variables, statement.name, expand(shell, statement.value));
       return undefined;
   }
+}
+
+function countRead({ counts }: ShellState, exists: boolean): boolean {
+  counts.reads++;
+  if (!exists) counts.misses++;
+  return exists;
 }
 
 // oxlint-disable-next-line eslint/max-params -- the arguments of Map.set
