@@ -51,6 +51,11 @@ test('only a revision whose proxy fails is reported, and only once', async () =>
 const proxy = (status: object) => ({ name: 'istio-proxy', ...status });
 const exited = { terminated: { exitCode: 0 } };
 
+function withEvent(event: object, phase: string, pod: object): ApiServer {
+  const events = [{ metadata: { name: 'e', namespace: 'shop' }, ...event }];
+  return { send: (request) => listServer({ events, pods: request.path.includes(phase) ? [pod] : [] }).send(request) };
+}
+
 const ofProxy = { name: 'web', fieldPath: 'spec.containers{istio-proxy}' };
 const moving = {
   'fairway.dev/moved-proxy': '{"revision":"new","image":"new","from":{"revision":"old","image":"old"},"call":"1"}',
@@ -72,12 +77,19 @@ for (const [what, involvedObject, status, count, annotations] of [
 ] as const)
   test(`the proxy of a running pod ${what}: ${count} warnings`, async () => {
     const pod = { ...podWith({}, annotations), status: { containerStatuses: [status] } };
-    const events = [{ metadata: { name: 'web.1', namespace: 'shop' }, reason: 'BackOff', involvedObject }];
-    const cluster: ApiServer = {
-      send: (request) => listServer({ events, pods: request.path.includes('Running') ? [pod] : [] }).send(request),
-    };
+    const cluster = withEvent({ reason: 'BackOff', involvedObject }, 'Running', pod);
     assert.equal((await readFailingProxies(cluster)).length, count);
     assert.equal((await readFailingRevisions(cluster, new Set(['new']))).length, count);
+  });
+
+for (const [count, warnings] of [
+  [25, 1],
+  [3, 0],
+] as const)
+  test(`a crashed proxy has only ${count} failed probes as Events: ${warnings} warnings`, async () => {
+    const pod = { ...podWith({}), status: { containerStatuses: [proxy({ state: crashed })] } };
+    const cluster = withEvent({ reason: 'Unhealthy', count, involvedObject: ofProxy }, 'Running', pod);
+    assert.equal((await readFailingProxies(cluster)).length, warnings);
   });
 
 for (const [container, job, messages] of [
@@ -92,12 +104,7 @@ for (const [container, job, messages] of [
       spec: { initContainers: [{ name: container, image: 'proxy:new' }] },
       status: { initContainerStatuses: [{ name: container, image: 'proxy:old', state: crashed }] },
     };
-    const events = [
-      { metadata: { name: 'e', namespace: 'shop' }, reason: 'BackoffLimitExceeded', involvedObject: { name: job } },
-    ];
-    const cluster: ApiServer = {
-      send: (request) => listServer({ events, pods: request.path.includes('Failed') ? [pod] : [] }).send(request),
-    };
+    const cluster = withEvent({ reason: 'BackoffLimitExceeded', involvedObject: { name: job } }, 'Failed', pod);
     assert.deepEqual(
       (await readFailingProxies(cluster)).map(({ message }) => message),
       messages,

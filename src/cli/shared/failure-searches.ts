@@ -40,13 +40,17 @@ async function readSuspects(cluster: ApiServer): Promise<readonly Suspect[]> {
   }
 }
 
+/** The kubelet writes only 25 warnings for a pod at once, so failed probes can displace `BackOff`. A few also fail in a normal start. */
+const manyProbes = 10;
+
 function suspectsOf(event: unknown): readonly Suspect[] {
-  const [{ reason }, object] = [asObject(event), objectAt(asObject(event), 'involvedObject')];
+  const [{ reason, count }, object] = [asObject(event), objectAt(asObject(event), 'involvedObject')];
   const [{ namespace = '' }, name] = [(event as Named).metadata, textAt(object, 'name')];
   if (reason === 'BackoffLimitExceeded')
     return [{ path: podsPath('status.phase=Failed', namespace), key: `Job/${name}` }];
-  const isCrash = reason === 'BackOff' && textAt(object, 'fieldPath')?.endsWith(`{${proxyName}}`) === true;
-  return isCrash ? [{ path: podsPath('status.phase=Running', namespace), key: `Pod/${name}` }] : [];
+  const mayCrash = reason === 'BackOff' || (reason === 'Unhealthy' && Number(count) >= manyProbes);
+  const isOfProxy = textAt(object, 'fieldPath')?.endsWith(`{${proxyName}}`) === true;
+  return mayCrash && isOfProxy ? [{ path: podsPath('status.phase=Running', namespace), key: `Pod/${name}` }] : [];
 }
 
 /** A proxy also restarts in a move, and is killed at the end of a failed Job. */
