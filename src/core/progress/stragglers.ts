@@ -171,6 +171,8 @@ function isAllOn({ size, remaining }: Counted, revision: string): boolean {
   return remaining.pods === size && remaining.from.every((each) => each === revision);
 }
 
+const bringPods = 'delete pods that do not start; let the mover, `fairway move` or a restart change the others';
+
 function held({ namespace, revision, untilMs, because }: Hold, workload: Counted, cluster: ClusterState): Reason {
   const { isMachines, isBridged } = workload;
   const hasArrived = isAllOn(workload, revision) && !workload.hasUnfinishedCall;
@@ -178,6 +180,6 @@ function held({ namespace, revision, untilMs, because }: Hold, workload: Counted
   return {
     because: 'held',
     message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}${isBridged ? `; ${bridged.message}` : ''}`,
-    remedy: `${hasArrived || isMachines ? 'wait' : 'delete pods that do not start and wait'}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
+    remedy: `${hasArrived || isMachines ? 'wait' : bringPods}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
   };
 }
