@@ -1,5 +1,5 @@
 // `scripts/test.ts` runs the unit tests, which need neither root nor external files; `scripts/test.ts SUITE` runs the tests of
-// test/SUITE. Unit tests share one process, and the files of `istiod` share one control plane; in other suites each file has its own
+// test/SUITE. Each group of unit tests shares one process, and the files of `istiod` share one control plane; in other suites each file has its own
 // process. Property tests use a fixed seed, so that each run checks the same examples; FAIRWAY_SEED=random (or a number) changes it.
 import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
@@ -10,6 +10,8 @@ const unit = suite === 'unit';
 const files = globSync(
   unit ? ['src/**/*.test.ts', 'test/unit/**/*.test.ts', 'scripts/**/*.test.ts'] : [`test/${suite}/**/*.test.ts`],
 ).sort();
+/** A process with all unit tests is so large that starting a program and collecting garbage take several times as long. */
+const groupOf = (file: string): string => (unit ? (/^src\/(?:cli\/plan|cli|apps|core)\//.exec(file)?.[0] ?? '') : '');
 if (files.length === 0) {
   process.stderr.write(`no tests in suite "${suite}"\n`);
   process.exit(2);
@@ -26,10 +28,12 @@ const compiled = { NODE_COMPILE_CACHE: fileURLToPath(new URL('../node_modules/.c
 const reporter = process.stdout.isTTY
   ? []
   : ['--test-reporter=./scripts/reporter.mjs', '--test-reporter-destination=stdout'];
-const done = spawnSync(
-  process.execPath,
-  ['--import', './scripts/seed.ts', '--test', ...isolation, ...ends, ...reporter, ...files],
-  { stdio: 'inherit', env: { ...process.env, ...compiled } },
-);
-if (done.signal !== null) process.stderr.write(`signal ${done.signal} ended the tests\n`);
-if (done.status !== 0) process.exit(done.status ?? 70);
+for (const group of Map.groupBy(files, groupOf).values()) {
+  const done = spawnSync(
+    process.execPath,
+    ['--import', './scripts/seed.ts', '--test', ...isolation, ...ends, ...reporter, ...group],
+    { stdio: 'inherit', env: { ...process.env, ...compiled } },
+  );
+  if (done.signal !== null) process.stderr.write(`signal ${done.signal} ended the tests\n`);
+  if (done.status !== 0) process.exitCode = done.status ?? 70;
+}
