@@ -54,8 +54,8 @@ function suspectsOf(event: unknown): readonly Suspect[] {
 }
 
 /** A proxy also restarts in a move, and is killed at the end of a failed Job. */
-function suspectedFailure(object: JsonObject, keys: ReadonlySet<string>): ProxyFailure | undefined {
-  const [pod, failure] = [object as unknown as Named, proxyFailure(object)];
+function suspectedFailure(object: unknown, keys: ReadonlySet<string>): ProxyFailure | undefined {
+  const [pod, failure] = [object as Named, proxyFailure(asObject(object))];
   if (keys.has(`Job/${ownerOf(pod)?.name}`)) return failure?.container === proxyName ? undefined : failure;
   const isMoving = hasUnfinishedCall(pod) || pod.metadata.annotations?.[moverKey] !== undefined;
   return keys.has(`Pod/${pod.metadata.name}`) && !isMoving ? failure : undefined;
