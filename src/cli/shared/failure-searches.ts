@@ -40,7 +40,10 @@ async function readSuspects(cluster: ApiServer): Promise<readonly Suspect[]> {
   }
 }
 
-/** The kubelet writes only 25 warnings for a pod at once, so failed probes can displace `BackOff`. A few also fail in a normal start. */
+/**
+ * The kubelet limits a pod to a burst of 25 warnings. If failed probes use them up, it writes no Event `BackOff`.
+ * Fewer failed probes than this are normal at a start.
+ */
 const manyProbes = 10;
 
 function suspectsOf(event: unknown): readonly Suspect[] {
@@ -53,7 +56,7 @@ function suspectsOf(event: unknown): readonly Suspect[] {
   return mayCrash && isOfProxy ? [{ path: podsPath('status.phase=Running', namespace), key: `Pod/${name}` }] : [];
 }
 
-/** A proxy also restarts in a move, and is killed at the end of a failed Job. */
+/** The failure of a pod that an Event names. A proxy that a move has restarted, or a failed Job has killed, does not count. */
 function suspectedFailure(object: unknown, keys: ReadonlySet<string>): ProxyFailure | undefined {
   const [pod, failure] = [object as Named, proxyFailure(asObject(object))];
   if (keys.has(`Job/${ownerOf(pod)?.name}`)) return failure?.container === proxyName ? undefined : failure;

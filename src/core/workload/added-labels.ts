@@ -28,7 +28,8 @@ export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selecto
 }
 
 /**
- * Whether a Service that selects by the revision selects a new pod. `possible`: only if the pod gets more labels at run time.
+ * Compares a Service's selector, which contains the revision, with a new pod. Undefined if they do not match.
+ * `possible`: they match only if the pod gets more labels at run time.
  * Reads only the selector's keys, because a pod can have thousands of labels.
  */
 export function serviceMatch(selector: Labels, labels: Labels): 'certain' | 'possible' | undefined {

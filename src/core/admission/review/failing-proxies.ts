@@ -29,7 +29,7 @@ export function proxyFailure(pod: JsonObject): ProxyFailure | undefined {
     })[0];
 }
 
-/** The status can have any other name of the same image. */
+/** Reads the spec, because the status can show another tag of the same image. */
 function imageOf(pod: JsonObject, name: string): string {
   const containers = ['initContainers', 'containers'].flatMap((key) => objectsAt(objectAt(pod, 'spec'), key));
   return textAt(containers.find((each) => nameOf(each) === name) ?? {}, 'image') ?? '';
@@ -54,7 +54,7 @@ export class FailingProxies {
   /** The keys of the failing pods, by their uid. */
   readonly #keys = new Map<string, string>();
   readonly #podCounts = new Map<string, number>();
-  /** When such a pod was last deleted, or has failed. Its successor must not get the same revision. */
+  /** When the last such pod was deleted or failed. Its successor must not get the same revision. */
   readonly #endedMs = new Map<string, number>();
 
   /** Takes a new or changed pod of `startingPods`. */

@@ -62,8 +62,8 @@ function proxyHarm(
   if (last === undefined || fails(last) || gatewayHarm(pod, last, context) !== undefined) return undefined;
   // The injector of the last revision may be down.
   if (context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
-  const { namespace } = controller;
   if (rules.isOlder?.(last, revisionBehind(to)) !== true) return undefined;
+  const { namespace } = controller;
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
   // Krispr has not chosen the revision of these pods.
   if (label === to || requestedByNamespace(namespaceLabels(namespace) ?? {}) !== undefined) return undefined;

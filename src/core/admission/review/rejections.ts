@@ -105,7 +105,7 @@ export class Rejections {
     return latestRejected(this.#labels, origin, nowMs)?.revision === revision;
   }
 
-  /** As `has`, for a pod of `fellBack`. Every reason but a full quota counts, because the old injector may be down. */
+  /** Whether a pod was rejected after `fellBack`, in the last 20 minutes. Every reason but a full quota counts, because the old injector may be down. */
   hasRejectedFallback(origin: Origin, nowMs: number): boolean {
     return latestRejected(this.#fallbacks, origin, nowMs) !== undefined;
   }

@@ -107,7 +107,7 @@ function hasNewPodWithoutProxy(observed: Remaining, record: Replacement): boolea
   return hasProxy(observed.pod) && !newPodsOf(observed, record).every(hasProxy);
 }
 
-/** Krispr keeps pods on their old revision if the new proxy fails. The eviction would then count as proof that it works. */
+/** Krispr keeps pods on their old revision if the new proxy fails. An eviction would wrongly count as a successful move. */
 function hasOnlyOtherProxies(observed: Remaining, record: Replacement): boolean {
   const revisions = newPodsOf(observed, record).flatMap(({ metadata }) => proxyRevision(metadata) ?? []);
   return revisions.length > 0 && !revisions.map(revisionName).includes(record.to);

@@ -1,7 +1,7 @@
 // Why a pod cannot be replaced before it is evicted.
 import { isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
 import { asList, isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
+import { type Labels, selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
 import { countOthers, type Deployment, type Observed, type ReplicaSet, setsOf } from './observed.ts';
 import { hashKey, isRecordable } from './record.ts';
 
@@ -91,19 +91,23 @@ export function selectingRefusal(pod: Pod, objects: readonly JsonObject[]): Refu
 
 /** Whether an object selects the pod only with or only without its hash. The labels are copied once for all objects. */
 export function dependsOnHash({ metadata: { labels = {} } }: Pod): (object: JsonObject) => boolean {
-  const { [hashKey]: _, ...released } = labels;
+  const released = withoutHash(labels);
   return (object) =>
     selectorsByLabel(object, hashKey).some(({ selector }) => selects(selector, labels) !== selects(selector, released));
 }
 
+function withoutHash(labels: Labels): Labels {
+  const { [hashKey]: _, ...others } = labels;
+  return others;
+}
+
 /**
- * Whether a controller would adopt the released pod. It would then have a pod too many, and delete one at once.
- * @param controller of the pod's namespace, with its `kind`
+ * Refuses a pod that the controller would adopt after its release. The controller would then have too many pods, and delete one at once.
+ * @param controller an object of the pod's namespace, with its `kind`
  */
 export function adoptionRefusal({ metadata: { labels = {} } }: Pod, controller: JsonObject): Refusal | undefined {
-  const { [hashKey]: _, ...released } = labels;
   const { selector } = objectAt(controller, 'spec');
-  if (!isObject(selector) || !selects(workloadSelector(selector), released)) return undefined;
+  if (!isObject(selector) || !selects(workloadSelector(selector), withoutHash(labels))) return undefined;
   return {
     because: `the selector of ${titleOf(controller)} matches the pod too, so it would adopt and delete the released pod`,
     hint,
