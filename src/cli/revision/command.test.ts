@@ -66,6 +66,28 @@ test('revision check: nothing uses the revision', async () => {
   assert.deepEqual([unknown.code, /no cluster has a revision 1-24-0/.test(unknown.stderr)], [2, true]);
 });
 
+for (const [key, value, code] of [
+  ['proxy.istio.io/config', 'discoveryAddress: istiod-1-25-2.istio-system.svc:15012', 1],
+  ['proxy.istio.io/config', '{"proxyMetadata": {"CA_ADDR": "istiod-1-25-2.istio-system.svc:15012"}}', 1],
+  ['sidecar.istio.io/discoveryAddress', 'istiod-1-25-2.istio-system.svc:15012', 1],
+  ['proxy.istio.io/config', 'discoveryAddress: istiod-1-25-20.istio-system.svc:15012', 0],
+] as const)
+  test(`revision check exits with ${code} for a pod or a template with ${key}: ${value}`, async () => {
+    for (const object of [pod('shop/db-0', 'StatefulSet/db', '1-26-0'), deployment('shop/web')]) {
+      const { metadata, spec } = object as Record<'metadata' | 'spec', Record<string, Record<string, object>>>;
+      const own = spec['template']?.['metadata'] ?? metadata;
+      Object.assign(own, { annotations: { ...(own as typeof metadata)['annotations'], [key]: value } });
+      const result = await check(
+        '1-25-2',
+        injectors[0] ?? {},
+        namespace('shop'),
+        pod('shop/a', 'Job/a', '1-26-0'),
+        object,
+      );
+      assert.deepEqual([result.code, result.stdout.includes('its pods names istiod-1-25-2')], [code, code === 1]);
+    }
+  });
+
 test('revision check does not take a revision tag for an unused revision', async () => {
   const tag = JSON.parse(JSON.stringify(injectors[0]).replaceAll('["1-25-2"]', '["prod"]'));
   tag.metadata = { name: 'istio-revision-tag-prod', labels: { 'istio.io/rev': '1-25-2', 'istio.io/tag': 'prod' } };

@@ -15,6 +15,7 @@ import {
   limitName,
   mayDependOnSidecarKind,
   mergeMetricsKey,
+  namedServicesOf,
   namesGatewayTemplate,
   pinnedImageOf,
   proxyRevision,
@@ -42,6 +43,7 @@ export interface Workload extends Named {
   readonly rejections?: readonly Rejection[] | undefined;
   readonly mayDependOnKind?: true | undefined;
   readonly customInjection?: Labels | undefined;
+  readonly namedServices?: readonly string[] | undefined;
   readonly isGateway?: true | undefined;
   readonly spec?: {
     readonly replicas?: number;
@@ -100,6 +102,7 @@ function risksOf(at: (path: readonly string[]) => unknown) {
     forwardsHooks: forwardsHooks(at) || undefined,
     rejections: rejectionsOf(at),
     customInjection: customInjectionOf(at),
+    namedServices: namedServicesOf(at),
     isGateway: namesGatewayTemplate(at) || undefined,
   };
 }

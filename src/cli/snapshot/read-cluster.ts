@@ -155,6 +155,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
       ...versionLimits(workload),
       kindDependences: outsideMesh ? undefined : workload.kindDependences,
+      namedServices: outsideMesh ? undefined : workload.namedServices,
       graceSeconds: grace === undefined ? undefined : countOf(grace),
     }),
   };

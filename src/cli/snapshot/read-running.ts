@@ -1,7 +1,7 @@
 // Counts the running proxies of each workload.
 import { type InventoryWorkload, workloadKey } from '../../core/rollout/inventory/index.ts';
 import { hasUnfinishedCall, isGoingBack, startKey } from '../../core/sidecar/handover/index.ts';
-import { withoutUndefined } from '../../core/std/json.ts';
+import { asObject, valueAt, withoutUndefined } from '../../core/std/json.ts';
 import {
   type Controller,
   controllersAbove,
@@ -11,6 +11,7 @@ import {
   injectedRevision,
   type Labels,
   moverKey,
+  namedServicesOf,
   proxyRevision,
   qualifiedKind,
   revisionKey,
@@ -25,6 +26,7 @@ export interface Running
   readonly counts: Map<string, number>;
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
+  namedServices?: readonly string[];
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
   unfinishedMoves?: number;
@@ -40,6 +42,7 @@ interface PodProxy {
   /** Pods of one controller share equal labels, to save memory. */
   readonly labels: Labels;
   readonly customInjection: Labels | undefined;
+  readonly namedServices: readonly string[] | undefined;
   readonly proxy: string;
   readonly injected: string;
   readonly move: 'call' | 'moving' | 'bridged' | 'unfinished' | undefined;
@@ -85,6 +88,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
     labels,
     label: labels[revisionKey] || undefined,
     customInjection: customInjectionOfPod({ metadata }),
+    namedServices: namedServicesOf((path) => valueAt(asObject({ metadata }), path)),
     proxy: validRevisionName(recorded),
     injected: validRevisionName(injectedRevision(metadata) ?? recorded),
     move: moveOf(metadata),
@@ -127,13 +131,18 @@ export function countRunning(
   return found;
 }
 
-function addProxy(workload: Running, { proxy, injected, move }: PodProxy): void {
+function addProxy(workload: Running, { proxy, injected, move, namedServices }: PodProxy): void {
   increment(proxy, workload.counts);
+  if (namedServices !== undefined) workload.namedServices = union(workload, namedServices);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
   if (move === 'call') workload.hasUnfinishedCall = true;
   if (move === 'bridged') workload.isBridged = true;
   if (move === 'call' || move === 'moving') workload.moving = increment(proxy, workload.moving);
   if (move !== undefined) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
+}
+
+function union({ namedServices = [] }: Pick<Running, 'namedServices'>, more: readonly string[]): readonly string[] {
+  return [...new Set([...namedServices, ...more])];
 }
 
 function increment(revision: string, counts = new Map<string, number>()): Map<string, number> {
@@ -150,7 +159,7 @@ export function withRunning(
   const others = [...running].filter(([key]) => !keys.has(key));
   const counted = known.map((workload) => {
     const found = running.get(workloadKey(workload));
-    return found === undefined ? workload : { ...workload, ...countsOf(found) };
+    return found === undefined ? workload : { ...workload, ...countsOf(found, workload) };
   });
   return [
     ...counted,
@@ -158,12 +167,13 @@ export function withRunning(
   ];
 }
 
-function countsOf(found: Running): Partial<InventoryWorkload> {
+function countsOf(found: Running, template: Pick<Running, 'namedServices'> = {}): Partial<InventoryWorkload> {
   const { counts, renewing, moving, unfinishedMoves } = found;
   return withoutUndefined({
     running: Object.fromEntries(counts),
     renewing: renewing && Object.fromEntries(renewing),
     moving: moving && Object.fromEntries(moving),
+    namedServices: found.namedServices && union(template, found.namedServices),
     unfinishedMoves,
     hasUnfinishedCall: found.hasUnfinishedCall,
     isBridged: found.isBridged,

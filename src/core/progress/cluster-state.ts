@@ -9,6 +9,7 @@ import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import {
+  defaultRevision,
   type InjectedKinds,
   type Labels,
   type ManualGateway,
@@ -171,4 +172,10 @@ export function uncountedProblems(cluster: ClusterState): readonly Problem[] {
   const message = `${name === '' ? '' : `${name}: `}not counted, because no pod has a proxy: ${listNames(lost.map(workloadKey))}`;
   const hint = 'if they have no pods, read their events; otherwise run `fairway doctor`';
   return [{ code: 'proxy-missing', severity: 'warning', message, hint }];
+}
+
+/** The names that the Service of the revision's istiod may have. */
+export function istiodServices(revision: string, { inventory, fleet }: ClusterState): readonly string[] {
+  const { discoveryAddress } = { ...fleet.revisions?.get(revision), ...inventory.revisions.get(revision) };
+  return [revision === defaultRevision ? 'istiod' : `istiod-${revision}`, ...(discoveryAddress?.split('.', 1) ?? [])];
 }

@@ -6,7 +6,7 @@ import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { admissionUses } from './admission-uses.ts';
-import { type ClusterState, effectiveHolds } from './cluster-state.ts';
+import { type ClusterState, effectiveHolds, istiodServices } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
 import { stuckGroupUses } from './stuck-groups.ts';
@@ -85,11 +85,11 @@ function holdUses(revision: string, cluster: ClusterState): readonly Use[] {
 }
 
 /** Webhook configurations that call the revision's istiod and stay when its chart is uninstalled. Tags have their own line. */
-function webhookUses(revision: string, { inventory, fleet, webhooks = [] }: ClusterState): readonly Use[] {
+function webhookUses(revision: string, cluster: ClusterState): readonly Use[] {
+  const { inventory, webhooks = [] } = cluster;
   const suffix = revision === defaultRevision ? '' : `-${revision}`;
-  const { discoveryAddress = fleet.revisions?.get(revision)?.discoveryAddress, tags = [] } =
-    inventory.revisions.get(revision) ?? {};
-  const services = [`istiod${suffix}`, discoveryAddress?.split('.')[0]];
+  const { tags = [] } = inventory.revisions.get(revision) ?? {};
+  const services = istiodServices(revision, cluster);
   const own = [
     `istio-sidecar-injector${suffix}`,
     `istio-validator${suffix}`,

@@ -4,7 +4,7 @@ import { type InventoryWorkload, workloadKey } from '../rollout/inventory/index.
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, revisionKey } from '../workload/index.ts';
-import { type ClusterState, effectiveHolds, resolverOf } from './cluster-state.ts';
+import { type ClusterState, effectiveHolds, istiodServices, resolverOf } from './cluster-state.ts';
 import { replaceHint } from './replace-hint.ts';
 
 interface Reason {
@@ -25,10 +25,14 @@ const byHand = `change the label ${revisionKey} of its template yourself, becaus
 
 export function workloadUses(revision: string, cluster: ClusterState): readonly (Reason & { readonly by: string })[] {
   const [holds, resolve] = [effectiveHolds(cluster), resolverOf(cluster)];
+  const services = istiodServices(revision, cluster);
   return cluster.inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
     const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
-    const use = workloadUse(workload, { revision, isHeld, isSkipped }) ?? lastJobUse(workload, revision, cluster);
+    const use =
+      workloadUse(workload, { revision, isHeld, isSkipped }) ??
+      lastJobUse(workload, revision, cluster) ??
+      addressUse(workload, services);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
 }
@@ -79,6 +83,13 @@ function lastJobUse(workload: InventoryWorkload, revision: string, { lastJobs }:
   const remedy =
     'wait for its next Job; if that gets this revision too, read its Events. To skip this check, delete its old Jobs';
   return { how: 'its last completed Job ran with it', remedy };
+}
+
+function addressUse({ namedServices }: InventoryWorkload, services: readonly string[]): Reason | undefined {
+  const service = namedServices?.find((each) => services.includes(each));
+  if (service === undefined) return undefined;
+  const remedy = 'remove the discoveryAddress or CA_ADDR from its annotations, and replace its pods';
+  return { how: `an annotation of its pods names ${service}`, remedy };
 }
 
 function installationUse(revision: string, workload: InventoryWorkload): Reason | undefined {

@@ -178,3 +178,13 @@ test('in admission.unlabelled, a plain name wins, and a tie does not depend on t
   const actions = ['team-a', 'team-db', 'team-prod', 'legacy-a-old'].map(unlabelledAction(parsed.value));
   assert.deepEqual(actions, ['label', 'leave', 'leave', 'label']);
 });
+
+for (const [name, codes] of [
+  ['1-26-0', ['address-repeated']],
+  ['prod', []],
+] as const)
+  test(`fleet: ${name} with the address of 1-25-2`, () => {
+    const address = '{discoveryAddress: "istiod-1-25-2.istio-system.svc:15012"}';
+    const { kind, problems } = parseFleet(`revisions: {1-25-2: ${address}, ${name}: ${address}}`);
+    assert.deepEqual([kind, problems.map(({ code }) => code)], ['valid', codes]);
+  });

@@ -16,7 +16,7 @@ import {
 import { InvariantError, type Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { revisionNameProblem } from '../../std/revision-name.ts';
-import { sleepActionMinor } from '../../workload/index.ts';
+import { sleepActionMinor, versionOfRevision } from '../../workload/index.ts';
 import {
   defaultFleet,
   type Fleet,
@@ -70,9 +70,9 @@ function namedProblems(root: SpecNode, named: Named): Problem[] {
   ];
 }
 
-/** `exitOnZero` and the older key for the same setting exclude each other, and so do two templates of one kind. */
+/** Entries that contradict each other. */
 function duplicateProblems(root: SpecNode, named: Named): Problem[] {
-  return [...exitProblems(root, named), ...kindProblems(root, named)];
+  return [...exitProblems(root, named), ...kindProblems(root, named), ...addressProblems(root, named)];
 }
 
 /** A kind has one pod template. A second entry would replace the first. */
@@ -87,6 +87,24 @@ function kindProblems(root: SpecNode, named: Named): Problem[] {
     const hint = 'keep one of them, and write the label istio.io/rev into the other template yourself';
     return [problemAt(item, { code: 'fleet-invalid', message, hint }, named)];
   });
+}
+
+/** Only names with a version count, because a revision tag has the address of its revision. */
+function addressProblems(root: SpecNode, named: Named): Problem[] {
+  const revisions = entryOf(root, 'revisions');
+  const entries = revisions?.kind === 'map' ? revisions.entries : [];
+  const addresses = entries.flatMap(({ key, value }) => {
+    const node = versionOfRevision(key.text) === undefined ? undefined : entryOf(value, 'discoveryAddress');
+    return node?.kind === 'scalar' ? { name: key.text, node } : [];
+  });
+  const groups = Map.groupBy(addresses, ({ node }) => node.text);
+  return [...groups.values()].flatMap(([first, ...others]) =>
+    others.map(({ name, node }) => {
+      const message = `${name} has the same discoveryAddress as ${first?.name}, so both use one control plane`;
+      const hint = 'give each revision the address of its own istiod';
+      return problemAt(node, { severity: 'warning', code: 'address-repeated', message, hint }, named);
+    }),
+  );
 }
 
 function textOf(node: SpecNode | undefined, key: string): string | undefined {

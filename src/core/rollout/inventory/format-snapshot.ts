@@ -35,6 +35,7 @@ function workloadRow({ pods, outsideMesh, ...fields }: ClusterInventory['workloa
     kindDependences: _kind,
     mayDependOnKind: _native,
     customInjection: _injection,
+    namedServices: _services,
     isGateway: _gateway,
     ...rest
   } = lasting;

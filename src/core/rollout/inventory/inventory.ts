@@ -50,6 +50,8 @@ export interface InventoryWorkload {
   readonly mayDependOnKind?: true;
   /** See `customInjectionOf`. Snapshots do not have it. */
   readonly customInjection?: Readonly<Record<string, string>>;
+  /** See `namedServicesOf`: those of its template and of its pods. Snapshots do not have it. */
+  readonly namedServices?: readonly string[];
   /** Its pods name the injection template `gateway`. Snapshots do not have this field. */
   readonly isGateway?: true;
   /** The agent in that image exits if istiod rewrites the pod's hooks. Snapshots do not have this field. */

@@ -1,0 +1,17 @@
+// A pod's annotations can name its control plane or its CA. The pod then needs that istiod, whichever revision its proxy has.
+import { detachText } from '../std/detach.ts';
+import { labelText } from './labels.ts';
+import type { Reader } from './own-proxy.ts';
+
+const setting = /\b(?:discovery_?address|CA_ADDR)["']? ?:[\s"']{1,80}([a-z0-9-]{1,63})[.:]/gi;
+const mostServices = 4;
+
+/** The first parts of these host names, such as `istiod-1-25-2`. Undefined for most pods. */
+export function namedServicesOf(at: Reader): readonly string[] | undefined {
+  const read = (key: string) => labelText(at(['metadata', 'annotations', key]) ?? '');
+  const [config, address] = [read('proxy.istio.io/config'), read('sidecar.istio.io/discoveryAddress')];
+  if (config === '' && address === '') return undefined;
+  const matches = `{discoveryAddress: ${address}}\n${config}`.matchAll(setting).take(mostServices);
+  const names = Array.from(matches, ([, name = '']) => detachText(name));
+  return names.length === 0 ? undefined : names;
+}
