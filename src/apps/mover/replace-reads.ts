@@ -65,7 +65,7 @@ export async function readSelecting(cluster: Cluster, namespace: string, pod: Po
   return (await Promise.all(lists)).flat();
 }
 
-/** The kinds that adopt pods without an owner. The queries leave out the many objects that select by a hash or by their own uid. */
+/** The kinds that adopt pods without an owner. The queries leave out ReplicaSets of Deployments, and Jobs that Kubernetes has labelled with their uid. */
 const adoptingTypes = [
   [['apps/v1', 'DaemonSet', 'daemonsets'], ''],
   [['v1', 'ReplicationController', 'replicationcontrollers'], ''],

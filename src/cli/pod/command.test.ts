@@ -150,6 +150,12 @@ const writes = { command: ['touch', '/data/a'] };
 for (const [what, volume, containers, expected] of [
   ['a file of a ConfigMap', { configMap: { name: 'c' } }, [reads], /^ +note: c0 reads \/data\/a, .*\[file-unknown\]/],
   [
+    'a file that it writes later',
+    { hostPath: { path: '/' } },
+    [{ command: ['sh', '-c', 'cat /data/a; touch /data/a'] }],
+    /file-unknown/,
+  ],
+  [
     'a file that it has written',
     { hostPath: { path: '/' } },
     [{ command: ['sh', '-c', 'touch /data/a; cat /data/a'] }],

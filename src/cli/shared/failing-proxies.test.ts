@@ -32,6 +32,7 @@ for (const [what, status, codes] of [
     { state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState: crashed },
     'proxy-failing',
   ],
+  ['was evicted', { state: { terminated: { exitCode: 137, reason: 'ContainerStatusUnknown' } } }, ''],
   ['cannot be created', { state: { waiting: { reason: 'CreateContainerError' } } }, 'proxy-failing'],
   ['has succeeded after a crash', { state: { terminated: { exitCode: 0 } }, lastState: crashed }, ''],
   ['is ready after a crash', { state: { running: {} }, lastState: crashed, ready: true }, ''],
@@ -65,6 +66,7 @@ for (const [what, involvedObject, status, count, annotations] of [
   ['crashes', ofProxy, proxy({ state: crashed }), 1],
   ['has exited with 0 and was restarted', ofProxy, proxy({ state: {}, lastState: exited }), 1],
   ['restarts in a move', ofProxy, proxy({ state: {}, lastState: exited }), 0, moving],
+  ['crashes in a move', ofProxy, proxy({ state: {}, lastState: crashed }), 1, moving],
   ['has recovered', ofProxy, proxy({ lastState: crashed, ready: true }), 0],
   ['has ended with its Job', ofProxy, proxy({ state: exited, lastState: crashed }), 0],
   [
@@ -104,17 +106,26 @@ for (const [container, job, messages] of [
       spec: { initContainers: [{ name: container, image: 'proxy:new' }] },
       status: { initContainerStatuses: [{ name: container, image: 'proxy:old', state: crashed }] },
     };
-    const cluster = withEvent({ reason: 'BackoffLimitExceeded', involvedObject: { name: job } }, 'Failed', pod);
+    const cluster = withEvent(
+      { reason: 'PodFailurePolicy', involvedObject: { kind: 'Job', name: job } },
+      'Failed',
+      pod,
+    );
     assert.deepEqual(
       (await readFailingProxies(cluster)).map(({ message }) => message),
       messages,
     );
   });
 
-test('pending pods are reported although the list of Events fails', async () => {
-  const { send } = listServer({ pods: [podWith({ state: crashed })] });
-  const cluster: ApiServer = {
-    send: (request) => (request.path.includes('/events') ? Promise.resolve({ status: 400, body: {} }) : send(request)),
-  };
-  assert.equal((await readFailingProxies(cluster)).length, 1);
-});
+for (const [status, codes] of [
+  [400, 'proxy-failing,events-unread'],
+  [403, 'proxy-failing'],
+] as const)
+  test(`the list of Events fails with ${status}: ${codes}`, async () => {
+    const { send } = listServer({ pods: [podWith({ state: crashed })] });
+    const cluster: ApiServer = {
+      send: (request) => (request.path.includes('/events') ? Promise.resolve({ status, body: {} }) : send(request)),
+    };
+    for (const problems of [await readFailingProxies(cluster), await readFailingRevisions(cluster, new Set(['new']))])
+      assert.equal(problems.map(({ code }) => code).join(), codes);
+  });

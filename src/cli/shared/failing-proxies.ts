@@ -11,9 +11,10 @@ import { readWorkloadProblems } from './workload-problems.ts';
 
 const wayBack = 'until then, roll back and delete the failing pods';
 
-/** One problem for each workload. */
+/** One problem for each workload, and one if the search is incomplete. */
 export async function readFailingProxies(cluster: ApiServer): Promise<readonly Problem[]> {
-  return await readWorkloadProblems(cluster, await readSearches(cluster));
+  const { searches, problems } = await readSearches(cluster);
+  return [...(await readWorkloadProblems(cluster, searches)), ...problems];
 }
 
 /** One problem for each of these revisions whose proxy fails in any namespace. None if the account may not list all pods. */
@@ -22,12 +23,13 @@ export async function readFailingRevisions(
   revisions: ReadonlySet<string>,
 ): Promise<readonly Problem[]> {
   if (revisions.size === 0) return [];
-  const found = await inBatches(await readSearches(cluster), ({ path, problemsOf }) => {
+  const { searches, problems } = await readSearches(cluster);
+  const found = await inBatches(searches, ({ path, problemsOf }) => {
     const keep = (pod: unknown) => problemsOf(asObject(pod)).flatMap((each) => ofRevision(each, pod as Named));
     return list(cluster, path, undefined, keep).catch(noneIfForbidden);
   });
   const wanted = found.flat(2).filter(({ path }) => revisions.has(path));
-  return [...new Map(wanted.map((each) => [each.path, each])).values()];
+  return [...new Map(wanted.map((each) => [each.path, each])).values(), ...problems];
 }
 
 function ofRevision(problem: Problem, { metadata }: Named) {
@@ -38,10 +40,12 @@ function ofRevision(problem: Problem, { metadata }: Named) {
 }
 
 async function readSearches(cluster: ApiServer) {
-  return (await readFailureSearches(cluster)).map(({ path, failureOf }) => ({
+  const { searches, problems } = await readFailureSearches(cluster);
+  const withProblems = searches.map(({ path, failureOf }) => ({
     path,
     problemsOf: (pod: JsonObject) => failureProblems(pod, failureOf(pod)),
   }));
+  return { searches: withProblems, problems };
 }
 
 function failureProblems(pod: JsonObject, failure: ProxyFailure | undefined): readonly Problem[] {

@@ -380,3 +380,11 @@ test('status compares the settings of the revisions of virtual machines, and of 
     assert.match(stderr, /1-26-0 has other settings than 1-24-0.*trustDomain/);
   }
 });
+
+test('status warns of a failing proxy also if its workload has no running proxy', async () => {
+  const initContainerStatuses = [{ name: 'istio-init', state: { terminated: { exitCode: 1 } } }];
+  const metadata = { name: 'sum', namespace: 'shop' };
+  const failed = { apiVersion: 'v1', kind: 'Pod', metadata, status: { initContainerStatuses } };
+  const { stderr } = await status([...pods('1-26-0', '1-26-0'), failed], 1);
+  assert.match(stderr, /shop\/Pod\/sum.*istio-init fails/);
+});

@@ -9,6 +9,7 @@ import {
 import { rulesFrom } from '../../core/admission/review/index.ts';
 import { type ClusterState, inCluster } from '../../core/progress/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
+import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { type Problem } from '../../core/std/errors.ts';
 import { type ManualGateway, selectableLabels } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -29,10 +30,19 @@ export async function readMore(cluster: ApiServer, state: ClusterState, flags: S
   const more = await readSelections(cluster, { ...state, ...known }, flags);
   // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
-  writeProblems(inCluster(state, [...stale, ...remoteFindings(known.configurations)]), io);
+  writeProblems(
+    inCluster(state, [...stale, ...withoutRow(more.failingProxies, state), ...remoteFindings(known.configurations)]),
+    io,
+  );
   const { problems, ...rejected } = await readRisks(cluster, { ...state, ...more }, flags.manifests !== undefined);
   writeProblems(inCluster(state, problems), io);
   return { ...more, ...rejected };
+}
+
+/** The problems that no straggler shows, such as that of a failed Job. */
+function withoutRow(problems: readonly Problem[], { inventory }: ClusterState): readonly Problem[] {
+  const keys = new Set(inventory.workloads.filter(({ running }) => running !== undefined).map(workloadKey));
+  return problems.filter(({ path = '' }) => !keys.has(path));
 }
 
 const asWarning = (problem: Problem): Problem => ({ ...problem, severity: 'warning' });

@@ -35,34 +35,12 @@ function knownVolumes(spec: Pod['spec'], undescribed: readonly Container[]): Rea
 function missingFiles(container: Container): readonly string[] {
   const command = containerCommand(container);
   if (command.kind === 'unsupported') return [];
-  const missing = new Set<string>();
-  runAlone(command.statements, recording(podFiles().view(container, 'run'), missing));
-  return [...missing];
-}
-
-function recording(files: FileView, missing: Set<string>): FileView {
-  const exists = (path: string): boolean => {
-    if (!files.exists(path)) missing.add(path);
-    return files.exists(path);
-  };
-  return {
-    get version() {
-      return files.version;
-    },
-    count: () => files.count(),
-    exists,
-    isWritable: (path) => files.isWritable(path),
-    read: (path) => (exists(path) ? files.read(path) : undefined),
-    write: (path, text) => {
-      // A command reads a file before it writes it.
-      missing.delete(path);
-      files.write(path, text);
-    },
-    remove: (path) => {
-      missing.delete(path);
-      files.remove(path);
-    },
-  };
+  const missed = new Set<string>();
+  runAlone(
+    command.statements,
+    Object.create(podFiles().view(container, 'run'), { missed: { value: missed } }) as FileView,
+  );
+  return [...missed];
 }
 
 function finding({ name }: Container, path: string): Finding {

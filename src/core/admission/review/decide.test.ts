@@ -188,10 +188,15 @@ const selectors: Selectors = {
   ],
 };
 const labelled = (label: string, labels: object) => ({ label, labels: { ...labels, 'istio.io/rev': label } });
+const uninjected = (label: string) => ({
+  ...labelled(label, { team: 'a' }),
+  isInjected: (to?: string) => to === '1-24-5',
+});
 const selections: readonly Row[] = [
   ['a Service may select it later', labelled('1-23-9', { team: 'a' }), 'leave selector !'],
   ['a Service may select it later, retired', labelled('1-20-0', { team: 'a' }), 'leave selector !'],
-  ['a Service may select it later, without an injector', labelled('1-19-0', { team: 'a' }), 'label unserved 1-24-5 !'],
+  ['a Service may select it later, without an injector', uninjected('1-19-0'), 'label unserved 1-24-5 !'],
+  ['a Service may select it later, and its injector skips it', uninjected('1-20-0'), 'label retired 1-24-5 !'],
   [
     'a Service may select it later, and its namespace gives it a sidecar',
     { ...labelled('1-19-0', { team: 'a' }), isInjected: () => true },

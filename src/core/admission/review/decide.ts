@@ -117,11 +117,8 @@ function decideLabelled(pod: LabelledPod, context: Context, { revision, bucket }
 }
 
 /** Whether pods with this revision get a sidecar. */
-export function isServed(revision: string, context: Pick<Context, 'rules' | 'served'>): boolean {
-  return !context.rules.isRetired(revision) && hasInjector(revision, context);
-}
-
-function hasInjector(revision: string, { served }: Pick<Context, 'served'>): boolean {
+export function isServed(revision: string, { rules, served }: Pick<Context, 'rules' | 'served'>): boolean {
+  if (rules.isRetired(revision)) return false;
   return served === undefined || served.revisions.has(revision) || served.tags.has(revision);
 }
 
@@ -135,7 +132,7 @@ function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Ve
   if (!requested.includes(revision) && label !== undefined && isServed(label, context)) return leave('namespace-label');
   if (pod.isInjected?.() === true && !pod.isInjected(revision))
     return leave('wanted-unserved', `label not changed: the injector of revision ${revision} does not select this pod`);
-  const lacksSidecar = label !== undefined && !hasInjector(label, context) && pod.isInjected?.() !== true;
+  const lacksSidecar = pod.isInjected?.() === false && pod.isInjected(revision);
   const selection = selectionOf(pod, context.selectors, lacksSidecar);
   if (selection !== undefined) {
     const by = `${selection.by.kind}/${selection.by.name}`;

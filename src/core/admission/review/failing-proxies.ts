@@ -14,8 +14,8 @@ const startFailures = ['CreateContainerConfigError', 'CreateContainerError', 'Ru
 export interface ProxyFailure {
   readonly container: string;
   readonly image: string;
-  /** `pull`: the node cannot pull the image. `run`: the container cannot start, or has crashed. */
-  readonly step: 'pull' | 'run';
+  /** `pull`: the node cannot pull the image. `run`: the container cannot start, or has crashed. `restart`: the proxy has exited with 0. */
+  readonly step: 'pull' | 'run' | 'restart';
 }
 
 /** Returns the first failed container that Istio has added to this pod. */
@@ -40,10 +40,12 @@ function failedStep({ name, state, lastState }: JsonObject): ProxyFailure['step'
   const { waiting, terminated = lastEnd } = asObject(state);
   const reason = textAt(asObject(waiting), 'reason') ?? '';
   if (pullFailures.includes(reason)) return 'pull';
-  const { exitCode = 0 } = asObject(terminated);
+  const { exitCode = 0, reason: end } = asObject(terminated);
+  // The kubelet reports this with the exit code 137 for the containers of an evicted pod.
+  if (end === 'ContainerStatusUnknown') return undefined;
+  if (exitCode !== 0 || startFailures.includes(reason)) return 'run';
   // Istio's agent exits with 0 if the kubelet stops it after a failed startup probe.
-  const wasRestarted = name === proxyName && lastEnd !== undefined && terminated === lastEnd;
-  return exitCode !== 0 || wasRestarted || startFailures.includes(reason) ? 'run' : undefined;
+  return name === proxyName && lastEnd !== undefined && terminated === lastEnd ? 'restart' : undefined;
 }
 
 /** Long enough for a controller to replace a pod that has ended, and short because the cause may be gone. */

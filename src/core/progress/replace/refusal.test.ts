@@ -8,7 +8,8 @@ const workload = (changes: Changes) => workloadRefusal(example(changes));
 const surge = (maxSurge: number | string) => workload({ spec: { strategy: { rollingUpdate: { maxSurge } } } });
 const claim = (...accessModes: string[]) => claimRefusal({ spec: { accessModes } });
 const selecting = (kind: string, spec: JsonObject) => selectingRefusal(podOf('a'), [{ kind, spec }]);
-const adopting = (kind: string, selector: JsonObject) => adoptionRefusal(podOf('a'), { kind, spec: { selector } });
+const adopting = (kind: string, selector: JsonObject, status: JsonObject = {}) =>
+  adoptionRefusal(podOf('a'), { kind, spec: { selector }, status });
 const budget = (desiredHealthy: number, spec: JsonObject = {}) => ({
   kind: 'PodDisruptionBudget',
   spec: { selector: {}, ...spec },
@@ -42,6 +43,7 @@ for (const [title, refusal, expected] of [
   ['a DaemonSet with fewer labels', adopting('DaemonSet', { matchLabels: { app: 'web' } }), /DaemonSet .*adopt/],
   ['a ReplicationController with fewer labels', adopting('ReplicationController', { app: 'web' }), /adopt/],
   ['a DaemonSet with another label', adopting('DaemonSet', { matchLabels: { app: 'web', part: 'agent' } }), none],
+  ['a finished Job', adopting('Job', { app: 'web' }, { conditions: [{ type: 'Complete', status: 'True' }] }), none],
   ["the pod's own ReplicaSet", adopting('ReplicaSet', { matchLabels: labels }), none],
   ['a budget that is just met', selectingRefusal(podOf('a'), [budget(2)]), none],
   ['a budget that is not met', selectingRefusal(podOf('a'), [budget(3)]), /too few/],

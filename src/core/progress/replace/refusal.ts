@@ -1,7 +1,7 @@
 // Why a pod cannot be replaced before it is evicted.
 import { isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
 import { asList, isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { type Labels, selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
+import { isFinished, type Labels, selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
 import { countOthers, type Deployment, type Observed, type ReplicaSet, setsOf } from './observed.ts';
 import { hashKey, isRecordable } from './record.ts';
 
@@ -106,6 +106,7 @@ function withoutHash(labels: Labels): Labels {
  * @param controller an object of the pod's namespace, with its `kind`
  */
 export function adoptionRefusal({ metadata: { labels = {} } }: Pod, controller: JsonObject): Refusal | undefined {
+  if (isFinished(textAt(controller, 'kind') ?? '', controller['status'])) return undefined;
   const { selector } = objectAt(controller, 'spec');
   if (!isObject(selector) || !selects(workloadSelector(selector), withoutHash(labels))) return undefined;
   return {

@@ -6,6 +6,8 @@ import { asObject, nameOf, objectAt, objectsAt, textAt } from '../../../core/std
 
 /** The files that exist for one run of a container. Paths are absolute. */
 export interface FileView {
+  /** Collects the paths that a process tests or reads, and does not find. */
+  readonly missed?: Set<string>;
   /** Grows with each change of any file of the pod. */
   readonly version: number;
   /** The number of files of the pod. */

@@ -36,9 +36,10 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
       print(shell, `${expand(shell, statement.text)}\n`);
       return done(shell, 0);
     case 'cat': {
-      const text = shell.files.read(expand(shell, statement.path));
+      const path = expand(shell, statement.path);
+      const text = shell.files.read(path);
       print(shell, text ?? '');
-      return done(shell, countRead(shell, text !== undefined) ? 0 : 1);
+      return done(shell, countRead(shell, path, text !== undefined) ? 0 : 1);
     }
     case 'trap':
       for (const signal of statement.signals) change(shell, shell.traps, signalName(signal), statement.does);
@@ -51,11 +52,10 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
       return done(shell, 0);
     case 'status':
       return done(shell, statement.code);
-    case 'exists':
-      return done(
-        shell,
-        countRead(shell, shell.files.exists(expand(shell, statement.path))) === statement.negate ? 1 : 0,
-      );
+    case 'exists': {
+      const path = expand(shell, statement.path);
+      return done(shell, countRead(shell, path, shell.files.exists(path)) === statement.negate ? 1 : 0);
+    }
     case 'compare':
       return done(
         shell,
@@ -67,10 +67,12 @@ export function runSimple(shell: ShellState, statement: SimpleStatement): undefi
   }
 }
 
-function countRead({ counts }: ShellState, exists: boolean): boolean {
+function countRead({ counts, files }: ShellState, path: string, exists: boolean): boolean {
   counts.reads++;
-  if (!exists) counts.misses++;
-  return exists;
+  if (exists) return true;
+  counts.misses++;
+  files.missed?.add(path);
+  return false;
 }
 
 // oxlint-disable-next-line eslint/max-params -- the arguments of Map.set
