@@ -34,10 +34,20 @@ const newestSetting = (Object.keys(firstMinor) as AgentSetting[]).reduce((a, b) 
  */
 const assumedMinor = 24;
 
-/** Whether the agent in a proxy container supports a setting. `compat: istio` assumes the newest agent if in doubt. */
-export function supports(proxy: JsonObject, setting: AgentSetting, compat: 'fairway' | 'istio'): boolean {
-  const minor = minorIn(textAt(proxy, 'image') ?? '') ?? (compat === 'istio' ? Number.POSITIVE_INFINITY : assumedMinor);
-  return minor >= firstMinor[setting];
+/**
+ * Whether the agent in a proxy container supports a setting. `compat: istio` assumes the newest agent if in doubt.
+ * @param ofRevision the version of the revision, if the image is the revision's own. It counts if the image shows none
+ */
+export function supports(
+  proxy: JsonObject,
+  setting: AgentSetting,
+  compat: 'fairway' | 'istio',
+  ofRevision?: string,
+): boolean {
+  const version = versionOfImage(textAt(proxy, 'image') ?? '') ?? ofRevision;
+  return version === undefined
+    ? compat === 'istio' || assumedMinor >= firstMinor[setting]
+    : minorOf(version) >= firstMinor[setting];
 }
 
 /** Whether only the istiod of the version `to` sends hooks through the agent. An unknown `from` counts as old, an unknown `to` as new. */

@@ -60,8 +60,8 @@ async function requireSafe(
   isForced: boolean,
 ): Promise<void> {
   const own = ownOf(all, revision);
-  await requireTemplates(cluster, revision);
-  if (!isForced) await requireSameSidecars(cluster, revision, { istiods, own });
+  const config = await requireTemplates(cluster, revision);
+  if (!isForced) await requireSameSidecars(cluster, revision, { istiods, own, config });
   if (!isForced && (own?.webhooks ?? []).length === 0) await requireReachable(cluster, all);
   requireOwn(all, istiods, revision);
   await requireAnswer(cluster, all, revision);

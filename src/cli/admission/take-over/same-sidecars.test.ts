@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseInjector } from '../../../core/sidecar/inject/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { requireSameSidecars } from './same-sidecars.ts';
 
@@ -11,6 +12,7 @@ const usual = {
   isOpenShift: false,
   more: [] as readonly object[],
   webhook: {} as object,
+  template: 'spec: {containers: [{name: istio-proxy, image: proxy}]}',
 };
 
 function clusterOf({ istio, kubelet, setting, revision, isOpenShift, more }: typeof usual): ApiServer {
@@ -45,6 +47,7 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
   [{ setting: 'false', kubelet: 'v1.32.0' }, /never injects .* ENABLE_NATIVE_SIDECARS/],
   [{ setting: 'true', kubelet: 'v1.32.0' }, /always injects/],
   [{ isOpenShift: true }, /OpenShift/],
+  [{ template: 'a: {{ .ProxyConfig.TerminationDrainDuration.Seconds }}' }, /rejects a sample pod/],
   [{ webhook: { matchConditions: [{ name: 'a' }] } }, /is limited \(the match condition a\)/],
   [{ webhook: { clientConfig: { service: { path: '/inject' } } } }, undefined],
   [{ webhook: { clientConfig: { service: { path: '/inject/a' } } } }, undefined],
@@ -63,6 +66,8 @@ const cases: readonly (readonly [Partial<typeof usual>, RegExp | undefined])[] =
 for (const [facts, error] of cases)
   test(`take-over ${error === undefined ? 'continues' : 'fails'} with ${JSON.stringify(facts)}`, async () => {
     const istiods = [{ metadata: { name: 'istiods' }, webhooks: [{ ...injector, ...facts.webhook }] }];
-    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a', { istiods, own: undefined });
+    const templates = { sidecar: facts.template ?? usual.template };
+    const config = parseInjector({ config: JSON.stringify({ policy: 'enabled', templates }), values: '', mesh: '' });
+    const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a', { istiods, own: undefined, config });
     await (error === undefined ? assert.doesNotReject(checked) : assert.rejects(checked, error));
   });

@@ -1,14 +1,14 @@
 // Checks the settings that only istiod's injector follows: the user ids of OpenShift, a fixed kind of sidecar, two variables of istiod,
-// and the conditions and paths of its webhooks.
+// the conditions and paths of its webhooks, and templates that only istiod can run.
 import {
   addedConditions,
   type Configuration,
   differsFromAuto,
   type NativeSidecarSetting,
 } from '../../../core/admission/injectors/index.ts';
-import { proxyEnvOfPath } from '../../../core/sidecar/inject/index.ts';
+import { type InjectorConfig, injectReview, proxyEnvOfPath } from '../../../core/sidecar/inject/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
-import { nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
+import { injectKey, nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { hasVariable, readIstiods, readNodes, settingsOfRevision } from '../../shared/istiods.ts';
 import { failedRead } from '../../shared/list-objects.ts';
@@ -21,11 +21,12 @@ interface Difference {
   readonly remedy: string;
 }
 
-/** The configurations of the revision's injectors. */
-interface Webhooks {
+/** The webhook configurations of the revision's injectors, and the templates that they share. */
+interface Injectors {
   readonly istiods: readonly Configuration[];
   /** Undefined until Fairway's is installed. */
   readonly own: Configuration | undefined;
+  readonly config: InjectorConfig;
 }
 
 const openShift: Difference = {
@@ -44,14 +45,15 @@ const unreadVariables = {
  * Reports all differences at once, because `--force` skips all of them.
  * @throws UsageError if new pods of the revision would get other sidecars than from istiod
  */
-export async function requireSameSidecars(cluster: ApiServer, revision: string, webhooks: Webhooks): Promise<void> {
+export async function requireSameSidecars(cluster: ApiServer, revision: string, injectors: Injectors): Promise<void> {
   const [istiods, nodes] = await Promise.all([readIstiods(cluster), readNodes(cluster)]);
   const fixed = settingsOfRevision(istiods, revision).find((setting) => differsFromAuto(setting, nodes));
   const differences = [
     ...((await isOpenShift(cluster)) ? [openShift] : []),
     ...(fixed === undefined ? [] : [nativeDifference(fixed)]),
-    ...conditionDifferences(webhooks),
-    ...pathDifferences(webhooks),
+    ...conditionDifferences(injectors),
+    ...pathDifferences(injectors),
+    ...templateDifferences(revision, injectors),
     ...Object.entries(unreadVariables)
       .filter(([name]) => hasVariable(istiods, revision, name))
       .map(([name, remedy]) => ({ message: `istiod has ${name}, which Fairway's injector does not read`, remedy })),
@@ -70,7 +72,7 @@ function nativeDifference({ injector, mode, isExplicit }: NativeSidecarSetting):
   };
 }
 
-function conditionDifferences({ istiods, own }: Webhooks): readonly Difference[] {
+function conditionDifferences({ istiods, own }: Injectors): readonly Difference[] {
   const conditions = addedConditions(istiods, own);
   const message = `istiod's injector is limited (${conditions.join(', ')}), but Fairway's also gives the other pods a sidecar`;
   const remedy = 'exclude them with neverInjectSelector or the namespace label istio-injection=disabled';
@@ -78,13 +80,27 @@ function conditionDifferences({ istiods, own }: Webhooks): readonly Difference[]
 }
 
 /** The parameters of a path such as /inject/cluster/east/net/n2 become variables of the proxy. */
-function pathDifferences({ istiods }: Webhooks): readonly Difference[] {
+function pathDifferences({ istiods }: Injectors): readonly Difference[] {
   const called = istiods.flatMap(({ webhooks = [] }) => webhooks.map(({ clientConfig }) => clientConfig));
   const paths = called.map((each) => each?.service?.path ?? URL.parse(each?.url ?? '')?.pathname ?? '');
   const path = paths.find((each) => Object.keys(proxyEnvOfPath(each)).length > 0);
   const message = `istiod's injector gets settings from the path ${path}, but Fairway's does not`;
   const remedy = "set them in the revision's values, such as global.multiCluster.clusterName and global.network";
   return path === undefined ? [] : [{ message, remedy }];
+}
+
+const samplePod = {
+  metadata: { name: 'sample', labels: { app: 'sample', [injectKey]: 'true' } },
+  spec: { containers: [{ name: 'app', image: 'sample' }] },
+};
+
+/** Some errors of a template appear only when it runs. */
+function templateDifferences(revision: string, { config }: Injectors): readonly Difference[] {
+  const context = { config, revision, nativeSidecars: false, proxyEnv: {}, compat: 'fairway' } as const;
+  const result = injectReview({ namespace: 'default', object: samplePod }, context);
+  if (result.kind !== 'rejected') return [];
+  const message = `Fairway's injector rejects a sample pod: ${result.message}`;
+  return [{ message, remedy: 'check with `fairway inject` that it accepts your pods' }];
 }
 
 async function isOpenShift(cluster: ApiServer): Promise<boolean> {

@@ -1,6 +1,6 @@
-// Checks that the admission server can read the templates of a revision. Without them, its webhooks reject every pod.
+// Checks that the admission server can use the templates of a revision. Without them, its webhooks reject every pod.
 import { injectConfigurationName, injectorConfigMaps } from '../../../core/admission/install/index.ts';
-import { InjectError, parseInjector } from '../../../core/sidecar/inject/index.ts';
+import { InjectError, type InjectorConfig, parseInjector } from '../../../core/sidecar/inject/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { asObject } from '../../../core/std/json.ts';
 import { controlPlaneNamespace, type Labels, textMap } from '../../../core/workload/index.ts';
@@ -9,12 +9,12 @@ import { failedRead } from '../../shared/list-objects.ts';
 import { sendRequest } from '../../shared/send-request.ts';
 
 /** @throws UsageError if a ConfigMap of the revision is missing or invalid */
-export async function requireTemplates(cluster: ApiServer, revision: string): Promise<void> {
+export async function requireTemplates(cluster: ApiServer, revision: string): Promise<InjectorConfig> {
   const names = injectorConfigMaps(revision);
   const { config = '', values = '' } = await readData(cluster, names.injector, revision);
   const { mesh = '' } = await readData(cluster, names.mesh, revision);
   try {
-    parseInjector({ config, values, mesh });
+    return parseInjector({ config, values, mesh });
   } catch (error) {
     if (!(error instanceof InjectError)) throw error;
     throw new UsageError(`Fairway's injector cannot use the configuration of ${revision}: ${error.message}`, {

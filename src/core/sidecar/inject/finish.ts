@@ -11,7 +11,7 @@ import {
   textAt,
   valueAt,
 } from '../../std/json.ts';
-import { firstChecking, injectionStatusKey, isAtLeast } from '../../workload/index.ts';
+import { firstChecking, injectionStatusKey, isAtLeast, pinnedImageOf } from '../../workload/index.ts';
 import { addEnv, findContainer, findProxy, proxyName } from './container.ts';
 import { agentPort, type Context, statusPortOf } from './context.ts';
 import { setDrainDeadline } from './drain-time.ts';
@@ -82,6 +82,7 @@ function rewrite(context: Context, pod: JsonObject, original: JsonObject): reado
     statusPort: agentPort(pod, context),
     isReinjected: annotationsOf(original)[injectionStatusKey] !== undefined,
     compat: request.compat,
+    version: context.isFairway && pinnedImageOf(original) === undefined ? istioVersionOf(request) : undefined,
   });
 }
 

@@ -15,10 +15,11 @@ export function proxyImage(values: JsonObject, proxyConfig: JsonObject, annotati
 
 export type Versioned = Partial<Pick<InjectRequest, 'compat' | 'revision' | 'config'>>;
 
-/** The version of Istio that a revision has: that of its proxy's image, or else of its name. `compat: istio` ignores the name. */
+/** The version of Istio that a revision has: that of its proxy's image, or else of its name or of `global.tag`. `compat: istio` reads only the image. */
 export function istioVersionOf({ compat, revision = '', config }: Versioned): string | undefined {
   const ofImage = config && versionOfImage(proxyImage(config.values, {}, {}));
-  return ofImage ?? (compat === 'istio' ? undefined : versionOfRevision(revision));
+  if (ofImage !== undefined || compat === 'istio') return ofImage;
+  return versionOfRevision(revision) ?? (config && versionOfImage(imageOf(config.values, '', '', {})));
 }
 
 /** The init container's image. */

@@ -442,6 +442,23 @@ for (const [image, app, isRewritten] of agents) {
   });
 }
 
+for (const [revision, tag, isRewritten] of [
+  ['1-26-0', 'latest', true],
+  ['canary', '1.26.0', true],
+  ['1-24-5', 'latest', false],
+  ['canary', 'latest', false],
+] as const)
+  test(`the digest of the revision ${revision} with the tag ${tag} gets hooks: ${isRewritten}`, () => {
+    const values = JSON.parse(defaultValuesText({ image: 'r.example/proxyv2@sha256:0a', discovery: 'a:1', revision }));
+    const texts = {
+      config: defaultConfigText(),
+      values: JSON.stringify({ ...values, global: { ...values.global, tag } }),
+      mesh: '',
+    };
+    const { pod } = run(podOf({ app: { lifecycle: httpHook } }), { revision, config: parseInjector(texts) });
+    assert.equal('ISTIO_KUBE_APP_PROBERS' in envOf(pod), isRewritten);
+  });
+
 test('with compat istio, a hook of an earlier injection is a warning for an older agent', () => {
   const { pod } = run(podOf({ app: { lifecycle: httpHook } }), { compat: 'istio' });
   const metadata = pod['metadata'] as { annotations: JsonObject };

@@ -31,6 +31,8 @@ export interface RewriteOptions {
   readonly isReinjected: boolean;
   /** With `istio`, probes are rewritten that the agent cannot forward, and they fail. */
   readonly compat: Compat;
+  /** The revision's version of Istio. Undefined if it is unknown, or if the pod names its own proxy image. */
+  readonly version?: string | undefined;
 }
 
 /** Rewrites the probes and hooks of the application's containers. Returns a warning for each one that it keeps. */
@@ -44,7 +46,7 @@ export function rewriteProbes(pod: JsonObject, options: RewriteOptions): readonl
     const ports = namedPorts(container);
     for (const handler of handlersOf(container)) {
       const entry = entryOf(handler, ports, options);
-      const unusable = tooNewFor(proxy, handler, options.compat) ?? tooEarly(pod, container, handler, options.compat);
+      const unusable = tooNewFor(proxy, handler, options) ?? tooEarly(pod, container, handler, options.compat);
       const reason = unusable ?? whyUnsupported(entry, options);
       if (reason !== undefined) {
         warnings.push(`container ${nameOf(container)}: ${handler.key} ${reason}; it is not rewritten`);
@@ -67,11 +69,11 @@ function keptEntries(proxy: JsonObject): readonly string[] {
 }
 
 /** An agent that does not support an entry of its table does not start. */
-function tooNewFor(proxy: JsonObject, handler: Handler, compat: Compat): string | undefined {
+function tooNewFor(proxy: JsonObject, handler: Handler, { compat, version }: RewriteOptions): string | undefined {
   const kind = kindIn(objectAt(handler.parent, handler.key), handler.hasTimeout);
   if (kind === undefined) return undefined;
   const needed = proberSettings(handler.path, kind);
-  if (needed.every((setting) => supports(proxy, setting, compat))) return undefined;
+  if (needed.every((setting) => supports(proxy, setting, compat, version))) return undefined;
   const effect = kind === 'tcpSocket' ? 'always succeeds' : 'fails if the pod accepts only mTLS';
   return `is not supported by ${agentName(proxy)} and ${effect}`;
 }
