@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInjector } from '../../../core/sidecar/inject/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
+import { listServer } from '../../shared/testing/list-server.ts';
+import { pod } from '../../testing/mesh-objects.ts';
 import { requireSameSidecars } from './same-sidecars.ts';
 
 const usual = {
@@ -71,3 +73,17 @@ for (const [facts, error] of cases)
     const checked = requireSameSidecars(clusterOf({ ...usual, ...facts }), 'a', { istiods, own: undefined, config });
     await (error === undefined ? assert.doesNotReject(checked) : assert.rejects(checked, error));
   });
+
+test("take-over fails if a pod of the server's namespace has a sidecar of the revision", async () => {
+  const own = {
+    metadata: { name: 'own' },
+    webhooks: [{ ...injector, clientConfig: { service: { namespace: 'platform' } } }],
+  };
+  const config = parseInjector({ config: '{}', values: '', mesh: '' });
+  const pods = listServer({ pods: [pod('platform/web-0', 'StatefulSet/web', 'a')] });
+  const cluster: ApiServer = {
+    send: (request) => (request.path.includes('/platform/') ? pods : clusterOf(usual)).send(request),
+  };
+  await assert.rejects(requireSameSidecars(cluster, 'a', { istiods: [], own, config }), /web-0 .* namespace platform/);
+  await assert.doesNotReject(requireSameSidecars(cluster, 'b', { istiods: [], own, config }));
+});

@@ -8,10 +8,15 @@ import {
 } from '../../../core/admission/injectors/index.ts';
 import { type InjectorConfig, injectReview, proxyEnvOfPath } from '../../../core/sidecar/inject/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
-import { injectKey, nativeSidecarKey, stableNativeSidecarMinor } from '../../../core/workload/index.ts';
+import {
+  injectedRevision,
+  injectKey,
+  nativeSidecarKey,
+  stableNativeSidecarMinor,
+} from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { hasVariable, readIstiods, readNodes, settingsOfRevision } from '../../shared/istiods.ts';
-import { failedRead } from '../../shared/list-objects.ts';
+import { failedRead, list, metadataOnly, type Named, noneIfForbidden } from '../../shared/list-objects.ts';
 import { sendRequest } from '../../shared/send-request.ts';
 import { keepIstiod } from './templates.ts';
 
@@ -54,6 +59,7 @@ export async function requireSameSidecars(cluster: ApiServer, revision: string, 
     ...conditionDifferences(injectors),
     ...pathDifferences(injectors),
     ...templateDifferences(revision, injectors),
+    ...(await readSkippedPods(cluster, revision, injectors)),
     ...Object.entries(unreadVariables)
       .filter(([name]) => hasVariable(istiods, revision, name))
       .map(([name, remedy]) => ({ message: `istiod has ${name}, which Fairway's injector does not read`, remedy })),
@@ -101,6 +107,21 @@ function templateDifferences(revision: string, { config }: Injectors): readonly 
   if (result.kind !== 'rejected') return [];
   const message = `Fairway's injector rejects a sample pod: ${result.message}`;
   return [{ message, remedy: 'check with `fairway inject` that it accepts your pods' }];
+}
+
+/** Fairway's injector skips the namespace of its server, because the server could not start while it is down. */
+async function readSkippedPods(
+  cluster: ApiServer,
+  revision: string,
+  { own }: Injectors,
+): Promise<readonly Difference[]> {
+  const namespace = own?.webhooks?.[0]?.clientConfig?.service?.namespace;
+  if (namespace === undefined) return [];
+  const pods = await list<Named>(cluster, `/api/v1/namespaces/${namespace}/pods`, metadataOnly).catch(noneIfForbidden);
+  const pod = pods.find(({ metadata }) => injectedRevision(metadata) === revision);
+  if (pod === undefined) return [];
+  const message = `the pod ${pod.metadata.name} has a sidecar, but Fairway's injector skips its own namespace ${namespace}`;
+  return [{ message, remedy: `check that the pods of ${namespace} need no sidecar` }];
 }
 
 async function isOpenShift(cluster: ApiServer): Promise<boolean> {

@@ -14,7 +14,8 @@ import {
 import { type ManifestFacts, type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { type Unreached, unreachedBecause } from '../reach/index.ts';
 import { runningProxies, topWorkloads } from './controllers.ts';
-import { type Inventory, type InventoryWorkload, joinInventories } from './inventory.ts';
+import { type Inventory, type InventoryWorkload } from './inventory.ts';
+import { joinInventories } from './join-inventories.ts';
 
 export interface ManifestOptions {
   /** For objects that name no namespace (`-n`). */

@@ -9,13 +9,13 @@ export {
   type Inventory,
   type InventoryWorkload,
   isInstalled,
-  joinInventories,
   labelledRevision,
   lostObjectKeys,
   resolveTag,
   servedLabels,
   withOwners,
 } from './inventory.ts';
+export { joinInventories } from './join-inventories.ts';
 export { connectedRevision, countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
 export { isNameOnly, type Namespace, parseNamespaces } from './namespaces.ts';
 export { parseSnapshot, type Snapshot, snapshotJsonSchema } from './snapshot.ts';

@@ -6,7 +6,8 @@ import { issueProblems, type Named, type Parsed, plainValue, readSpecFile } from
 import { withoutUndefined } from '../../std/json.ts';
 import { membershipOf, revisionKey } from '../../workload/index.ts';
 import { unreached } from '../reach/index.ts';
-import { type ClusterInventory, type Inventory, joinInventories } from './inventory.ts';
+import { type ClusterInventory, type Inventory } from './inventory.ts';
+import { joinInventories } from './join-inventories.ts';
 
 const name = z.string().min(1);
 

@@ -1,6 +1,7 @@
 // Adds manifests and lists of namespaces to the inventories of clusters.
 import { workloadKey } from '../../workload/manifests/index.ts';
-import { combineWorkloads, type Inventory, joinInventories } from './inventory.ts';
+import { type Inventory } from './inventory.ts';
+import { combineWorkloads, joinInventories } from './join-inventories.ts';
 
 /**
  * Returns a function for each of `clusters`. Manifests name no cluster, so a workload is added only if no cluster has it, and not to a
