@@ -7,10 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Connection, connect } from '../../src/adapters/kube/connect.ts';
+import { cli } from '../rig/fairway-command.ts';
+
+export { cli };
 
 const rig = new URL('../rig/main.ts', import.meta.url).pathname;
-/** CI sets TEST_COMMAND to the built command. */
-export const cli = process.env['TEST_COMMAND'] ?? new URL('../../src/cli/main.ts', import.meta.url).pathname;
 /**
  * Other folders and ports than the rig's defaults, so that another rig can run at the same time. Environment variables
  * take precedence.

@@ -2,10 +2,8 @@
 // an empty file system in memory.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { test } from 'node:test';
-
-const main = resolve(import.meta.dirname, '../../src/cli/main.ts');
+import { cli } from '../rig/fairway-command.ts';
 
 test('changes on separately mounted file systems are discarded', () => {
   const output = outputOf({
@@ -121,7 +119,7 @@ function outputOf({ before = '', script, container, spec, after = '' }: Scenario
     ${before}
     timeout 60 "$@" pod run pods.yaml -q --network host --timing ideal --image shell=/srv/image
     ${after}`;
-  const done = spawnSync('unshare', ['--mount', 'sh', '-ec', commands, 'sh', process.execPath, main], {
+  const done = spawnSync('unshare', ['--mount', 'sh', '-ec', commands, 'sh', process.execPath, cli], {
     input: [config, pod].map((object) => JSON.stringify(object)).join('\n---\n'),
     env: { ...process.env, FAIRWAY_POD_SOCKET: '/srv/sock', XDG_STATE_HOME: '/srv/state' },
     encoding: 'utf8',

@@ -3,10 +3,10 @@ import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_proces
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { cli } from '../rig/fairway-command.ts';
 
-const main = resolve(import.meta.dirname, '../../src/cli/main.ts');
 const timeoutMs = 120_000;
 
 export interface RunningPods {
@@ -39,7 +39,7 @@ export function runPods(manifest: unknown, flags: readonly string[] = []): Runni
   const documents = Array.isArray(manifest) ? manifest : [manifest];
   writeFileSync(file, documents.map((document) => JSON.stringify(document)).join('\n---\n'));
   const env = { ...process.env, FAIRWAY_POD_SOCKET: join(folder, 'sock'), XDG_STATE_HOME: join(folder, 'state') };
-  const child = spawn(process.execPath, [main, 'pod', 'run', file, '--logs', join(folder, 'logs'), ...flags], { env });
+  const child = spawn(process.execPath, [cli, 'pod', 'run', file, '--logs', join(folder, 'logs'), ...flags], { env });
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) {
     child[name].setEncoding('utf8').on('data', (text: string) => {
@@ -68,12 +68,12 @@ export function runPods(manifest: unknown, flags: readonly string[] = []): Runni
       }
     },
     fairway(...args) {
-      const done = spawnSync(process.execPath, [main, 'pod', ...args], { env, encoding: 'utf8', timeout: timeoutMs });
+      const done = spawnSync(process.execPath, [cli, 'pod', ...args], { env, encoding: 'utf8', timeout: timeoutMs });
       return { status: done.status, stdout: done.stdout, stderr: done.stderr };
     },
     async meanwhile(...args) {
       const options = { env, timeout: timeoutMs };
-      return (await promisify(execFile)(process.execPath, [main, 'pod', ...args], options)).stdout;
+      return (await promisify(execFile)(process.execPath, [cli, 'pod', ...args], options)).stdout;
     },
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };

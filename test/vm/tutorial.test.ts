@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { buildAgent } from '../../scripts/build-agent.ts';
 import { envoyBinary } from '../envoy/parts.ts';
+import { cli } from '../rig/fairway-command.ts';
 
 const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
@@ -19,7 +20,7 @@ test('the tutorial upgrades a machine and goes back without a lost request', (t)
   const script = [
     `mount --bind '${folder}' /srv`,
     'mount -t tmpfs tmpfs /run',
-    `fairway() { '${process.execPath}' '${resolve('src/cli/main.ts')}' "$@"; }`,
+    `fairway() { '${process.execPath}' '${cli}' "$@"; }`,
     ...Array.from(page.matchAll(/^```sh run\n([^]*?)^```$/gm), ([, block]) => block),
   ].join('\n');
   const options = { encoding: 'utf8', timeout: 420_000, killSignal: 'SIGKILL' } as const;
